@@ -104,17 +104,24 @@ ORDER ?= 2569
 PYTEST = $(BIN)/python -m pytest -n $(WORKERS) --dist loadscope --no-loadscope-reorder --randomly-seed=$(ORDER)
 
 .PHONY: test
-test: setup system ## set up, then run the checks and the core tests of every area, with the main browser journeys
-	@$(MAKE) --no-print-directory $(PARALLEL) types lint compiled
+test: test-setup ## set up, then run the core tests: the engine, every area, an upgrade, a browser journey and PostgreSQL
 	$(PYTEST) --suite core
 
 .PHONY: test-extended
-test-extended: setup system docs ## run all other tests (PostgreSQL, sweeps, packaging, faults) and build the manual
+test-extended: test-setup system docs ## build the manual, and run all other tests (long scenarios, sweeps, packaging, faults)
 	$(PYTEST) --suite extended
+
+# The tests need no snapshot of the demo, and the core tests need no programs except Chromium and PostgreSQL.
+.PHONY: test-setup core-programs
+test-setup:
+	@$(MAKE) $(TOGETHER) assets bytecode catalogues prebuilt core-programs
+
+core-programs: $(BIN)/python
+	@$(BIN)/python tests/support/system_packages.py
 
 # The developers' tools keep their locked versions, so that a failure points to a dependency of the product.
 .PHONY: test-newest
-test-newest: setup system ## run the core tests with the newest dependencies that pyproject.toml allows
+test-newest: test-setup ## run the core tests with the newest dependencies that pyproject.toml allows
 	$(MAKE) VENV=build/newest build/newest/.ready
 	build/newest/bin/python -m pip install --disable-pip-version-check --no-build-isolation --upgrade --upgrade-strategy eager -e '.[postgres,push]'
 	$(subst $(BIN),build/newest/bin,$(PYTEST)) --suite core
@@ -124,7 +131,7 @@ screenshots: setup system ## regenerate the manual's pictures from a fresh demo
 	$(BIN)/python -m tests.screenshots
 
 .PHONY: system
-system: $(VENV)/.ready # Chromium, PostgreSQL and its pool for the tests: installed where this may be done, else said loudly
+system: $(VENV)/.ready # Installs the programs of all tests where it may, and otherwise names those that are missing.
 	@$(BIN)/python tests/support/system_packages.py pgbouncer nginx systemd logrotate poppler-utils
 
 .PHONY: check types lint
@@ -142,10 +149,6 @@ lint:
 	$(BIN)/djlint --lint --quiet web/templates
 	$(BIN)/python -m web.release.translations check
 	$(BIN)/python -m web.release.script_checks
-
-.PHONY: compiled
-compiled: # on the core that `form` leaves: else each worker compiles all tests and the product for itself
-	@$(BIN)/python -m pytest --collect-only -qq >/dev/null || true  # what cannot be collected is told by the run
 
 .PHONY: soak
 soak: setup system ## run the reliability scenarios R1 to R18 in full, then `make zones` (R=R1,R4 selects, SEED=7 repeats)
@@ -209,4 +212,4 @@ fixture: setup system ## save a release's databases for later upgrade tests (VER
 
 .PHONY: clean
 clean: ## remove what was built
-	rm -rf $(VENV) build dist web/prebuilt web/static/dist web/frontend/node_modules .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache
+	rm -rf $(VENV) build dist web/prebuilt web/static/dist web/frontend/node_modules web/frontend/checks/node_modules .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache

@@ -1,8 +1,7 @@
-"""Sampling reaches every case over time, and `make test` covers every area."""
-
-from __future__ import annotations
+"""`make test` is fixed and covers every area, PostgreSQL repeats are chosen, and sampling reaches every case."""
 
 import itertools
+import re
 from collections import Counter
 from pathlib import Path
 
@@ -12,23 +11,8 @@ from tests.support import suites
 from tests.support.speedups import sampling
 
 ROOT = Path(__file__).resolve().parents[2]
-MODULES = [path.relative_to(ROOT) for path in ROOT.glob("tests/**/test_*.py")]
-# Each of these folders needs a core module of its own. Their subfolders are too small to need one.
-GROUPED = (
-    "tests/acceptance",
-    "tests/browser",
-    "tests/integration/engine",
-    "tests/security",
-    "tests/unit/engine/interpreter",
-    "tests/web",
-    "tests/web/api",
-    "tests/web/api/v1",
-    "tests/web/cli",
-    "tests/web/data",
-    "tests/web/organization/approvals",
-    "tests/web/participation/surveys",
-    "tests/web/plans/cycles",
-)
+MODULES = [path.relative_to(ROOT).as_posix() for path in ROOT.glob("tests/**/test_*.py")]
+AREAS = {path.parent.name for path in ROOT.glob("workflows/*/__init__.py")}
 
 
 @pytest.fixture(autouse=True)
@@ -61,42 +45,75 @@ def test_a_full_run_leaves_nothing_out(monkeypatch):
     assert sampling.counts.total() == 0
 
 
-def test_only_scenarios_that_also_run_on_sqlite_are_sampled_on_postgresql(monkeypatch):
-    repeats = {f"tests/web/test_a.py::test_{number}[postgresql]" for number in range(8)}
-    kept = {
-        "tests/web/test_b.py::test_alone[postgresql]",
-        *(test.replace("web", "integration/engine") for test in repeats),
-    }
-    on_sqlite = {test.replace("postgresql", "sqlite") for test in repeats | kept}
-    tests = repeats | kept | on_sqlite | {"tests/web/test_a.py::test_only_there[postgresql]"}
-
-    left_out = suites.unsampled_scenarios(tests)
-
-    assert (len(left_out), left_out <= repeats) == (6, True)
-    monkeypatch.setattr(sampling, "IN_FULL", True)
-    assert suites.unsampled_scenarios(tests) == set()
-
-
 def test_sources_without_git_have_a_seed(monkeypatch):
     monkeypatch.setenv("PATH", "")
 
     assert sampling.commit_of(ROOT) == "0"
 
 
-def test_every_rule_names_an_existing_test():
-    for rule in suites.RULES:
+def test_every_core_rule_names_an_existing_test():
+    for rule in suites.CORE_RULES:
         path, _, name = rule.removeprefix("!").partition("::")
-        assert (ROOT / path).exists(), rule
-        assert not name or f"def {name.partition('[')[0]}" in (ROOT / path).read_text("utf-8"), rule
+        remedy = f"Correct or remove this line of tests/core.txt: {rule}"
+        assert (ROOT / path).exists(), remedy
+        assert path.endswith((".py", "/")), remedy
+        assert not name or f"def {name.partition('[')[0]}(" in (ROOT / path).read_text("utf-8"), remedy
 
 
-def group_of(module):
-    """Return the nearest folder of `GROUPED` above a test module, or else the module's own folder."""
-    return next((folder for folder in module.parents if folder.as_posix() in GROUPED), module.parent)
+def test_the_most_specific_rule_decides_and_postgresql_needs_its_own(monkeypatch):
+    monkeypatch.setattr(suites, "_INCLUDED", {"tests/a/", "tests/a/test_b.py::test_c", "tests/a/test_d.py::test_e[pg]"})
+    monkeypatch.setattr(suites, "_EXCLUDED", {"tests/a/test_b.py"})
+
+    assert suites.is_core("tests/a/deeper/test_new.py::test_new")
+    assert suites.is_core("tests/a/test_b.py::test_c[case]")
+    assert not suites.is_core("tests/a/test_b.py::test_c_again")
+    assert not suites.is_core("tests/other/test_b.py::test_c")
+    assert suites.is_core("tests/a/test_d.py::test_e[pg]", on_postgresql=True)
+    assert not suites.is_core("tests/a/test_d.py::test_f[pg]", on_postgresql=True)
 
 
-def test_only_fault_injection_has_no_module_in_the_core_suite():
-    covered = {group_of(path) for path in MODULES if not suites.is_listed(path.as_posix())}
+def test_the_core_suite_has_every_area_and_each_kind_of_protection():
+    core = [module for module in MODULES if suites.has_core_tests(module)]
+    required = ["tests/integration/engine/", "tests/security/access/", "tests/upgrades/", "tests/browser/"]
+    required += [f"tests/{kind}/{area}/" for kind in ("unit", "web") for area in AREAS]
 
-    assert [folder for folder in GROUPED if not (ROOT / folder).is_dir()] == []
-    assert {group_of(path) for path in MODULES} - covered == {Path("tests/reliability")}
+    assert [folder for folder in required if not any(module.startswith(folder) for module in core)] == []
+    assert [rule for rule in suites.CORE_RULES if re.search(r"\[.*postgresql", rule)]
+
+
+def test_no_core_module_draws_its_cases_by_lot():
+    samples = re.compile(r"sampling import .*\b(sample_cases|one_of_each|is_sampled)\b")
+    core = [module for module in MODULES if suites.has_core_tests(module)]
+
+    sampled = [module for module in core if samples.search((ROOT / module).read_text("utf-8"))]
+
+    assert sampled == [], "Leave these modules to the extended suite in tests/core.txt."
+
+
+def test_postgresql_repeats_a_test_in_each_folder_that_uses_both_databases():
+    uses_both = re.compile(r"^def test_\w+\([^)]*\b(database_url|driver)\b", re.MULTILINE)
+    sources = {module: (ROOT / module).read_text("utf-8") for module in MODULES if "/unit/" not in module}
+    folders = {Path(module).parent for module, source in sources.items() if uses_both.search(source)}
+    repeated = {Path(module).parent for module, source in sources.items() if "mark.both_databases" in source}
+
+    assert len(folders) > 20
+    assert folders - repeated == set(), "Mark one journey in each of these folders with `both_databases`."
+
+
+class CollectedTest:
+    """What the plugin reads of a pytest item."""
+
+    def __init__(self, nodeid, *markers):
+        self.nodeid = nodeid
+        self.fixturenames = ["postgres"] if "postgresql" in nodeid else []
+        self.get_closest_marker = markers.count
+
+
+def test_only_unmarked_repeats_of_a_sqlite_run_are_left_out():
+    items = [
+        *(CollectedTest(f"test_plain[{database}-1]") for database in ("sqlite", "postgresql")),
+        *(CollectedTest(f"test_marked[{database}]", "both_databases") for database in ("sqlite", "postgresql")),
+        CollectedTest("test_only_there[postgresql]"),
+    ]
+
+    assert [item.nodeid for item in suites.unchosen_repeats(items)] == ["test_plain[postgresql-1]"]

@@ -53,7 +53,7 @@ def plans() -> dict[str, list[str]]:
 @click.command()
 @click.argument("which", default="")
 @click.option("--seed", type=int, help="Repeat a run; without one a new seed is taken and printed.")
-@click.option("--short", is_flag=True, help="The short forms, as `make test` runs them.")
+@click.option("--short", is_flag=True, help="The short forms, as `make test-extended` runs them.")
 def main(which: str, *, seed: int | None, short: bool) -> None:
     """Run the plans WHICH (R1,R4 …; all without it)."""
     known = plans()

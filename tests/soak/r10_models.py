@@ -2,7 +2,7 @@
 
 The tests of `tests/unit/engine/interpreter` are the plan: block models, inclusive joins and events at random, each step compared with
 an independent interpreter, and run in every way of storing. Here they run anew with a seed that is printed; the short
-form is `make test` itself, which runs them with 500 examples each.
+form is part of the ordinary suites, which run them with fewer examples.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Every shipped task meets the page targets in docs/development/testing.md."""
+"""Every shipped task meets the page targets in docs/recipes/contribute-to-the-task-page.md."""
 
 from __future__ import annotations
 
