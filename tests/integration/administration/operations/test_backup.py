@@ -152,7 +152,6 @@ def test_a_database_in_use_is_refused(installation: Installation, backup: Path) 
     assert before is None or installation.rows() == before
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(
     "what", ["no zip", "other zip", "cut", "flipped", "swapped dump", "extra", "left out", "newer"]
 )

@@ -25,7 +25,6 @@ def begin_again(clockwork: Clockwork, run: Instance, choice: str, to: str = "dra
 
 
 @pytest.mark.both_databases
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("done", [False, True])
 def test_a_clock_goes_on_unchanged_with_the_task_that_begins_again(clockwork: Clockwork, done: bool) -> None:
     run = clockwork.begin()

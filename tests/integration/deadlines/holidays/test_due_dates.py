@@ -22,7 +22,6 @@ def resolve(session: Session, value: object, *, now: str = "2021-03-25T09:00:00+
     return DueDates(areas_of).resolve(session, value, now=moment, variables=variables)
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(
     ("value", "due"),
     [
@@ -57,7 +56,6 @@ def test_the_day_of_now_is_that_of_thailand(session: Session) -> None:
     assert resolve(session, "working-days:1", now="2021-03-22T18:00:00+00:00") == end_of(dt.date(2021, 3, 24))
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(
     "value",
     ["working-days:", "working-days:many", "working-days:2.5", "working-days:99999999", "soon", "", 5, None, []],
@@ -67,7 +65,6 @@ def test_what_is_no_due_date_is_refused_as_the_engine_expects_it(session: Sessio
         resolve(session, value)
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(
     ("start", "end", "late"),
     [

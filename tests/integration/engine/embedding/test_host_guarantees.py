@@ -9,7 +9,6 @@ from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(("written", "attempts"), [("1", 1), ("=2 + 3", 5), (None, 3)])
 def test_work_is_offered_again_as_often_as_its_diagram_says(driver: Driver, written: str | None, attempts: int) -> None:
     engine = driver.engine

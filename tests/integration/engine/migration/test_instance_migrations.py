@@ -49,7 +49,6 @@ def with_moments_of(found: Seen, old: Seen) -> Seen:
 
 
 @pytest.mark.both_databases
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("name", STATES)
 def test_after_a_migration_a_run_is_what_a_run_of_the_new_version_is(driver: Driver, name: str) -> None:
     state = STATES[name]

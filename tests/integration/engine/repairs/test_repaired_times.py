@@ -12,7 +12,6 @@ from tests.support.engine.driver import Driver
 from tests.support.engine.soundness import check_invariants
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(("choice", "days"), [("keep", 5), ("rebase", 5), ("restart", 7)])
 @pytest.mark.parametrize("done", [False, True])
 def test_a_due_date_that_begins_again_is_kept_counted_or_new_and_never_silent(

@@ -26,7 +26,6 @@ from tests.support.engine.element_instances import record_element_instances  # n
 from tests.support.engine.soundness import check_invariants
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("name", [name for name in STATES if name != "event sub-process"])
 def test_a_run_that_is_put_back_is_what_a_run_is_that_first_comes_there(driver: Driver, name: str) -> None:
     driver.deploy(CHILD)
@@ -54,7 +53,6 @@ def test_a_run_that_is_put_back_is_what_a_run_is_that_first_comes_there(driver: 
     check_invariants(driver.engine)
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("name", STATES)
 def test_whatever_a_run_waits_for_can_count_as_done(driver: Driver, name: str) -> None:
     driver.deploy(CHILD)
@@ -75,7 +73,6 @@ def test_whatever_a_run_waits_for_can_count_as_done(driver: Driver, name: str) -
     check_invariants(driver.engine)
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("name", ["sub-process", "one of many", "one by one"])
 def test_a_step_with_all_that_is_in_it_can_count_as_done(driver: Driver, name: str) -> None:
     driver.deploy(old_version(STATES[name], "p"))

@@ -210,7 +210,6 @@ def test_what_is_returned_is_told_with_the_reason(desk: Desk) -> None:
     assert (desk.messages("ann")[-1].facts["reason"], desk.heard("governor")) == ("ขาดบัญชีโครงการ", [])
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("done", [False, True])
 def test_a_repair_tells_those_who_do_not_know(desk: Desk, done: bool) -> None:
     run = desk.begin()

@@ -92,7 +92,6 @@ def play_all_routes(office, process_id):
     return cases
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("process_id", CASES)
 def test_the_routes_pass_every_task_of_the_shipped_diagram(open_office, process_id):
     with open_office(CASES[process_id].office_kind) as office:
