@@ -18,14 +18,17 @@ TEMPLATES = sorted((WEB / "templates").rglob("*.html"))
 LETTER = WEB / "templates" / "notifications" / "letter.html"  # a mail: its programs read styles in the elements only
 
 
-@pytest.mark.parametrize("path", TEMPLATES, ids=lambda path: str(path.relative_to(WEB)))
-def test_templates_hold_no_inline_script_or_style(path: Path) -> None:
-    text = path.read_text("utf-8")
+def test_templates_hold_no_inline_script_or_style() -> None:
+    texts = {path: path.read_text("utf-8") for path in TEMPLATES}
 
-    assert path == LETTER or not re.search(r"\sstyle=", text)
-    assert not re.search(r"\son[a-z]+=", text)
-    assert not re.search(r"<script(?![^>]*\ssrc=)", text)
-    assert "|safe" not in text
+    def templates_with(pattern):
+        return {path for path, text in texts.items() if re.search(pattern, text)}
+
+    assert texts
+    assert templates_with(r"\sstyle=") <= {LETTER}
+    assert templates_with(r"\son[a-z]+=") == set()
+    assert templates_with(r"<script(?![^>]*\ssrc=)") == set()
+    assert templates_with(r"\|safe") == set()
 
 
 def test_every_icon_that_a_page_shows_is_in_the_sprite() -> None:

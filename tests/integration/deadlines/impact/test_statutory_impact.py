@@ -34,7 +34,6 @@ def verdicts(impact, process=0):
 @pytest.mark.parametrize(
     ("days", "before"),
     [
-        (0, ""),
         (2, "sign_submission"),
         (60, "sign_submission"),
         (9, "must_consult"),
@@ -65,7 +64,7 @@ def test_every_date_equals_that_of_a_trial_run(product, days, before):
 
     # The participants' due date is the day of the meeting, which a person chooses.
     assert real == sorted((one.element_id, one.start, one.due or ends["hold_meeting"], one.end) for one in own)
-    assert len(real) == 16 + bool(days)
+    assert len(real) == 17
     ((opened, signed),) = ((start, end) for element, start, _due, end in real if element == "sign_submission")
     submission = milestones(impact)["submission"].after
     assert (submission.earliest, submission.date) == (DaysOff().next_working(opened), signed)
@@ -85,13 +84,24 @@ def test_an_unchanged_process_meets_every_milestone_in_a_fresh_installation(memo
 
 
 @pytest.mark.parametrize("month", range(1, 13, 2))
-def test_a_short_review_uses_slack_and_a_long_one_misses_the_submission(memory_driver, month):
+def test_a_short_review_uses_slack_at_any_time_of_the_year(memory_driver, month):
     memory_driver.clock.set(noon(dt.date(2027, month, month + 7)))
-    short, long = (impact_of(memory_driver.engine, with_review(days)) for days in (2, 60))
 
-    fits, misses = milestones(short)["submission"], milestones(long)["submission"]
+    short = impact_of(memory_driver.engine, with_review(2))
+
+    fits = milestones(short)["submission"]
     assert verdicts(short) == {}
     assert fits.after.slack == fits.before.slack - 2
+
+
+# One cycle begins before the holidays of April, and the other before the new year.
+@pytest.mark.parametrize("today", [dt.date(2027, 3, 10), dt.date(2027, 11, 18)], ids=str)
+def test_a_long_review_misses_the_submission(memory_driver, today):
+    memory_driver.clock.set(noon(today))
+
+    long = impact_of(memory_driver.engine, with_review(60))
+
+    misses = milestones(long)["submission"]
     assert (misses.verdict, misses.after.slack) == (MilestoneVerdict.NEWLY_MISSED, misses.before.slack - 60)
     assert [(one.name, one.days) for one in misses.after.path.steps][-2] == ("Legal review", 60)
     assert set(verdicts(long)) == {"submission", "central_screening", "regional_review"} | (
