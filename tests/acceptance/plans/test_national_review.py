@@ -24,7 +24,7 @@ def decisions(story: Story, unit: str) -> list[tuple[str, str, int | None]]:
         return [(row.body, row.outcome, row.edition_number) for row in found]
 
 
-def test_each_plan_is_told_its_own_outcome(story: Story) -> None:
+def test_each_plan_gets_its_own_outcome_and_a_returned_plan_comes_again_in_a_further_bundle(story: Story) -> None:
     story.open_cycle("TH-50", "TH-52")
     for unit in ("TH-50", "TH-52"):
         story.to_review(unit)
@@ -42,17 +42,6 @@ def test_each_plan_is_told_its_own_outcome(story: Story) -> None:
     with story.engine.reading() as read:
         assert [row.text for row in observations(read.session, "TH-50", only_open=True)] == ["ระบุข้อมูลฐาน"]
     assert decisions(story, "TH-50")[-1] == ("cabinet", "approve_with_observations", 1)
-
-
-def test_a_returned_plan_comes_again_in_a_further_bundle(story: Story) -> None:
-    story.open_cycle("TH-50", "TH-52")
-    for unit in ("TH-50", "TH-52"):
-        story.to_review(unit)
-        story.do("screen", {}, "approve", plan=unit)
-    story.body("regional_review", "agree", TH_52={"decision": "return", "comment": "ปรับเป้าหมาย"})
-    story.body("policy_resolution", "agree")
-    story.body("cabinet_resolution", "approve")
-    story.do("circulate", LETTER)
 
     story.do("correct", {"edition": story.upload("TH-52"), "substance_changed": False}, unit="TH-52")
     story.do("sign_submission", LETTER, "sign", unit="TH-52")
@@ -126,7 +115,6 @@ def test_the_date_that_a_screener_sets_is_that_of_the_province(story: Story) -> 
 
 
 @pytest.mark.parametrize(("answer", "opens"), [("revise", ["correct"]), ("object", []), ("end", [])])
-@pytest.mark.cases_repeat_sql
 def test_a_unit_answers_a_rejection(story: Story, answer: str, opens: list[str]) -> None:
     story.open_cycle("TH-52")
     story.to_review("TH-52")

@@ -208,7 +208,6 @@ def test_the_log_of_messages_does_not_send_a_link_once_more(staffed: StaffedInst
 
 
 @pytest.mark.parametrize("person", ["", "nobody", "admin"])
-@pytest.mark.cases_repeat_sql
 def test_who_cannot_be_invited_is_not(staffed: StaffedInstallation, person: str) -> None:
     answer = staffed.admin().post(LAMPANG, {"who": "ticked", "way": "mail", "person": person}, follow_redirects=True)
 
