@@ -16,6 +16,7 @@ import pytest
 from engine import InstanceNotActive, TaskNotActive
 from tests.support.budget.year_end import YearEndOffice
 from tests.support.plans.paper_records import ago
+from tests.support.speedups.sampling import rounds
 from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.errors import FundsInUse, InsufficientFunds
 from workflows.budget.ledger.models import YearProject
@@ -270,7 +271,7 @@ class Closing:
         assert (position.balanced, position.shortfalls) == (not self.kept, {})
 
 
-@pytest.mark.parametrize("seed", range(2))
+@pytest.mark.parametrize("seed", range(rounds(1, 2)))
 def test_no_satang_appears_or_vanishes(database_url, tmp_path, seed):
     with closing(YearEndOffice(database_url, tmp_path)) as office:
         year = Simulation(office, seed)

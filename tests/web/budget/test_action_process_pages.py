@@ -120,14 +120,12 @@ def test_a_resolution_is_refused_when_the_list_changed_after_its_page_was_opened
     assert [one.edition_hash for one in office.rows(Decision)] == [shown]
 
 
-@pytest.mark.parametrize(
-    ("step", "person"), [("propose", "agency"), ("sign_submission", "governor"), ("end", "planner")]
-)
-def test_the_overview_links_only_to_pages_that_open(office, step, person):
+def test_the_overview_links_only_to_pages_that_open(office):
     office.open_action_plan()
-    office.play_to(step)
-    browser = office.browser(person)
-    (main,) = html.fromstring(browser.get(f"/plans/{office.key}").text).xpath("//main")
-    assert "รับฟังความคิดเห็น" not in main.text_content()
-    links = {link.partition("#")[0] for link in main.xpath(".//a/@href") if link.startswith("/")}
-    assert {link: status for link in links if (status := browser.get(link).status_code) >= 400} == {}
+    for step, person in (("propose", "agency"), ("sign_submission", "governor"), ("end", "planner")):
+        office.play_to(step)
+        browser = office.browser(person)
+        (main,) = html.fromstring(browser.get(f"/plans/{office.key}").text).xpath("//main")
+        assert "รับฟังความคิดเห็น" not in main.text_content(), step
+        links = {link.partition("#")[0] for link in main.xpath(".//a/@href") if link.startswith("/")}
+        assert {link: status for link in links if (status := browser.get(link).status_code) >= 400} == {}, step

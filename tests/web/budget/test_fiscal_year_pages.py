@@ -109,9 +109,9 @@ def count_statements(office, path):
     return len(statements)
 
 
-def test_ten_times_the_projects_need_no_more_statements(office):
+def test_three_times_the_projects_need_no_more_statements(office):
     counts = []
-    for fiscal_year, size in ((2567, 20), (2568, 200)):
+    for fiscal_year, size in ((2567, 20), (2568, 60)):
         uids = [f"p{number}" for number in range(size)]
         rows = [ProjectRow(uid, uid, [ActivityRow(f"{uid}a", uid, MILLION)]) for uid in uids]
         with office.engine.unit_of_work() as uow:

@@ -112,7 +112,8 @@ def test_the_sheet_is_one_page(sqlite_url, tmp_path, name):
         governor = office.browser("governor")
         pdf = governor.get(find(governor, "string(//main//a[@data-busy]/@href)")).data
     assert len(re.findall(rb"/Type\s*/Page\b", pdf)) == 1
-    assert all(bare(text) in bare_text_of(pdf) for text in ("140.00", "3จาก76", "30จาก40", "1จาก5"))
+    printed = bare_text_of(pdf)
+    assert all(bare(text) in printed for text in ("140.00", "3จาก76", "30จาก40", "1จาก5"))
 
 
 def test_a_task_of_another_year_names_it_and_the_sheet_is_an_image(office):

@@ -232,7 +232,8 @@ def compare(year, budget):
     return outputs
 
 
-@pytest.mark.parametrize("seed", range(25 if IN_FULL else 3))
+# The first two seeds between them take figures from reports, from a statement and from both.
+@pytest.mark.parametrize("seed", range(25 if IN_FULL else 2))
 def test_all_outputs_agree_throughout_a_random_year(sqlite_url, tmp_path, seed):
     with closing(RandomYear(sqlite_url, tmp_path, seed)) as year:
         budget = total(year.activities).total()
