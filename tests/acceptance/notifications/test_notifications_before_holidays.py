@@ -76,7 +76,7 @@ def test_who_hears_of_new_tasks_around_days_off(week: Week) -> None:
     at_once = week.letters(at(10, "17:00"), every=minutes)
     afterwards = week.letters(at(10, "20:30"), every=minutes)
     product.act(f"{cycle}/TH-50", "work_plan", plan)
-    days_off = week.letters(at(16, "08:00"))
+    days_off = week.letters(at(16, "08:00"), every=dt.timedelta(hours=4))
     back_at_work = week.letters(at(16, "09:00"), every=minutes)
 
     planner = product.holder(LAMPANG).actor.id

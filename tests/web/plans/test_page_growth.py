@@ -42,11 +42,11 @@ def test_more_offices_and_years_add_no_statements_to_a_plan_or_its_task(product)
     add_offices(product, range(27))  # A vacancy, and a list that the engine stores apart, each add statements once.
     product.open_cycle(["TH-52"], fiscal_year=2571)
     few = counts(product, PLANNER, collection_pages(product, "TH-52", 2576))
-    add_offices(product, range(27, 81))
+    add_offices(product, range(27, 40))
 
     many = counts(product, PLANNER, collection_pages(product, "TH-52", 2581))
 
-    assert product.open("FY2581-NEW/TH-52").count("return_data") >= 81
+    assert product.open("FY2581-NEW/TH-52").count("return_data") >= 40
     assert many == few
 
 

@@ -99,7 +99,7 @@ def upload_book(product, version):
         attach_file(uow, LAMPANG, stored, name="แผน.pdf", role=FileRole.PLAN)
 
 
-def test_each_loss_needs_its_own_reason_and_a_restored_effect_needs_none(hearing):
+def test_each_loss_needs_its_own_reason_and_a_restored_effect_needs_none(hearing, monkeypatch):
     group = promise(hearing)
     resolve(hearing, "return")
     with pytest.raises(EffectsLost):
@@ -114,6 +114,12 @@ def test_each_loss_needs_its_own_reason_and_a_restored_effect_needs_none(hearing
     assert (status(hearing).reason, status(hearing).lines[0][1:]) == (WHY, ("10,800,000 บาท", "2,000,000 บาท"))
     with pytest.raises(LossChanged):
         explain(hearing, group, 3, "เหตุผลอื่น")
+
+    # The public report does not read editions again that are too large to cache.
+    with monkeypatch.context() as uncached:
+        uncached.setattr("workflows.plans.content.public_editions._contents", Cache(0))
+        uncached.delattr("workflows.plans.content.public_editions.content_from_file")
+        assert WHY in public_page_text(hearing, REPORT)
 
     resolve(hearing, "return")
     set_budget(hearing, PROMISED)
@@ -309,19 +315,6 @@ def test_deciders_get_one_note_when_the_cited_book_is_replaced(hearing):
     assert notes("sign_submission") == ["note"]
     sign(hearing)
     assert notes("screen", CYCLE) == ["note"]
-
-
-def test_the_report_does_not_read_editions_again_that_are_too_large_to_cache(hearing, monkeypatch):
-    group = promise(hearing)
-    resolve(hearing, "return")
-    set_budget(hearing, BEFORE)
-    explain(hearing, group, 3)
-    submit(hearing, 3)
-
-    monkeypatch.setattr("workflows.plans.content.public_editions._contents", Cache(0))
-    monkeypatch.delattr("workflows.plans.content.public_editions.content_from_file")
-
-    assert WHY in public_page_text(hearing, REPORT)
 
 
 def test_pages_and_report_files_say_the_same_in_thai(hearing):

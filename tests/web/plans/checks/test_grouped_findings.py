@@ -39,7 +39,8 @@ def _redirected(old: str, new: str) -> bytes:
     return etree.tostring(root)
 
 
-@pytest.mark.parametrize("process", [PLAN, "cluster-plan", "consultation", "national-review", "planning-cycle"])
+# The cluster plan is left out because its diagram has the same structures as the provincial plan.
+@pytest.mark.parametrize("process", [PLAN, "consultation", "national-review", "planning-cycle"])
 def test_one_deletion_gives_at_most_one_finding(shared_product: Product, process: str) -> None:
     diagram, chance = bundle(process)[f"{process}.bpmn"], random.Random(44)
     sample = [one for ids in deletable(diagram) for one in chance.sample(ids, 3)]

@@ -19,7 +19,6 @@ from tests.support.plans.plan_pages import A_PDF
 from tests.support.plans.reviewing_bodies import SAME_MEETING, ReviewStory, fields_of
 from tests.support.plans.signing_files import SIGN, before_the_button, decided, refusal
 from tests.support.product import Product
-from tests.support.speedups.sampling import sample_cases
 from workflows.plans import commands
 from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, planner_group_of
 from workflows.plans.errors import EditionFrozen
@@ -28,7 +27,6 @@ from workflows.plans.models import Decision
 
 BOOK = "แผน.pdf"
 APPROVE = reviewing_bodies.MEETING | {"v:outcome": "approve"}
-UNITS = sample_cases(["TH-52", "NU1"], "stations", every=2)  # in short the cluster: a browser carries a province
 
 
 class Way:
@@ -126,7 +124,8 @@ def way(sqlite_url: str, tmp_path: Path, unit: str) -> Iterator[Way]:
     product.close()
 
 
-@pytest.mark.parametrize("unit", UNITS)
+# The cluster is enough here, because a browser test takes a province through the same steps.
+@pytest.mark.parametrize("unit", ["NU1"])
 def test_nothing_is_exchanged_at_any_station_and_each_decision_names_what_was_seen(way: Way, unit: str) -> None:
     story = way.story
     way.add()
@@ -142,8 +141,7 @@ def test_nothing_is_exchanged_at_any_station_and_each_decision_names_what_was_se
     _goes_again(way, "amend", 2, "ใช้ฉบับใหม่")
     story.do("committee_resolution", MEETING, "approve", unit=unit)
     unexplained = story.send(way.task("sign_submission"), SIGN | {"v:comment": ""})
-    mark = "กจ" if unit == "NU1" else "จ"
-    lacks = f"ยังขาด: แบบ {mark}.1 และแบบ {mark}.1-1{'' if unit == 'NU1' else ', รายงานผลการสำรวจ'} "
+    lacks = "ยังขาด: แบบ กจ.1 และแบบ กจ.1-1 "
     assert lacks in refusal(unexplained)
     assert lacks in before_the_button(unexplained)
     way.station("sign_submission", 3, SIGN)
@@ -173,7 +171,19 @@ def _goes_again(way: Way, element: str, returned: int, why: str) -> None:
     assert why not in words_at(way.writer.get(f"/plans/{way.key}"), "//*[@data-concerns]")
 
 
-@pytest.mark.parametrize("unit", UNITS)
+@pytest.mark.parametrize("unit", ["TH-52"])
+def test_a_province_also_needs_its_survey_report_or_a_reason_at_the_signature(way: Way, unit: str) -> None:
+    way.add()
+    way.story.do("draft", {"edition": 1, "substance_changed": False}, unit=unit)
+    way.story.do("committee_resolution", MEETING, "approve", unit=unit)
+
+    unexplained = way.story.send(way.task("sign_submission"), SIGN | {"v:comment": ""})
+
+    for text in (refusal(unexplained), before_the_button(unexplained)):
+        assert re.search("ยังขาด: แบบ จ.1 และแบบ จ.1-1, (รายงานการประชุม, )?รายงานผลการสำรวจ", text), text
+
+
+@pytest.mark.parametrize("unit", ["TH-52", "NU1"])
 def test_two_plan_books_are_pointed_out_at_the_upload_and_to_all_who_decide(way: Way, unit: str) -> None:
     story, both = way.story, f"เล่มแผนมากกว่าหนึ่งไฟล์: {BOOK}, แผนใหม่.pdf"
     assert "เล่มแผนมากกว่า" not in way.add()
@@ -187,7 +197,7 @@ def test_two_plan_books_are_pointed_out_at_the_upload_and_to_all_who_decide(way:
         assert not typed or story.send(task, typed).status_code == 303
 
 
-@pytest.mark.parametrize("unit", UNITS)
+@pytest.mark.parametrize("unit", ["TH-52", "NU1"])
 def test_nobody_approves_a_working_copy_whose_draft_an_administrator_has_skipped(way: Way, unit: str) -> None:
     story, run = way.story, way.task("draft").instance_id
     way.add()

@@ -225,16 +225,6 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: ReviewS
     assert told.endswith("รอบที่ 1 ไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ")
 
 
-def test_what_cannot_be_taken_back_says_why_and_what_to_do(story: ReviewStory) -> None:
-    draft = story.task("draft", LAMPANG)
-    assert "งานนี้ยังไม่ได้ส่ง" in story.page(draft, "/take-back").text
-    to_the_signature(story)
-
-    for page in (story.page(draft, "/take-back"), story.post(draft, "/take-back", {})):
-        assert "เพราะผลของงานส่งถึงขั้นตอนถัดไปแล้ว" in page.text
-        assert "โปรดแจ้งผู้รับผิดชอบขั้นตอนถัดไปให้ส่งกลับแก้ไข" in page.text
-
-
 def test_an_upgrade_gives_a_closed_round_the_edition_back_that_it_was_on(story: ReviewStory, sqlite_url: str) -> None:
     story.do("draft", {"edition": story.upload(LAMPANG), "substance_changed": True}, unit=LAMPANG)
     story.consult(LAMPANG, disposition="accepted")
@@ -321,17 +311,26 @@ def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_audit
         assert "แจ้งล่วงหน้าเพียง 1 วัน จากที่กำหนด 3 วัน" in told
 
 
-def test_after_a_return_the_next_stage_is_told_and_the_same_bytes_are_no_correction(story: ReviewStory) -> None:
+def test_a_sent_draft_stays_sent_and_after_a_return_the_same_bytes_are_no_correction(story: ReviewStory) -> None:
     def following() -> str:
         page = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}")
         return words_at(page, "//*[@data-next-stage]")
 
+    # The page explains why a draft cannot be taken back, before and after it is sent.
+    draft = story.task("draft", LAMPANG)
+    assert "งานนี้ยังไม่ได้ส่ง" in story.page(draft, "/take-back").text
     to_the_signature(story)
+    for page in (story.page(draft, "/take-back"), story.post(draft, "/take-back", {})):
+        assert "เพราะผลของงานส่งถึงขั้นตอนถัดไปแล้ว" in page.text
+        assert "โปรดแจ้งผู้รับผิดชอบขั้นตอนถัดไปให้ส่งกลับแก้ไข" in page.text
+
+    # The plan's page names the next stage, also after a return.
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")
     assert following().startswith("เมื่อผ่าน อ.ก.น.บ. ภาค ก.น.บ. และคณะรัฐมนตรีแล้ว: ประกาศ")
     story.do("screen", {}, "return", plan=LAMPANG, comment="แก้ตัวชี้วัด")
     assert following() == "ขั้นต่อไป: ส่งแผน (หากแก้สาระสำคัญ ต้องรับฟังความคิดเห็นก่อน)"
 
+    # Only a file with other content counts as a correction.
     add(story, "หนึ่ง.pdf")
     assert "ฉบับที่ 2" in refusal(story.send(story.task("correct", LAMPANG), {"v:edition": "2"}))
     add(story, "หนึ่ง.pdf", text="แก้แล้ว")

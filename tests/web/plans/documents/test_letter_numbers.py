@@ -31,30 +31,32 @@ def number_form(browser, plan, kind):
 
 
 @pytest.mark.both_databases
-@pytest.mark.parametrize("kind", ["invitation", "submission"])
-def test_the_number_reaches_the_letter_the_plan_and_the_audit_report(product, plan, kind):
+def test_the_number_reaches_the_letter_the_plan_and_the_audit_report(product, plan):
     planner, auditor = product.browser(PLANNER), product.browser("demo-th-auditor")
 
-    def letter():
+    def letter(kind):
         with planner.get(f"{plan}/letters/{kind}.docx") as response:
             return docx_text(response.data)
 
-    assert "ลงนามทางอิเล็กทรอนิกส์" in letter()
     assert "data-unnumbered" in planner.get(plan).text
     (report,) = html.fromstring(auditor.get(plan).text).xpath("//main//a[contains(@href, 'audit')]/@href")
     alarms = auditor.get(report).text.count("notice-late")
     search_indexer(product.engine).run_due()
 
-    assert number_form(planner, plan, kind)("ลพ 0017.2/4321").status_code == 303
+    for kind, serial, in_thai in (("invitation", "4321", "๔๓๒๑"), ("submission", "8765", "๘๗๖๕")):
+        number = f"ลพ 0017.2/{serial}"
+        assert "ลงนามทางอิเล็กทรอนิกส์" in letter(kind)
 
-    assert "๐๐๑๗.๒/๔๓๒๑" in letter()
-    assert "ลพ 0017.2/4321" in planner.get(f"{plan}?tab=all").text
-    assert ("data-unnumbered" in planner.get(plan).text) == (kind == "invitation")
-    audited = auditor.get(report).text
-    assert "ลพ 0017.2/4321" in audited
-    assert audited.count("notice-late") == alarms
-    search_indexer(product.engine).run_due()
-    assert f"{plan}/letters" in planner.get("/search?q=4321&group=letters").text
+        assert number_form(planner, plan, kind)(number).status_code == 303
+
+        assert f"๐๐๑๗.๒/{in_thai}" in letter(kind)
+        assert number in planner.get(f"{plan}?tab=all").text
+        assert ("data-unnumbered" in planner.get(plan).text) == (kind == "invitation")
+        audited = auditor.get(report).text
+        assert number in audited
+        assert audited.count("notice-late") == alarms
+        search_indexer(product.engine).run_due()
+        assert f"{plan}/letters" in planner.get(f"/search?q={serial}&group=letters").text
 
 
 def test_an_older_page_does_not_replace_a_letters_number(product, plan):
@@ -65,6 +67,8 @@ def test_an_older_page_does_not_replace_a_letters_number(product, plan):
     refused = html.fromstring(send("ลพ 1/22").text)
 
     assert refused.xpath("//input[@aria-invalid]/@value") == ["ลพ 1/22"]
-    assert "ลพ 1/11" in planner.get(plan).text
+    overview = planner.get(plan).text
+    assert "ลพ 1/11" in overview
+    assert "data-unnumbered" not in overview, "the invitation needs no number once the plan is submitted"
     number_form(planner, plan, "submission")("ลพ 1/22")
     assert "ลพ 1/22" in planner.get(plan).text

@@ -222,9 +222,10 @@ def test_the_command_supersedes_only_when_asked_and_reports_unread_money(cli, tm
     assert "registration_supersedes" in by_command(cli, supersedes=KEY).stderr
 
 
-@pytest.mark.parametrize(
-    ("option", "value", "message"),
-    [
+def test_the_command_names_the_wrong_option(product, cli):
+    with product.engine.unit_of_work() as uow:
+        set_served_unit(uow.session, "TH-52", actor=SYSTEM, now=uow.now)
+    for option, value, message in (
         ("approved_on", "2565-04-05", "Write 2022-04-05"),
         ("approved_on", "2022-02-30", "ISO date"),
         ("approved_on", "2099-01-01", "registration_future"),
@@ -234,16 +235,12 @@ def test_the_command_supersedes_only_when_asked_and_reports_unread_money(cli, tm
         ("letter", " ", "registration_letter"),
         ("unit", "TH-55", "registration_unit"),
         ("book", __file__, "file_refused"),
-    ],
-)
-def test_the_command_names_the_wrong_option(product, cli, option, value, message):
-    with product.engine.unit_of_work() as uow:
-        set_served_unit(uow.session, "TH-52", actor=SYSTEM, now=uow.now)
-    refused = by_command(cli, **{option: value})
-    assert refused.exit_code
-    assert f"--{option.replace('_', '-')}" in refused.stderr
-    assert message in refused.stderr
-    assert plan_keys(product) == []
+    ):
+        refused = by_command(cli, **{option: value})
+        assert refused.exit_code, message
+        assert f"--{option.replace('_', '-')}" in refused.stderr
+        assert message in refused.stderr
+        assert plan_keys(product) == [], message
 
 
 @pytest.mark.parametrize("text", ["พ.ศ. ๒๕๖๖ – ๒๕๗๐", "2566-70", "2566 ถึง 2570", "2023-2027", "ค.ศ. 2023-27"])
