@@ -66,7 +66,6 @@ def test_a_code_counts_in_its_half_minute_and_the_ones_beside_it(office: Account
     assert submit_two_factor_code(submit_password(office), office.code(authenticator, steps=steps)) == status
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("steps", [0, -1, 1])
 def test_a_code_counts_once_and_so_do_all_before_it(office: Accounts, steps: int) -> None:
     authenticator = office.give_factor()
@@ -109,7 +108,6 @@ def test_what_is_no_code_is_refused_calmly(office: Accounts, code: str) -> None:
     assert submit_two_factor_code(submit_password(office), code) == 422
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("form", ["{0}{1}", "{0} {1}", " {0}-{1} ", "thai"])
 def test_a_code_may_be_typed_as_people_write_it(office: Accounts, form: str) -> None:
     code = office.code(office.give_factor())
@@ -224,7 +222,6 @@ def test_a_wrong_first_code_shows_the_same_picture_again(office: Accounts) -> No
     assert key[1] in again.text
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("secret", ["", "x", SECRET, "A" * 80])
 def test_a_secret_that_the_page_did_not_make_is_not_taken(office: Accounts, secret: str) -> None:
     browser = office.sign_in()

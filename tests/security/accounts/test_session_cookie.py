@@ -21,7 +21,6 @@ def flags(office: Accounts, app=None, **request: str) -> tuple[str, SimpleCookie
     return header.split("=")[0], SimpleCookie(header)
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(
     ("settings", "request_", "name", "secure"),
     [
@@ -49,7 +48,6 @@ def test_an_answer_to_an_older_request_brings_no_older_token_back(office: Accoun
     assert "Set-Cookie" not in browser.get("/tasks").headers
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("length", [10, 3_000])
 def test_cookies_are_signed_as_flask_signs_them(office: Accounts, length: int) -> None:
     app = office.another_process()
@@ -103,19 +101,16 @@ TRICKS = [
 ]
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("trick", TRICKS)
 def test_signing_in_leads_to_pages_of_this_site_only(office: Accounts, trick: str) -> None:
     assert attempt_sign_in(office.visitor(), "somchai", next=trick).location == "/"
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("path", ["/tasks?tab=done&q=แผน", "/plans", "/sessions", "/tasks/1"])
 def test_signing_in_leads_back_to_the_page_that_was_wanted(office: Accounts, path: str) -> None:
     assert attempt_sign_in(office.visitor(), "somchai", next=path).location.startswith(path.split("?", maxsplit=1)[0])
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("trick", ["//evil.example", "https://evil.example", "/\\evil.example"])
 def test_small_choices_lead_nowhere_else_either(office: Accounts, trick: str) -> None:
     browser = office.sign_in()

@@ -71,7 +71,6 @@ def test_acting_in_another_position_changes_the_token(office: Accounts) -> None:
     assert len(office.sessions("pim")) == 1
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("value", ["", "x", "a.b.c", "eyJfdXNlcl9pZCI6IjEifQ.aaaa.bbbb", "é", "%00", "." * 4_000])
 def test_a_made_up_cookie_is_a_visitor(office: Accounts, value: str) -> None:
     answer = office.visitor().get("/tasks", headers={"Cookie": f"saanphaen={value}"})
@@ -164,7 +163,6 @@ def test_a_password_is_changed_only_by_who_knows_it_and_only_for_a_good_one(
     assert attempt_sign_in(office.visitor(), "somchai").status_code == 303
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(("idle", "minutes", "open_"), [(90, 89, True), (90, 90, False), (5, 4, True), (5, 5, False)])
 def test_an_unused_session_ends_by_the_clock(office: Accounts, idle: int, minutes: int, open_: bool) -> None:
     office.configure(session_idle=dt.timedelta(minutes=idle))

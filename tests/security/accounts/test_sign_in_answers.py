@@ -62,7 +62,6 @@ def test_every_refusal_is_the_same_answer_for_the_same_work(office: Accounts, ki
     assert len(office.hasher.verified) == 1
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(
     "kind", ["wrong password", "unknown name", "disabled", "disabled, right password", "no password"]
 )

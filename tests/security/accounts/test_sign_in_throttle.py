@@ -39,7 +39,6 @@ def fail(office: Accounts, login: str = "somchai", *, times: int = 1, address: s
 # -- guessing is slow -------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("most", [1, 3, 8])
 def test_after_so_many_failures_even_the_right_password_must_wait(office: Accounts, most: int) -> None:
     office.configure(sign_in_failures=most)
@@ -80,7 +79,6 @@ def test_failures_are_forgiven_with_time_and_by_success(office: Accounts) -> Non
     assert fail(office, times=8) == [422] * 8
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("name", ["somchai", "SOMCHAI", " somchai ", "Somchai\u200b", "som\x07chai"])
 def test_another_spelling_of_a_name_is_the_same_name(office: Accounts, name: str) -> None:
     fail(office, times=8)
@@ -103,7 +101,6 @@ def test_a_known_address_is_no_licence_to_guess(office: Accounts) -> None:
     assert fail(office, times=9, address=HERE) == [422] * 8 + [429]
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("most", [5, 20])
 def test_one_address_that_tries_many_names_must_wait_and_others_need_not(office: Accounts, most: int) -> None:
     office.configure(sign_in_failures_address=most)
@@ -137,7 +134,6 @@ def test_an_own_account_helps_nobody_to_guess_at_others(office: Accounts) -> Non
     assert answers[-1] == 429
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(
     ("one", "other", "same"),
     [
@@ -158,7 +154,6 @@ def test_of_ipv6_a_subscribers_network_is_one_address(office: Accounts, one: str
     assert attempt_sign_in(office.visitor(other), "pim").status_code == (429 if same else 303)
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(
     ("proxies", "header", "counted"),
     [
@@ -221,7 +216,6 @@ def test_of_many_guesses_at_once_no_more_are_compared_than_may_be(office: Accoun
     assert len(office.hasher.verified) == 8
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("limits", [{}, {"sign_in_failures": 0, "sign_in_failures_address": 0}])
 @pytest.mark.parametrize("behind", [dt.timedelta(milliseconds=1), dt.timedelta(seconds=3)])
 def test_who_signs_in_a_moment_after_a_colleague_by_an_earlier_clock_is_let_in(
@@ -233,7 +227,6 @@ def test_who_signs_in_a_moment_after_a_colleague_by_an_earlier_clock_is_let_in(
         office.clock.advance(seconds=-behind.total_seconds())
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("behind", [1, 3])
 def test_an_earlier_clock_lets_nobody_guess_sooner(office: Accounts, behind: int) -> None:
     fail(office, times=8)
@@ -285,7 +278,6 @@ def test_administrators_let_an_address_try_again(office: Accounts) -> None:
     assert attempt_sign_in(office.visitor(ELSEWHERE), "somchai").status_code == 303
 
 
-@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("path", ["/users", "/users/1", "/users/waiting/clear", "/users/1/waiting/clear"])
 def test_nobody_else_sees_who_must_wait(office: Accounts, path: str) -> None:
     browser = office.sign_in("pim")
