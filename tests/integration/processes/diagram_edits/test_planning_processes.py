@@ -9,7 +9,7 @@ import pytest
 
 from tests.support.processes.diagram_edits import APPROVAL, edits_of, is_accepted
 from tests.support.processes.planning_cases import CLUSTER, LATECOMER, NATION, NEIGHBOUR, PROVINCE, PlanningCase, Route
-from tests.support.speedups.sampling import sample_cases
+from tests.support.speedups.sampling import IN_FULL, sample_cases
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.organization.bodies import DecisionBody
 from workflows.plans.editions.lifecycle import committee_of, signer_of
@@ -137,6 +137,8 @@ OTHER_ROUTES = {
     "action-cycle": {"action joined": "joined_plans"},
 }
 """The steps that the usual route of their process does not pass or does not put to use, by the route that does."""
+UNEDITED_ROUTES = ("unchanged", "silent agency", "cluster returned", "national returned", "action returned")
+"""The shortest route, a late answer, and a return in each other kind of review. The sweep of edits plays the rest."""
 EDITS = [edit for process_id in PLANNING_CYCLE_PROCESSES for edit in edits_of(process_id)]
 _NATIONAL_STEPS = {
     DecisionBody.CENTRAL_TEAM: ("screen",),
@@ -157,7 +159,7 @@ def open_case(folder, route):
     return closing(PlanningCase(f"sqlite:///{database}", folder, ROUTES[route]))
 
 
-@pytest.mark.parametrize("route", sample_cases(ROUTES, "planning routes", every=5))
+@pytest.mark.parametrize("route", ROUTES if IN_FULL else UNEDITED_ROUTES)
 def test_a_route_passes_the_steps_that_are_edited_on_it(tmp_path, route):
     with open_case(tmp_path, route) as case:
         case.run()
