@@ -1,4 +1,8 @@
-"""Fixtures that give each test its own copy of a released SQLite or PostgreSQL database."""
+"""Fixtures that give each test its own copy of a released SQLite or PostgreSQL database.
+
+Every run upgrades and checks each PostgreSQL dump, and converts rows in every table of each release there. The long
+stories run on PostgreSQL for the first release only, because its upgrade passes through all migrations.
+"""
 
 from __future__ import annotations
 
@@ -40,7 +44,7 @@ def on_both_databases(versions: list[str]) -> Callable[[Any], Any]:
     """Run a test that takes `released` for these versions, on SQLite and on PostgreSQL in every run."""
     databases = pytest.mark.parametrize("released", ["sqlite", "postgresql"], indirect=True)
     releases = pytest.mark.parametrize("release", versions, indirect=True)
-    return lambda test: releases(databases(test))
+    return lambda test: pytest.mark.both_databases(releases(databases(test)))
 
 
 @dataclass(frozen=True)
@@ -96,6 +100,6 @@ def released(request: pytest.FixtureRequest, release: Path) -> Released:
 
 @pytest.fixture(params=LONG_STORIES, ids="-".join)
 def long_released(request: pytest.FixtureRequest) -> Released:
-    """The same for what takes long; in short, PostgreSQL has the first release, and SQLite the others."""
+    """The same for long tests. By default, PostgreSQL runs the first release, and SQLite runs the others."""
     kind, version = request.param
     return Released(RELEASES / version, kind, request)

@@ -37,6 +37,7 @@ def database(database_url):
     opened.dispose()
 
 
+@pytest.mark.both_databases
 def test_an_older_engine_only_database_is_upgraded_and_then_extended(database, database_url):
     full = schema(database)
     downgrade(database, "base")

@@ -24,7 +24,7 @@ from engine.codec import dumps, loads
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 from tests.support.speedups.sampling import rounds
-from tests.upgrades.conftest import Released
+from tests.upgrades.conftest import Released, early_releases
 from tests.upgrades.story import Stage
 
 pytestmark = pytest.mark.usefixtures("warm_starts")
@@ -104,6 +104,7 @@ def test_a_set_up_that_is_killed_leaves_nothing_and_is_started_again(empty_url: 
     database.dispose()
 
 
+@early_releases  # Their upgrades include every migration that a later release needs.
 def test_an_upgrade_that_is_killed_leaves_the_release_and_is_started_again(long_released: Released) -> None:
     told = long_released.manifest["waits"]
     old = long_released.manifest["revision"]

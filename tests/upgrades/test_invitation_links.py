@@ -2,6 +2,7 @@
 
 import datetime as dt
 
+import pytest
 from sqlalchemy import text
 from sqlalchemy.orm import Session
 
@@ -12,6 +13,7 @@ from workflows.participation.invitations.links import find_link, link_code
 from workflows.participation.invitations.models import PersonalLink
 
 
+@pytest.mark.both_databases
 def test_each_existing_invitation_gets_its_own_link(database_url, request):
     database = open_database(database_url)
     request.addfinalizer(database.dispose)

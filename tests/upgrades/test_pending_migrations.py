@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from contextlib import closing
 
+import pytest
+
 from engine import BatchedMigrations, MigrationState, Ports, ProcessEngine, open_database
 from engine.store import schema
 from tests.support.engine.bpmn import process
@@ -11,6 +13,7 @@ from tests.support.engine.bpmn import process
 WITHOUT_PROMISES = "20261231_1021"
 
 
+@pytest.mark.both_databases
 def test_a_pending_batch_still_runs_and_a_downgrade_leaves_readable_results(database_url):
     ports = Ports(duties=(BatchedMigrations(),))
     with closing(ProcessEngine.open(database_url, ports=ports)) as engine:

@@ -15,9 +15,8 @@ from tests.upgrades.conftest import (
     BRIEF,
     BRIEF_ON_SQLITE,
     EARLY,
+    IN_DEPTH,
     LONG_STORIES,
-    ON_POSTGRESQL,
-    ON_SQLITE,
     VERSIONS,
     Released,
     on_both_databases,
@@ -60,6 +59,7 @@ def _is_refused_until_it_is_upgraded(released: Released, url: str) -> None:
     assert _revision(url) == head_revision()
 
 
+@pytest.mark.both_databases
 def test_once_upgraded_every_wait_stands_where_it_stood_and_everything_runs_to_its_end(released: Released) -> None:
     _finish_waits(released)
 
@@ -109,6 +109,21 @@ def test_a_planning_year_goes_on_from_its_middle_to_its_end(long_released: Relea
         assert {"data-request", "invitation", "minutes", "submission", "announcement"} <= letters_of_all(engine).keys()
 
 
+@pytest.mark.parametrize(
+    "long_released",
+    [("postgresql", version) for version in VERSIONS if version != "0.1.0"],  # The test above covers the first release.
+    indirect=True,
+    ids="-".join,
+)
+def test_an_upgrade_on_postgresql_keeps_the_state_of_a_planning_year(long_released: Released) -> None:
+    url = long_released.load("planning")
+
+    upgrade_schema(url)
+
+    assert planning.standing(url) == long_released.manifest["planning"]["stands"]
+    assert planning.unfounded(url) == []
+
+
 def test_a_database_goes_down_to_its_release_and_up_again(long_released: Released) -> None:
     told = long_released.manifest["waits"]
     url = long_released.load("waits")
@@ -128,7 +143,14 @@ def test_a_database_goes_down_to_its_release_and_up_again(long_released: Release
         stage.close()
 
 
-@pytest.mark.parametrize("long_released", ON_SQLITE + BRIEF_ON_SQLITE + ON_POSTGRESQL, indirect=True, ids="-".join)
+@pytest.mark.both_databases
+@pytest.mark.parametrize(
+    "long_released",
+    # A migration finds rows to convert only in a release that has its tables, so PostgreSQL runs these releases too.
+    [(kind, version) for kind in ("sqlite", "postgresql") for version in IN_DEPTH] + BRIEF_ON_SQLITE,
+    indirect=True,
+    ids="-".join,
+)
 def test_whatever_people_have_written_survives_the_way_up_and_down(long_released: Released) -> None:
     url = long_released.load("planning")
     tables = filling.fill(url, "old")

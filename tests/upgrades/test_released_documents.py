@@ -24,7 +24,7 @@ from workflows.participation.opinions.errors import EffectsLost
 WITH_DOCUMENTS = [version for version in IN_DEPTH if (RELEASES / version / documents.EXPECTED).exists()]
 
 
-@pytest.mark.parametrize("release", WITH_DOCUMENTS, indirect=True)
+@on_both_databases(WITH_DOCUMENTS)
 def test_documents_open_whole_after_an_upgrade_and_the_plan_goes_on(released, tmp_path):
     _open_documents_and_sign(released, tmp_path)
 

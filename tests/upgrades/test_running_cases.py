@@ -15,7 +15,7 @@ from tests.support.processes.customising import in_force
 from tests.upgrades import office as work
 from tests.upgrades import planning
 from tests.upgrades.cases import EDITS, processes_without_case, waits_at
-from tests.upgrades.conftest import BRIEF, BRIEF_ON_SQLITE, MANIFESTS, WITH_CASES, on_both_databases
+from tests.upgrades.conftest import BRIEF, MANIFESTS, WITH_CASES, on_both_databases
 from tests.upgrades.office import ACTION_PLAN, COMMENT, MEETING_STEPS, PARTNERSHIP_STEPS, PLAN, UNIT, play
 from workflows.budget.action_plans.ministries.models import Objection
 from workflows.budget.evaluation.models import Evaluation
@@ -223,6 +223,7 @@ PLANS = (
     "action-cycle",
     "action-plan",
 )
+COMMITMENTS = ("partner-commitment",)
 FINISHERS = {
     PLANS: finish_plans,
     ("agency-objection",): finish_objection,
@@ -231,7 +232,7 @@ FINISHERS = {
     ("data-update",): finish_data_update,
     ("follow-up-year",): finish_year,
     ("opinion-answers",): finish_answers,
-    ("partner-commitment",): finish_commitment,
+    COMMITMENTS: finish_commitment,
     ("partnership",): finish_partnership,
     ("plan-part",): finish_plan_part,
     ("plan-registration",): check_registration,
@@ -274,23 +275,25 @@ def _newest_version(engine, process):
         return read.deployments.latest(process).version
 
 
-@with_cases
-@pytest.mark.parametrize("migrated", [False, True], ids=["released-diagram", "migrated"])
-@pytest.mark.parametrize("processes", FINISHERS, ids=lambda processes: processes[0])
-def test_every_case_ends_with_the_right_record(released, processes, migrated):
-    cases = [case for case in released.cases("cases") if case.process in processes]
+def keep_released_diagrams(engine, _instance_ids):
+    """Upgrade the shipped processes, and leave the instances on their versions."""
+    deploy_definitions(engine)
+
+
+def finish_cases(released, cases, groups, prepare):
+    """Finish the cases in one copy of the database, in the order of their groups in `groups`."""
     with released.office("cases") as office:
         engine = office.engine
         assert [waits_at(engine, case.instance_id) for case in cases] == [case.waits_at for case in cases]
-        if migrated:
-            migrate_to_newest(engine, [case.instance_id for case in cases if case.state == "active"])
-        else:
-            deploy_definitions(engine)
+        prepare(engine, [case.instance_id for case in cases if case.state == "active"])
 
-        for case in cases:
-            FINISHERS[processes](office, case)
-            assert engine.instance(case.instance_id).state == "completed", waits_at(engine, case.instance_id)
+        for group in groups:
+            for case in cases:
+                if case.process in group:
+                    FINISHERS[group](office, case)
+                    assert engine.instance(case.instance_id).state == "completed", case
 
+        assert [case for case in cases if engine.instance(case.instance_id).state != "completed"] == []
         engine.run_due()
         assert engine.incidents() == []
         assert engine.verify_audit().verified
@@ -301,31 +304,28 @@ def finish_all_cases(released, prepare):
     cases = released.cases("cases")
     years = [case for case in cases if case.process == "follow-up-year"]
     # A partnership ends its own commitments. The plans come last, because finishing them moves the clock.
-    groups = [group for group in FINISHERS if group not in (PLANS, ("partner-commitment",))] + [PLANS]
-    for batch in ([case for case in cases if case not in years], years):
-        with released.office("cases") as office:
-            engine = office.engine
-            assert [waits_at(engine, case.instance_id) for case in batch] == [case.waits_at for case in batch]
-            prepare(engine, [case.instance_id for case in batch if case.state == "active"])
-
-            for group in groups:
-                for case in batch:
-                    if case.process in group:
-                        FINISHERS[group](office, case)
-
-            assert [case for case in batch if engine.instance(case.instance_id).state != "completed"] == []
-            assert engine.incidents() == []
-            assert engine.verify_audit().verified
+    groups = [group for group in FINISHERS if group not in (PLANS, COMMITMENTS)] + [PLANS]
+    finish_cases(released, [case for case in cases if case not in years], groups, prepare)
+    finish_cases(released, years, groups, prepare)
 
 
-@on_both_databases(BRIEF)
+@on_both_databases(WITH_CASES + BRIEF)
 def test_all_cases_end_on_their_released_diagrams(released):
-    finish_all_cases(released, lambda engine, _instance_ids: deploy_definitions(engine))
+    finish_all_cases(released, keep_released_diagrams)
 
 
-@pytest.mark.parametrize("long_released", BRIEF_ON_SQLITE, indirect=True, ids="-".join)
-def test_all_cases_end_after_a_migration_to_the_newest_diagrams(long_released):
-    finish_all_cases(long_released, migrate_to_newest)
+@pytest.mark.parametrize("release", WITH_CASES + BRIEF, indirect=True)
+def test_all_cases_end_after_a_migration_to_the_newest_diagrams(released):
+    finish_all_cases(released, migrate_to_newest)
+
+
+@with_cases
+@pytest.mark.parametrize("prepare", [keep_released_diagrams, migrate_to_newest])
+def test_a_commitment_is_delivered_while_its_partnership_is_running(released, prepare):
+    cases = released.cases("cases", process="partner-commitment")
+
+    assert cases
+    finish_cases(released, cases, [COMMITMENTS], prepare)
 
 
 @with_cases
@@ -338,7 +338,7 @@ def test_a_migrated_planning_year_ends_as_the_release_expected(released):
     assert planning.go_on(url, expected["played"]) == expected["ends"]
 
 
-@with_cases
+@on_both_databases(WITH_CASES)
 def test_cases_on_edited_diagrams_wait_where_they_waited_after_an_upgrade(released):
     check_edited_cases(released)
 

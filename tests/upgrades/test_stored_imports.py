@@ -8,6 +8,7 @@ import json
 from contextlib import closing
 from pathlib import Path
 
+import pytest
 from sqlalchemy import select
 
 from tests.support.imports.list_files import workbook
@@ -25,6 +26,7 @@ from workflows.plans.models import Opinion
 FIXTURE = Path(__file__).parents[1] / "fixtures" / "stored_imports.json.gz"
 
 
+@pytest.mark.both_databases
 def test_stored_previews_of_every_kind_survive_the_upgrade(database_url, tmp_path):
     with closing(open_hearing(database_url, tmp_path)) as product:
         rows = json.loads(gzip.decompress(FIXTURE.read_bytes()))
