@@ -17,12 +17,11 @@ from engine import SYSTEM, Actor, InboxFilter, TaskList
 from tests.support.security.canaries import CANARIES, plant, send_to_review
 from tests.support.security.permission_requests import UNKNOWN_ID
 from tests.support.security.permissions import CYCLE, FAR_CYCLE, KRABI, LAMPANG, LAMPHUN, PermissionSite
-from tests.support.speedups.sampling import sample_cases
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.appointments import appoint, end_appointment
 from workflows.plans.models import Observation, PlanFile
 
-PROVINCE: Final = ("home-province_strategy", *sample_cases(("acting-governor", "home-agency"), "province", every=2))
+PROVINCE: Final = ("home-province_strategy", "acting-governor", "home-agency")
 CLUSTER: Final = ("home-cluster_office",)
 REGION: Final = ("home-regional_subcommittee",)
 NONE: Final = ("expired-governor",)

@@ -19,7 +19,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized
 from tests.support.security.permissions import CYCLE, LAMPANG, PDF, PermissionSite
-from tests.support.speedups.sampling import one_of_each, sample_cases
+from tests.support.speedups.sampling import one_of_each
 from workflows.deadlines.due_dates.escalation_defaults import DEFAULT
 from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory
@@ -188,12 +188,7 @@ def test_everybody_is_answered_as_the_manual_says(permission_site: PermissionSit
             document = uow.session.scalars(select(Document).where(Document.plan_key == plan)).one()
             stage(uow.session, document, uow.now)
 
-    asked = {  # in short, those of a column take turns
-        who: roles if what == OF_PROVINCES else sample_cases(roles[:: 1 if plan == LAMPANG else -1], what, every=2)
-        for who, roles in (WHO[plan] | _ABOVE).items()
-    }
-
-    found = {who: {sees(permission_site, role, plan) for role in roles} for who, roles in asked.items()}
+    found = {who: {sees(permission_site, role, plan) for role in roles} for who, roles in (WHO[plan] | _ABOVE).items()}
 
     assert found == {who: {said} for who, said in read_table()[what].items()}
 
@@ -231,15 +226,19 @@ def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(perm
         assert closed_doors(permission_site, role, [f"{page}?tab=all"]) == {}, role
 
 
-def closed_doors(permission_site: PermissionSite, role: str, pages: Iterable[str]) -> dict[str, int]:
-    """Open pages and whatever they lead to; return what does not open, by the page and the address on it."""
+def closed_doors(
+    permission_site: PermissionSite, role: str, pages: Iterable[str], *, sampled: bool = False
+) -> dict[str, int]:
+    """Open pages and their links, or a sample of the links. Return what does not open, by page and link."""
     closed, known = {}, {}
     for page in pages:
         answer = permission_site.ask(f"home-{role}", "GET", page)
         content = html.fromstring(answer.text).xpath("//main")[0]
         known[page] = answer.status_code
         links = sorted({*content.xpath(".//a/@href"), *content.xpath(".//*/@hx-get")})
-        for address in (page, *one_of_each(links, role, kind=partial(_OF_A_RECORD.sub, "*"))):
+        if sampled:
+            links = one_of_each(links, role, kind=partial(_OF_A_RECORD.sub, "*"))
+        for address in (page, *links):
             asked = address.partition("#")[0]
             if not asked.startswith("/"):
                 continue
@@ -265,7 +264,7 @@ def test_no_page_leads_to_what_its_reader_may_not_open(permission_site: Permissi
         "/away",
     ]
 
-    assert closed_doors(permission_site, role, pages) == {}
+    assert closed_doors(permission_site, role, pages, sampled=True) == {}
 
 
 def test_auditors_read_versions_repairs_ladders_and_orders_and_are_offered_no_change(

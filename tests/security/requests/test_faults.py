@@ -123,7 +123,7 @@ def _log_is_clean(text: str) -> None:
     assert not [canary for canary in CANARIES if canary in text]
 
 
-@pytest.mark.parametrize("written", sample_cases(LOG_FORMS, "view", every=2), indirect=True)
+@pytest.mark.parametrize("written", ["json"], indirect=True)  # The test of the templates reads the text log.
 def test_an_accident_in_any_view_is_told_by_a_page_of_the_house(
     product: Product, planner: Browser, written: io.StringIO, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -172,7 +172,7 @@ def _pages(browser: Browser, most: int = 30) -> list[str]:
     return opened
 
 
-@pytest.mark.parametrize("written", sample_cases(LOG_FORMS[::-1], "view", every=2), indirect=True)  # the other one
+@pytest.mark.parametrize("written", ["text"], indirect=True)  # The test of the views reads the JSON log.
 def test_an_accident_in_any_template_is_told_by_a_page_of_the_house(
     planner: Browser, written: io.StringIO, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -218,9 +218,9 @@ def _failing(kind: type[Exception]) -> Exception:
 @pytest.mark.parametrize(
     ("kind", "status", "written"),
     [
-        (kind, status, form)
-        for kind, status in ((Accident, 500), (ProgrammingError, 500), (OperationalError, 503))
-        for form in sample_cases(LOG_FORMS, kind.__name__, every=2)
+        (Accident, 500, "json"),  # The tests above check this exception in both log formats.
+        *((ProgrammingError, 500, form) for form in LOG_FORMS),
+        *((OperationalError, 503, form) for form in LOG_FORMS),
     ],
     indirect=["written"],
 )

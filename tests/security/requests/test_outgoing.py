@@ -22,8 +22,19 @@ from tests.support.plans.drafting import LAMPANG, open_drafting, prepare_draftin
 from tests.support.product import Product
 from tests.support.security.addresses import ADDRESSES
 from tests.support.security.side_effect_monitor import CONNECTS, monitor_side_effects
-from tests.support.speedups.sampling import sample_cases
 from tests.support.web import Browser
+
+# Each address takes eight deployments. A parser picks its loader by the scheme, so these vary the scheme and the
+# syntax, and leave the many spellings of a host to the other tests.
+DIAGRAM_ADDRESSES = [
+    "http://127.0.0.1:9/a",
+    "https://127.0.0.1:9/",
+    "ftp://127.0.0.1:9/a",
+    "file:///no-such-folder/a",
+    "//127.0.0.1:9/a",
+    "\\\\127.0.0.1\\share\\a",
+    "http://①②⑦.⓪.⓪.①:9/",
+]
 
 
 @pytest.fixture(scope="module")
@@ -97,7 +108,7 @@ def test_no_entry_of_any_form_is_followed(worn: Product, office: str) -> None:
     assert sent >= 5
 
 
-@pytest.mark.parametrize("address", sample_cases(ADDRESSES, "task", every=4))
+@pytest.mark.parametrize("address", ADDRESSES)
 def test_no_address_in_a_task_a_header_or_a_query_is_followed(product: Product, address: str) -> None:
     browser = _signed_in(product, "province_strategy@TH-52")
     task = product.engine.tasks(business_key=LAMPANG, element_id="draft")[0]
@@ -152,7 +163,7 @@ def _form(address: str) -> bytes:
     return json.dumps({"type": "default", "id": "f", "components": kinds}).encode()
 
 
-@pytest.mark.parametrize("address", sample_cases(ADDRESSES, "diagram", every=4))
+@pytest.mark.parametrize("address", DIAGRAM_ADDRESSES)
 def test_no_address_in_a_diagram_or_its_form_is_followed(product: Product, address: str) -> None:
     admin = _signed_in(product, "system_admin@TH")
     quoted = address.replace("&", "&amp;").replace('"', "&quot;")
