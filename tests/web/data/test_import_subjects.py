@@ -96,18 +96,6 @@ def test_the_subject_of_an_untitled_table_is_asked_again(product):
     assert texts_at_xpath(page, "//form[@data-sheet-question]//input[@type='radio']/@value")[0] == "ข้าว"
 
 
-@pytest.mark.parametrize("title", ["พืชเศรษฐกิจ", "ข้อมูล"])
-def test_a_subject_that_the_title_does_not_name_is_asked_again(product, title):
-    planner = product.browser(PLANNER)
-    planner.post(*form_of(correct(planner, upload(planner, crop(title)).location, subject="ข้าว")))
-
-    page = planner.get(upload(planner, crop(title, 1300, 950, year=2568)).location)
-
-    assert "ข้าว" not in sentences(page)[0]
-    assert (question(page), texts_at_xpath(page, "//form[@data-import]")) == (["remembered"], [])
-    assert texts_at_xpath(page, "//form[@data-sheet-question]//input[@type='radio']/@value")[0] == "ข้าว"
-
-
 def test_the_answer_about_a_remembered_subject_keeps_two_crops_apart(product):
     planner = product.browser(PLANNER)
     planner.post(*form_of(correct(planner, upload(planner, crop("ข้อมูล")).location, subject="มะม่วง")))

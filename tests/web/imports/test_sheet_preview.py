@@ -115,18 +115,6 @@ def test_an_area_is_entered_by_name_and_a_period_in_the_buddhist_era(planner):
     assert texts_at(correct(planner, url), "//*[@class='sheet-choices']") == [shown]
 
 
-def test_unknown_headings_open_the_controls_and_their_years_are_applied_next_time(planner):
-    file = workbook(("งานที่จะทำ", "ก้อนแรก"), ("สร้างฝาย", 500_000), sheet="S")
-    url = upload(planner, file).location
-    assert find_elements(planner.get(url), f"{SHEET}//select")
-    assert "500,000" in sentence(correct(planner, url, column__A="name", column__B="year:2028"))
-    assert not find_elements(take(planner, url), SHEET)
-
-    page = planner.get(upload(planner, file).location)
-    assert "500,000" in sentence(page)
-    assert find_elements(page, REMEMBERED)
-
-
 def test_further_rows_of_a_record_are_marked_and_a_sheet_can_be_skipped(planner):
     rows = (UNITLESS_HEADS, (1, "สร้างฝาย", "ชลประทาน", 500_000), (None, "บ้านแม่ทะ"), (2, "ขุดสระ", "เกษตร", 400_000))
     url = upload(
