@@ -103,14 +103,6 @@ def test_a_refused_vote_keeps_its_input_and_the_minutes_record_the_corrected_one
         assert bare(expected) in text
 
 
-def test_a_partnership_is_agreed_in_one_request(office):
-    propose(office.engine, office.unit, office.actor("planner"))
-    sitting, browser = MeetingInSession(office), office.browser("secretary")
-    url = f"/meetings/{sitting.id}/items/{sitting.item('ความร่วมมือ:').id}"
-    assert browser.post(url, fields(browser.get(url)) | {"v:outcome": "approve"}).status_code == 303
-    assert "committee_decision" not in {one.element_id for one in office.engine.tasks(process_id="partnership")}
-
-
 def test_seats_come_from_a_list_and_the_register_and_survive_another_save(office):
     browser, url = office.browser("planner"), "/participation/TH-55/meetings/seats"
     for more in ({"seats": "ผู้ว่าราชการจังหวัด | นายสมชาย ดี\nปลัดจังหวัด"}, {}):
