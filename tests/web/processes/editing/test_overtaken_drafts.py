@@ -58,6 +58,17 @@ def in_force(product: Product, key: str) -> tuple[str, bool]:
     return steps["amend"].settings["due"].strip('="'), "check" in steps
 
 
+def test_an_overtaken_proposal_is_merged_before_it_is_approved(product: Product, she: Browser) -> None:
+    draft = his_proposal(product, "merged")
+    product.engine.deploy(plan("merged", checker=True))
+
+    page = she.get(f"/processes/drafts/{draft}").text
+    assert "ตรวจวงเงิน" in html.fromstring(page).get_element_by_id("overtaken").text_content()
+    assert "ไม่มีสิ่งที่ต้องแก้" not in page
+    assert [send(she, draft, act) for act in ("approve", "merge", "approve")] == [422, 303, 303]
+    assert in_force(product, "merged") == ("working-days:10", True)
+
+
 @pytest.mark.parametrize(
     ("keep", "days", "checker", "named"),
     [("newer", 7, True, ""), ("own", 10, True, "แก้ไขร่าง"), ("whole", 10, False, "ตรวจวงเงิน")],
