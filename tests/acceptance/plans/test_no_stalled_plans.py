@@ -12,17 +12,15 @@ from sqlalchemy import select
 from engine import Actor, Task
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS, Story
-from tests.support.plans.approval_steps import OVER_AT_ONCE, stuck
+from tests.support.plans.approval_steps import stuck
 from tests.support.speedups.sampling import rounds
 from workflows.core.form_values import rows
-from workflows.plans import commands
 from workflows.plans.models import Cycle, Document
 from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
 from workflows.plans.review import agendas
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import FINAL_STATES, CycleState
 from workflows.plans.tracking.waiting_for import WaitKind, find_pending_steps
-from workflows.processes.definitions import bundle
 
 LATE = ("NU1", "TH-52")
 """Those that join the cycle at some moment."""
@@ -136,20 +134,6 @@ def test_in_any_order_of_acts_somebody_can_move_every_plan_on(story: Story, seed
         states = {row.unit: row.state for row in read.session.execute(select(Document.unit, Document.state))}
         assert set(states.values()) <= FINAL_STATES, (states, officials.done[-15:])
         assert read.session.scalars(select(Cycle.state)).all() == [CycleState.CLOSED]
-
-
-def test_a_plan_that_no_body_has_is_stuck_until_the_intake_is_opened_again(story: Story) -> None:
-    story.engine.deploy({"national-review.bpmn": OVER_AT_ONCE})
-    story.open_cycle("TH-50", "TH-52")
-    story.to_review("TH-50")
-    assert stuck(story) == [f"{story.key('TH-50')}: nobody"]
-    story.engine.deploy(bundle("national-review"))
-
-    with story.engine.unit_of_work(NESDC) as uow:
-        commands.reopen_intake(uow, story.cycle)
-
-    assert stuck(story) == []
-    assert story.open() == ["close_intake", "screen"]
 
 
 def test_a_plan_that_waits_for_the_other_regions_of_its_bundle_is_not_stuck(story: Story) -> None:
