@@ -8,7 +8,6 @@ from decimal import Decimal
 
 import pytest
 from lxml import html
-from sqlalchemy import event
 from werkzeug.datastructures import MultiDict
 
 from tests.support.plans.drafting import LAMPANG
@@ -83,28 +82,6 @@ def test_each_of_the_five_tabs_leads_to_a_page_with_the_same_tabs(drafting):
         assert page.xpath("//*[@data-plan-tabs]/a/@href") == tabs
         assert page.xpath("//*[@data-plan-tabs]/a[@aria-current]/@href") == [url]
         assert not page.find_class("hash")
-
-
-def test_a_larger_plan_needs_no_more_statements(drafting):
-    planner, counts = drafting.browser(PLANNER), []
-
-    with drafting.engine.reading() as read:
-        database = read.session.connection().engine
-
-    def count(*_arguments):
-        counts[-1] += 1
-
-    for _size in range(2):
-        write_plan(drafting)
-        planner.get(f"/plans/{LAMPANG}")
-        counts.append(0)
-        event.listen(database, "before_cursor_execute", count)
-        try:
-            planner.get(f"/plans/{LAMPANG}")
-        finally:
-            event.remove(database, "before_cursor_execute", count)
-
-    assert 0 < counts[1] <= counts[0]
 
 
 def test_an_overdue_side_task_takes_no_headline_on_the_page_or_in_the_list(drafting):

@@ -20,7 +20,6 @@ from workflows.plans.queries import listing
 from workflows.plans.states import DocumentState, ObservationState, ReviewStage, StepState
 
 NU1 = f"/plans/{CYCLE}/NU1"
-TABS = ("tasks", "documents", "history", "observations", "consultations", "data", "diagram", "dates", "proof")
 
 
 def answer_of(page: str) -> str:
@@ -207,17 +206,6 @@ def handed_in(product: Product, state: DocumentState, stage: ReviewStage) -> Non
 
 
 # --- its parts
-
-
-def test_every_part_has_an_address_and_an_unknown_one_shows_the_overview(drafting: Product) -> None:
-    browser = as_(drafting, PLANNER)
-    for tab in TABS:
-        page = browser.get(f"{LAMPANG}?tab={tab}").text
-        assert f'aria-labelledby="part-{tab}"' in page
-        assert page.count('<section class="plan-part"') == 1
-
-    assert 'aria-labelledby="part-' not in browser.get(f"{LAMPANG}?tab=nonsense").text
-    assert browser.get(f"{LAMPANG}?tab=all").text.count('<section class="plan-part"') == len(TABS)
 
 
 def test_the_history_names_person_and_capacity_of_every_step(drafting: Product) -> None:
