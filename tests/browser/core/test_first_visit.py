@@ -12,11 +12,9 @@ pytestmark = pytest.mark.browser
 BUDGET = 200_000  # bytes
 
 
-@pytest.mark.parametrize("accepted", ["gzip, br", "gzip"], ids=["https", "http"])
-def test_the_first_visit_to_the_inbox_is_within_its_budget(office: Office, address: str, desk: Page, accepted) -> None:
+def test_the_first_visit_to_the_inbox_is_within_its_budget(office: Office, address: str, desk: Page) -> None:
     office.taken()
     sign_in(desk, address, "สมชาย ใจดี")
-    desk.wait_for_load_state("networkidle")
     tools = desk.context.new_cdp_session(desk)
     tools.send("Network.enable")
     tools.send("Network.clearBrowserCache")
@@ -27,12 +25,11 @@ def test_the_first_visit_to_the_inbox_is_within_its_budget(office: Office, addre
     expect(desk.locator("[data-inbox-pane] article")).to_be_visible()
     desk.wait_for_load_state("networkidle")
 
-    sizes = {
-        url: int(desk.request.head(url, headers={"Accept-Encoding": accepted}).headers["content-length"])
-        for url in urls
-    }
-    assert {"css", "js", "woff2", "svg"} <= {url.rpartition(".")[2] for url in sizes}
-    assert sum(sizes.values()) <= BUDGET, sizes
+    assert {"css", "js", "woff2", "svg"} <= {url.rpartition(".")[2] for url in urls}
+    for accepted in ("gzip, br", "gzip"):  # Browsers accept Brotli only over HTTPS.
+        headers = {"Accept-Encoding": accepted}
+        sizes = {url: int(desk.request.head(url, headers=headers).headers["content-length"]) for url in set(urls)}
+        assert sum(sizes.values()) <= BUDGET, (accepted, sizes)
 
 
 @pytest.fixture

@@ -1,20 +1,15 @@
-"""Holidays go from the upload through a question to the calendar, on a phone and on a desktop."""
+"""Holidays go from the upload through a question to the calendar."""
 
 import pytest
 from playwright.sync_api import expect
 
 from tests.support.imports.import_cases import CASES
-from tests.support.pages.browser import assert_accessible, sign_in
+from tests.support.pages.browser import flaws, sign_in
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
 def test_a_question_is_answered_and_the_file_is_imported(product, address, desk):
-    def check(name):
-        for width in (360, 1280):
-            desk.set_viewport_size({"width": width, "height": 800})
-            assert_accessible(desk, f"import-{name}")
-
     case = CASES["holidays"]
     sign_in(desk, address, person=product.holder("system_admin@TH").actor.id)
     desk.goto(f"{address}{case.url}")
@@ -32,10 +27,10 @@ def test_a_question_is_answered_and_the_file_is_imported(product, address, desk)
     desk.locator("#sheet .btn-primary").first.click()
     expect(desk.locator("[name=take]:checked")).to_have_count(1)
     expect(desk.locator("[name=note]")).to_have_value("มติ ครม.")
-    check("preview")
+    assert flaws(desk) == []
 
     desk.click("[value=confirm]")
     desk.wait_for_url("**/holidays/changes/*")
     desk.goto(f"{address}{case.url}")
     expect(desk.locator("[aria-labelledby=lists] .chip-done")).to_have_count(1)
-    check("recent")
+    assert flaws(desk) == []

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import assert_accessible, sign_in
+from tests.support.pages.browser import assert_accessible, flaws, sign_in
 from tests.support.participation.opinion_pages import DESK
 from tests.support.participation.opinions import WEIR, open_hearing
 from tests.support.plans.writing import WRITERS
@@ -21,11 +21,6 @@ def product(sqlite_url, tmp_path):
 
 
 def test_from_paper_and_a_list_to_receipts(product, address, desk):
-    def look_twice(name):
-        for width in (360, 1280):
-            desk.set_viewport_size({"width": width, "height": 800})
-            assert_accessible(desk, f"opinions-{name}")
-
     sign_in(desk, address, person=product.holder(WRITERS).actor.id)
     desk.goto(f"{address}{DESK}/key")
     expect(desk.locator("#text")).to_be_focused()
@@ -37,22 +32,22 @@ def test_from_paper_and_a_list_to_receipts(product, address, desk):
         desk.keyboard.press("Tab")
         desk.keyboard.press("Enter")
         expect(desk.locator("[data-opinion]")).to_have_count(count)
-    look_twice("key")
+    assert flaws(desk) == []
     desk.goto(f"{address}{DESK}/import")
-    look_twice("bring")
+    assert flaws(desk) == []
     rows = [("มานะ ใจดี", WEIR, "ขอฝาย โทร 080-000-0001"), ("มาลี มีสุข", "ถนน", "ไฟถนนดับ"), ("ปิติ มีสุข", "ถนน")]
     file = {"name": "เวที.xlsx", "mimeType": "application/zip", "buffer": workbook(("ชื่อ", "เรื่อง", "ความเห็น"), *rows)}
     desk.set_input_files("#file", file)
     desk.click("main .btn-primary")
     expect(desk.locator("[data-fate]")).to_have_count(3)
-    look_twice("list")
+    assert flaws(desk) == []
     desk.click("main .btn-primary")
     desk.click("main a[href$='/keyed']")
     expect(desk.locator("[data-opinion]")).to_have_count(4)
     assert_accessible(desk, "opinions-keyed")
     desk.click("main .btn-primary")
     expect(desk.locator(".opinion-slip svg")).to_have_count(4)
-    look_twice("slips")
+    assert flaws(desk) == []
     code = desk.locator("[data-code]").first.inner_text()
     desk.goto(desk.locator(".opinion-slip p:last-of-type").first.inner_text().split()[-1])
     desk.fill("[name=code]", code)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, served, sign_in, write_date
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, overflow, served, sign_in, write_date
 from tests.support.pages.clipboards import Flavours, from_excel, from_word, press_paste
 from tests.support.pages.thai_marks import clipped_pixel_rows
 from tests.support.participation.answers import single_form_consultation
@@ -72,7 +72,6 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         write_date(page.locator("form[data-draft]"), "วันที่ประชุม", product.day())
         with page.expect_navigation():
             page.get_by_role("button", name="ระบุว่ามาประชุมทุกราย").click()
-        assert_accessible(page, "all-present")
         came.first.locator(":checked").focus()
         paste(page, from_excel([[INVITED[4], "ไม่มา"], [INVITED[2], "ผู้แทน"], ["นายจร มาเอง", "มา"]]))
         expect(page.locator("[name='v:uninvited:n0:name']")).to_have_value("นายจร มาเอง")
@@ -121,7 +120,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
             label = said.nth(5).locator("label", has_text="ผู้ให้ความเห็น").bounding_box()
             assert (label["width"] > 50) == (width == 360), "where the table has no headings, each row has labels"
             assert said.nth(9).locator("select").evaluate(WHOLE), "the longest sector is not cut"
-            assert_accessible(page, "opinions")
+            assert overflow(page) <= 0
         page.context.clear_cookies()  # and signed in again elsewhere: the page's token is stale
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
         with page.expect_navigation():

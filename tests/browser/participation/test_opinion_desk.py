@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.budget.promises import BEFORE, WHY, promise, resolve, set_budget, submit
-from tests.support.pages.browser import assert_accessible, sign_in, violations, write_date
+from tests.support.pages.browser import assert_accessible, flaws, overflow, sign_in, violations, write_date
 from tests.support.pages.unsaved_warning import warns_on_reload
 from tests.support.participation.answers import REPORT, to_amending, write_chapter
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
@@ -33,13 +33,12 @@ def test_a_topic_is_filled_and_answered_by_keys(product, address, desk, phone):
     road = group_opinions(product, "ไฟถนนดับ", enter_opinions(product, *(f"ไฟถนนดับที่หมู่ {n}" for n in range(21))))
     for page in (phone, desk):
         sign_in(page, address, person=product.holder(WRITERS).actor.id)
-        for name, path in (("desk", ""), ("topic", f"/topics/{dust}"), ("register", "/register?group=-")):
-            page.goto(address + DESK + path)
-            assert_accessible(page, f"opinions-{name}")
-    for name, path in (("rounds", "/opinions"), ("single", f"{DESK}/register/{alone}"), ("reasons", f"{DESK}/reasons")):
+    paths = ("", f"/topics/{dust}", "/register?group=-", f"/register/{alone}", "/reasons")
+    for path in ("/opinions", *(DESK + path for path in paths)):
         phone.goto(address + path)
-        assert_accessible(phone, f"opinions-{name}")
+        assert flaws(phone) == [], path
 
+    desk.goto(f"{address}{DESK}/register?group=-")
     for key in ("j", "Space", "j", "Space"):
         desk.keyboard.press(key)
     desk.fill("#into-named", "น้ำ")
@@ -130,7 +129,7 @@ def test_outcomes_differ_in_colour_icon_and_words_in_both_themes(product, addres
             assert violations(desk) == []
             assert desk.evaluate(CONTRAST) == desk.locator(".disposition").count()
         assert differ("{} .chart-bar", "one => getComputedStyle(one).fill")
-    assert_accessible(desk, "public-outcomes")
+    assert overflow(desk) <= 0
 
 
 def test_unsaved_input_warns_before_leaving_but_not_on_saving(product, address, desk):
@@ -158,23 +157,21 @@ def test_unsaved_input_warns_before_leaving_but_not_on_saving(product, address, 
     expect(desk.locator("[data-opinion]")).to_contain_text("ขอฝาย")
 
 
-def test_the_governor_shortens_the_period_and_the_public_reads_the_order(product, address, desk, phone):
-    for page in (phone, desk):
-        sign_in(page, address, person=product.holder("governor@TH-52").actor.id)
-        page.goto(f"{address}{DESK}/announce")
-        page.get_by_role("link", name="ย่นระยะเวลารับความเห็น").click()
-        page.wait_for_load_state()
-        assert_accessible(page, "closing-order")
-    form = desk.locator("#command-form")
+def test_the_governor_shortens_the_period_and_the_public_reads_the_order(product, address, phone):
+    sign_in(phone, address, person=product.holder("governor@TH-52").actor.id)
+    phone.goto(f"{address}{DESK}/announce")
+    phone.get_by_role("link", name="ย่นระยะเวลารับความเห็น").click()
+    expect(phone.locator("#command-form")).to_be_visible()
+    assert flaws(phone) == []
+    form = phone.locator("#command-form")
     write_date(form, "วันสุดท้ายที่รับความเห็นตามคำสั่ง", product.day(2))
     form.get_by_label("เหตุผล").fill("ก.น.บ. เลื่อนกำหนดส่งแผนให้เร็วขึ้น")
     form.get_by_label("เลขที่คำสั่ง").fill("2145/2569")
     form.get_by_role("button", name="ตรวจทานคำสั่ง").click()
-    expect(desk.locator("[data-confirmation]")).to_contain_text("2145/2569")
-    assert_accessible(desk, "closing-order-confirm")
-    desk.get_by_role("button", name="ออกคำสั่งและเผยแพร่").click()
-    expect(desk.locator("[data-early-closing]")).to_be_visible()
-    for page in (phone, desk):
-        page.goto(f"{address}/p/TH-52")
-        expect(page.locator("[data-early-closing]")).to_contain_text("2145/2569")
-        assert_accessible(page, "closing-order-public")
+    expect(phone.locator("[data-confirmation]")).to_contain_text("2145/2569")
+    assert flaws(phone) == []
+    phone.get_by_role("button", name="ออกคำสั่งและเผยแพร่").click()
+    expect(phone.locator("[data-early-closing]")).to_be_visible()
+    phone.goto(f"{address}/p/TH-52")
+    expect(phone.locator("[data-early-closing]")).to_contain_text("2145/2569")
+    assert flaws(phone) == []

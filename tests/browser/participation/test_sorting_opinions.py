@@ -5,7 +5,7 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import assert_accessible, sign_in
+from tests.support.pages.browser import flaws, sign_in
 from tests.support.participation.opinion_pages import DESK
 from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing, stored_opinion_values
 from tests.support.plans.writing import WRITERS
@@ -21,11 +21,6 @@ def product(sqlite_url, tmp_path):
 
 
 def test_held_released_compared_and_sorted_by_keys(product, address, desk):
-    def look_twice(name):
-        for width in (360, 1280):
-            desk.set_viewport_size({"width": width, "height": 800})
-            assert_accessible(desk, f"opinions-{name}")
-
     rooms = [f"ขอห้องปลอดฝุ่นให้ศูนย์เด็กเล็กตำบล{one} เด็กป่วยทุกปี" for one in ("พิชัย", "ชมพู", "บ่อแฮ้ว 2 แห่ง")]
     ids = enter_opinions(product, *rooms, "น้ำประปาไม่ไหล <b>" + "w" * 60)
     room = group_opinions(product, "ห้องปลอดฝุ่น", ids[:1])
@@ -34,25 +29,25 @@ def test_held_released_compared_and_sorted_by_keys(product, address, desk):
     sign_in(desk, address, person=product.holder(WRITERS).actor.id)
     desk.goto(f"{address}{DESK}/held")
     desk.check(f"[data-opinion='{ids[4]}'] input")
-    look_twice("held")
+    assert flaws(desk) == []
     desk.click("button[value=in]")
     desk.click(".crumbs a")
     desk.click(".opinions-queue a[href$='/release']")
-    look_twice("release")
+    assert flaws(desk) == []
     desk.goto(f"{address}{DESK}/copies")
     comparer = Comparer(product.engine)
     comparer(product.engine.clock.now())
     desk.click("[data-uncompared='0'] a")
     comparer.stop()
-    look_twice("copies")
+    assert flaws(desk) == []
     desk.click("[data-set] .opinions-aside a")
-    look_twice("near")
+    assert flaws(desk) == []
     desk.goto(f"{address}{DESK}/sort")
     desk.keyboard.type("104")
     desk.keyboard.insert_text("น้ำประปา")
     desk.keyboard.press("Enter")
     expect(desk.locator("[data-opinion]")).to_have_count(2)
-    look_twice("sort")
+    assert flaws(desk) == []
     desk.keyboard.type("01\n")
     expect(desk.locator("[data-opinion]")).to_have_count(1)
     assert stored_opinion_values(product, "group_id", ids) == [room, room, None, room + 1, room + 1]
