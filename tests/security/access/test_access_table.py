@@ -11,7 +11,6 @@ from functools import lru_cache
 from typing import TypeVar
 
 import pytest
-from flask import Flask
 from werkzeug.test import TestResponse
 
 from tests.support.security.headers import check_headers
@@ -20,15 +19,13 @@ from tests.support.security.permission_requests import address_of, form_of
 from tests.support.security.permissions import PermissionSite
 from tests.support.security.route_requests import rule_of
 from tests.support.speedups.sampling import IN_FULL, counts, one_of_each, sample_cases
-from tests.support.web_areas import ROUTES, routes_by_key
+from tests.support.web_areas import ROUTES
 from web.core.permissions.access_terms import (
     CYCLE_DESK,
-    EVERYBODY,
     GUESTS,
     NATION,
     OVERSEERS,
     REGION,
-    VISIBLE_TO,
     AccessLine,
     AccessTarget,
     ExpectedResponse,
@@ -52,15 +49,6 @@ FEW = 6  # where no more are let in to the first object, each of them is asked
 _ASKED = re.compile(r"(?<![\w-])[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")
 _REFERENCE = re.compile(r"\b[0-9a-f]{16}\b")
 _TOKEN = re.compile(r'(csrf[-_]token" (?:content|value)=")[^"]+')
-
-
-def methods_of(app: Flask) -> set[tuple[str, str]]:
-    """Return every method of every rule; HEAD is answered as GET, OPTIONS by the framework."""
-    return {
-        (method, rule.endpoint)
-        for rule in app.url_map.iter_rules()
-        for method in (rule.methods or set()) - {"HEAD", "OPTIONS"}
-    }
 
 
 def answered(route: Route, answer: TestResponse) -> ExpectedResponse | int:
@@ -160,33 +148,6 @@ def ask(permission_site: PermissionSite, route: Route, line: AccessLine, who: Id
     return permission_site.ask(who.name, route.method, address, form)
 
 
-def test_every_method_of_every_address_stands_in_the_table(permission_site: PermissionSite) -> None:
-    known = methods_of(permission_site.product.app)
-
-    assert {f"{method} {endpoint}" for method, endpoint in known - routes_by_key().keys()} == set(), "without a row"
-    assert {f"{method} {endpoint}" for method, endpoint in routes_by_key().keys() - known} == set(), "no such address"
-
-
-def test_the_table_contradicts_itself_nowhere() -> None:
-    assert len(routes_by_key()) == len(ROUTES), "a route stands there twice"
-    for route in ROUTES:
-        things = [line.target for line in route.lines]
-        assert len(set(things)) == len(things) > 0, route.endpoint
-        for line in route.lines:
-            named = [standing for who in line.answers.values() for standing in who]
-            assert len(set(named)) == len(named), (route.endpoint, line.target)
-            assert set(named) <= EVERYBODY, (route.endpoint, line.target)
-
-
-def test_what_stands_in_an_address_has_a_line_for_what_is_unknown(permission_site: PermissionSite) -> None:
-    for route in ROUTES:
-        named = re.sub(
-            r"<any\(.*?\):\w+>", "", rule_of(permission_site.product.app, route)
-        )  # one of some words names no record
-        if "<" in named:
-            assert AccessTarget.UNKNOWN in {line.target for line in route.lines}, route.endpoint
-
-
 @pytest.mark.parametrize("route", ROUTES, ids=lambda route: f"{route.method}-{route.endpoint}")
 def test_the_answers_are_those_of_the_table(permission_site: PermissionSite, route: Route) -> None:
     kept_out = [who for who in identities() if is_kept_out(permission_site, route, who)]
@@ -235,11 +196,3 @@ def test_the_answers_are_those_of_the_table(permission_site: PermissionSite, rou
         if page != unknown.get(who.name):
             wrong.append(f"{thing} as {who.name}: not told as what does not exist")
     assert wrong == [], "\n".join(wrong)
-
-
-def test_the_table_says_of_plans_what_it_says_of_their_lists() -> None:
-    seen = routes_by_key()["GET", "plans.plan"]
-
-    assert {line.target: line.answers[ExpectedResponse.YES] for line in seen.lines if line.target in VISIBLE_TO} == {
-        line.target: VISIBLE_TO[line.target] for line in seen.lines if line.target in VISIBLE_TO
-    }

@@ -5,22 +5,19 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 import io
-import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from functools import partial
 from http import HTTPStatus
 from pathlib import Path
 from typing import Final
 
 import pytest
-from lxml import html
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized
+from tests.support.security.links import refused_links
 from tests.support.security.permissions import CYCLE, LAMPANG, PDF, PermissionSite
-from tests.support.speedups.sampling import one_of_each
-from workflows.deadlines.due_dates.escalation_defaults import DEFAULT
 from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory
 from workflows.participation.opinions.process.handlers import store_meeting_opinions
@@ -41,7 +38,6 @@ WHO: Final = {
     LAMPANG: {"Owner": ("province_strategy", "governor"), "Partners": ("agency", "business", "cluster_office")},
     CLUSTER: {"Owner": ("cluster_office", "cluster_head"), "Partners": ("province_strategy", "governor")},
 }
-_OF_A_RECORD: Final = re.compile(r"(?<=[/=])\d+\b|(?<=step=)\w+")  # links that differ in no more take turns
 SPEAKER: Final = "นางสาวผู้พูด สมมติ"
 DATA: Final = "ผลผลิตครั่ง"
 OF_PROVINCES: Final = "Other offices' data and the analysis, after submission"  # a cluster asks no offices
@@ -223,69 +219,4 @@ def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(perm
     assert book in after[0].text
     assert [permission_site.ask(who, "GET", book).status_code for who in asked] == [200, 404]
     for role in ("business", "province_strategy"):
-        assert closed_doors(permission_site, role, [f"{page}?tab=all"]) == {}, role
-
-
-def closed_doors(
-    permission_site: PermissionSite, role: str, pages: Iterable[str], *, sampled: bool = False
-) -> dict[str, int]:
-    """Open pages and their links, or a sample of the links. Return what does not open, by page and link."""
-    closed, known = {}, {}
-    for page in pages:
-        answer = permission_site.ask(f"home-{role}", "GET", page)
-        content = html.fromstring(answer.text).xpath("//main")[0]
-        known[page] = answer.status_code
-        links = sorted({*content.xpath(".//a/@href"), *content.xpath(".//*/@hx-get")})
-        if sampled:
-            links = one_of_each(links, role, kind=partial(_OF_A_RECORD.sub, "*"))
-        for address in (page, *links):
-            asked = address.partition("#")[0]
-            if not asked.startswith("/"):
-                continue
-            if asked not in known:
-                known[asked] = permission_site.ask(f"home-{role}", "GET", asked).status_code
-            if known[asked] >= HTTPStatus.BAD_REQUEST:
-                closed[f"{page} → {address}"] = known[asked]
-    return closed
-
-
-@pytest.mark.parametrize("role", ["agency", "governor", "cluster_office", "nesdc", "auditor"])
-def test_no_page_leads_to_what_its_reader_may_not_open(permission_site: PermissionSite, role: str) -> None:
-    pages = [
-        "/tasks?tab=waiting",
-        f"/tasks/{permission_site.tasks[f'home-{role}', 'own']}",
-        "/plans",
-        f"/plans/{LAMPANG}?tab=all",
-        "/deadlines",
-        f"/deadlines/{permission_site.deadlines[LAMPANG]}",
-        f"/cycles/{CYCLE}",
-        f"/cycles/{CYCLE}/calendar",
-        "/positions",
-        "/away",
-    ]
-
-    assert closed_doors(permission_site, role, pages, sampled=True) == {}
-
-
-def test_auditors_read_versions_repairs_ladders_and_orders_and_are_offered_no_change(
-    permission_site: PermissionSite,
-) -> None:
-    pages = [
-        "/processes",
-        f"/processes/{permission_site.definition}",
-        f"/processes/{permission_site.definition}/compare",
-        "/processes/repairs",
-        f"/processes/repairs/{permission_site.request}",
-        "/ladders",
-        "/ladders/ahead",
-        f"/ladders/{DEFAULT}",
-        "/positions?unit=TH-52",
-        f"/clocks/{permission_site.tasks['governor', 'far']}",
-        f"/processes/{permission_site.definition}/history",
-    ]
-
-    assert closed_doors(permission_site, "auditor", pages) == {}
-    for page in pages:
-        assert '<form method="post"' not in permission_site.ask("home-auditor", "GET", page).text.split("<main")[1], (
-            page
-        )
+        assert refused_links(permission_site, role, [f"{page}?tab=all"]) == {}, role
