@@ -6,6 +6,9 @@ import itertools
 
 from playwright.sync_api import Page
 
+from engine import SYSTEM
+from tests.support.pages.browser import sign_in
+
 RENAME = """([id, name]) => {
   const { modeler } = window.saanphaenEditor;
   modeler.get("modeling").updateProperties(modeler.get("elementRegistry").get(id), { name });
@@ -34,6 +37,17 @@ ROW = """() => window.saanphaenEditor.modeler.get("elementRegistry")
   .filter((shape) => /Task$|Event$/.test(shape.type) && !shape.labelTarget)
   .sort((one, other) => one.x - other.x)
   .map(({ x, width }) => [x, x + width])"""
+
+
+def new_draft_in_english(page, address, office, files):
+    """Create a draft, sign in as an administrator and choose English. Return the draft's number."""
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        draft = uow.drafts.create(files).id
+    sign_in(page, address, "ผู้ดูแลระบบ")
+    page.goto(f"{address}/processes/drafts")
+    with page.expect_navigation():
+        page.get_by_role("button", name="English").first.click()
+    return draft
 
 
 def has_room(page: Page) -> bool:

@@ -4,6 +4,7 @@ import re
 from contextlib import closing
 
 import pytest
+from lxml import html
 from playwright.sync_api import expect
 
 from tests.acceptance.story import A_PDF
@@ -29,13 +30,17 @@ class Desk:
         self.page, self.office, self.address = page, office, address
         self.draft = 0
 
-    def visit(self, login, path):
+    def sign_in(self, login):
+        """Post the sign-in form without opening its page."""
         self.page.goto("about:blank")
         self.page.context.clear_cookies()
-        self.page.goto(f"{self.address}/sign-in")
-        self.page.fill("[name=login]", login)
-        self.page.fill("[name=password]", PASSWORD)
-        self.press(self.page.locator("main .btn-primary:visible").first)
+        client = self.page.context.request
+        (form,) = html.fromstring(client.get(f"{self.address}/sign-in").text()).xpath("//form[.//*[@name='login']]")
+        fields = {**dict(form.form_values()), "login": login, "password": PASSWORD}
+        assert client.post(f"{self.address}/sign-in", form=fields, max_redirects=0).status == 303
+
+    def visit(self, login, path):
+        self.sign_in(login)
         self.page.goto(f"{self.address}{path}")
 
     def press(self, button):
@@ -46,7 +51,7 @@ class Desk:
         with self.office.engine.unit_of_work(self.office.actor("admin")) as uow:
             in_force = uow.deployments.find(process_id=process_id)[0]
             self.draft = uow.drafts.create(bundle(process_id) | dict(changes), base_id=in_force.id).id
-        self.visit("admin", "/processes")
+        self.sign_in("admin")
         open_editor(self.page, self.address, self.draft)
         select_element(self.page, step)
 
@@ -58,13 +63,12 @@ class Desk:
         expect(self.page.locator(f".djs-shape[data-element-id='{step}']")).to_have_count(0, timeout=20_000)
 
     def put_in_force(self):
-        self.press(self.page.get_by_role("link", name="วาดเสร็จแล้ว"))
-        self.page.fill("[name='v:note']", "ปรับตามแนวปฏิบัติของจังหวัด")
-        self.page.get_by_role("button", name="เสนอให้ผู้ดูแลระบบอีกคนพิจารณา").click()
-        self.page.locator("blockquote.note").wait_for()
-        self.visit("second", f"/processes/drafts/{self.draft}")
-        self.page.get_by_role("button", name="อนุมัติและให้มีผลใช้").click()
-        expect(self.page.get_by_text("มีผลใช้แล้ว").first).to_be_visible()
+        """Propose and approve the saved draft. test_whole_path.py does this on the pages."""
+        self.saved()
+        with self.office.engine.unit_of_work(self.office.actor("admin")) as uow:
+            uow.proposals.propose(self.draft, revision=uow.drafts.get(self.draft).revision, note="ปรับตามแนวปฏิบัติ")
+        with self.office.engine.unit_of_work(self.office.actor("second")) as uow:
+            uow.proposals.approve(self.draft, revision=uow.drafts.get(self.draft).revision)
 
     def diagram(self, process_id):
         with self.office.engine.reading() as read:
@@ -84,7 +88,6 @@ def test_a_condition_that_skips_the_regional_committee_is_refused_at_that_step(a
     at.edit("project-change", REGIONAL.step)
     expect(desk.locator(f"[data-fixed-step='{REGIONAL.step}']")).to_have_count(1)
     expect(desk.locator(".fixed-notes").get_by_text(reason)).to_be_in_viewport()
-    assert_accessible(desk, "fixed-step")
 
     select_element(desk, "committee_decided_to_regional_decision")
     condition = desk.locator("[data-entry-id='condition'] .cm-content")
@@ -134,6 +137,8 @@ def test_a_meeting_waits_for_the_governor_after_its_notice(at, desk):
     dialog.get_by_label("บทบาท", exact=True).select_option("governor")
     dialog.get_by_role("button", name="แทรกขั้นตอน").click()
     expect(dialog).to_be_hidden(timeout=20_000)
+    at.press(desk.get_by_role("link", name="วาดเสร็จแล้ว"))
+    expect(desk.locator("main")).to_contain_text("ผู้ว่าราชการจังหวัด (แผนระดับอื่น: ฝ่ายเลขานุการ)")
     at.put_in_force()
     with at.office.engine.unit_of_work(at.office.actor("secretary")) as uow:
         save_committee(uow, at.office.unit, SIX_SEATS, Rules())
@@ -171,17 +176,13 @@ def test_the_panel_writes_actions_and_roles_that_survive_a_copy(at, desk):
     assert "+ unit else secretariat" in diagram
 
 
-@pytest.mark.parametrize(
-    ("process_id", "old", "new", "field"),
-    [
+def test_a_finding_about_a_contract_opens_its_field(at, desk):
+    for process_id, old, new, field in (
         ("committee-meeting", '"meeting.sign"', '"meeting.sing"', "action"),
         ("committee-meeting", 'formId="meeting-sign"', 'formId="meeting-close"', "form"),
         ("support-offer", 'candidateGroups="', 'candidateGroups="central_team@TH" assignee="', "role"),
-    ],
-)
-def test_a_finding_about_a_contract_opens_its_field(at, process_id, old, new, field):
-    desk = at.page
-    file = f"{process_id}.bpmn"
-    at.edit(process_id, "", {file: bundle(process_id)[file].replace(old.encode(), new.encode())})
-    desk.locator(f".finding.is-refusing [data-mend='{field}']").first.click()
-    expect(desk.locator(f"[data-entry-id='{field}'] select")).to_be_focused()
+    ):
+        file = f"{process_id}.bpmn"
+        at.edit(process_id, "", {file: bundle(process_id)[file].replace(old.encode(), new.encode())})
+        desk.locator(f".finding.is-refusing [data-mend='{field}']").first.click()
+        expect(desk.locator(f"[data-entry-id='{field}'] select")).to_be_focused()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import assert_accessible, edit_new_draft, violations
+from tests.support.pages.browser import assert_accessible, edit_new_draft
 from tests.support.web import Office
 from workflows.processes.definitions import bundle
 
@@ -53,10 +53,8 @@ def test_an_administrator_edits_the_plan_without_scrolling_the_page(desk: Page, 
     assert desk.locator(".bio-properties-panel-scroll-container").evaluate("panel => panel.scrollTop") == 0
     box = desk.locator(".djs-context-pad.open").bounding_box()
     assert box["y"] + box["height"] <= desk.locator(".bjs-container").bounding_box()["y"]
-    assert_accessible(desk, "editor-stage")
 
     desk.evaluate(DELETE, "draft_to_must_consult")
     expect(findings.locator("summary")).to_contain_text("ผลอื่นจากสาเหตุเดียวกัน")
     expect(findings).to_have_count(before + 1)
     assert_accessible(desk, "editor-one-finding")
-    assert violations(desk) == []

@@ -8,6 +8,7 @@ from playwright.sync_api import expect
 from engine import SYSTEM, with_layout
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import edit_new_draft, open_editor, select_element, violations
+from tests.support.pages.diagram_editor import new_draft_in_english
 from tests.support.web import PLANNERS
 from web.processes.drafts.views import new_diagram
 from workflows.organization.translations.catalogue import has_thai
@@ -17,16 +18,12 @@ pytestmark = pytest.mark.browser
 FORM = {"note.form": b'{"id": "note", "type": "default", "components": []}'}
 
 
-def switch_to_english(desk):
+def test_an_empty_canvas_shows_a_hint_until_the_first_step_is_drawn(desk, address, office):
+    edit_new_draft(desk, address, office, new_diagram("ขอใช้รถ"))
+    expect(desk.locator("[data-first-step]")).to_contain_text("กระบวนการนี้ยังไม่มีขั้นตอน")
     with desk.expect_navigation():
         desk.get_by_role("button", name="English").first.click()
-
-
-def test_an_empty_canvas_shows_a_hint_until_the_first_step_is_drawn(desk, address, office):
-    draft = edit_new_draft(desk, address, office, new_diagram("ขอใช้รถ"))
-    expect(desk.locator("[data-first-step]")).to_contain_text("กระบวนการนี้ยังไม่มีขั้นตอน")
-    switch_to_english(desk)
-    open_editor(desk, address, draft)
+    desk.wait_for_selector("[data-editor][data-state=ready]")
 
     expect(desk.locator("[data-first-step]")).to_contain_text("click the start circle")
     expect(desk.locator(".finding, .finding-badge")).to_have_count(0)
@@ -43,8 +40,7 @@ def test_an_empty_canvas_shows_a_hint_until_the_first_step_is_drawn(desk, addres
     expect(desk.locator("[data-findings-count]")).to_be_visible()
 
 
-@pytest.mark.parametrize("is_folded", [False, True])
-def test_open_the_field_reaches_a_due_date_expression_from_another_task(desk, address, product, is_folded):
+def test_open_the_field_reaches_a_due_date_expression_from_another_task(desk, address, product):
     def diagram(result):
         drawn = process("minutes").start().script("sign", '="return"', result)
         drawn.user_task("call", groups=PLANNERS, form="note", due="working-days:3")
@@ -55,26 +51,24 @@ def test_open_the_field_reaches_a_due_date_expression_from_another_task(desk, ad
 
     with product.engine.unit_of_work(SYSTEM) as uow:
         uow.deployments.deploy(diagram("outcome"))
-    draft = edit_new_draft(desk, address, product, diagram("other"))
-    switch_to_english(desk)
-    open_editor(desk, address, draft)
-    select_element(desk, "call")
-    expect(desk.locator("[data-entry-id=due-days]")).to_be_visible()
-    if is_folded:
-        desk.locator("[data-group-id=group-own-until-when] .bio-properties-panel-group-header").click()
+    open_editor(desk, address, new_draft_in_english(desk, address, product, diagram("other")))
     finding = desk.locator(".finding", has_text="“outcome”")
-
-    finding.get_by_role("button", name="Open the field").click()
-
     field = desk.locator("[data-entry-id=due-expression] [role=textbox]")
-    expect(field).to_be_focused()
-    expect(field).to_be_in_viewport()
+
+    for is_folded in (False, True):
+        select_element(desk, "call")
+        expect(desk.locator("[data-entry-id=due-days]")).to_be_visible()
+        if is_folded:
+            desk.locator("[data-group-id=group-own-until-when] .bio-properties-panel-group-header").click()
+        finding.get_by_role("button", name="Open the field").click()
+        expect(field).to_be_focused()
+        expect(field).to_be_in_viewport()
+
     expect(finding).to_contain_text("The expression in “due date” reads “outcome”")
 
 
 def test_the_project_change_table_is_shown_in_english_and_names_a_typo(desk, address, office):
-    draft = edit_new_draft(desk, address, office, bundle("project-change"))
-    switch_to_english(desk)
+    draft = new_draft_in_english(desk, address, office, bundle("project-change"))
     desk.goto(f"{address}/processes/drafts/{draft}/decision")
     assert not has_thai(desk.locator("h1").inner_text() + desk.locator(".decision-grid").inner_text())
 

@@ -6,7 +6,8 @@ import pytest
 from playwright.sync_api import expect
 
 from engine import DiagramSteps
-from tests.support.pages.browser import edit_new_draft, open_editor, violations
+from tests.support.pages.browser import violations
+from tests.support.pages.diagram_editor import new_draft_in_english
 from workflows.organization.translations.catalogue import has_thai
 from workflows.processes.definitions import bundle
 
@@ -20,13 +21,11 @@ def names(files):
 
 def test_saving_in_english_changes_only_the_edited_name(desk, address, office):
     files = bundle("provincial-plan")
-    draft = edit_new_draft(desk, address, office, files)
-    with desk.expect_navigation():
-        desk.get_by_role("button", name="English").first.click()
-    open_editor(desk, address, draft)
+    draft = new_draft_in_english(desk, address, office, files)
+    desk.goto(f"{address}/processes/drafts/{draft}/edit?step=survey")
+    desk.wait_for_selector("[data-editor][data-state=ready]")
     assert not has_thai(desk.locator("[data-canvas]").text_content())
 
-    desk.goto(f"{desk.url}?step=survey")
     expect(desk.locator('[data-entry-id="name"]')).to_contain_text("Survey public opinion")
     with desk.expect_response("**/save"):
         desk.locator("#bio-properties-panel-name").fill("Ask the public")

@@ -5,13 +5,15 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
+from engine import with_layout
+from tests.support.engine.bpmn import process
 from tests.support.pages.browser import ConsoleErrors, edit_new_draft, select_element, violations
 from tests.support.pages.diagram_editor import LATIN
-from tests.support.web import Office
+from tests.support.web import PLANNERS, Office
 from workflows.processes.definitions import bundle
 
 pytestmark = pytest.mark.browser
-FLOW = "must_review_to_sign_unchanged"
+FLOW = "must_review_to_unchanged_2"
 CONDITION = """(id) => {
   const { modeler } = window.saanphaenEditor;
   return modeler.get("elementRegistry").get(id).businessObject.conditionExpression?.body;
@@ -21,6 +23,17 @@ WRITE_CONDITION = """([id, body]) => {
   const flow = modeler.get("elementRegistry").get(id);
   modeler.get("modeling").updateModdleProperties(flow, flow.businessObject.conditionExpression, { body });
 }"""
+
+
+def _review_decision_files() -> dict[str, bytes]:
+    """Return the provincial plan's review decision as a small process, which the editor checks quickly."""
+    result = {"review_decision": "={outcome: outcome, meeting_date: meeting_date}"}
+    review = process("review", "ทบทวนแผน").start()
+    review.user_task("decide", name="พิจารณาทบทวนแผน", groups=PLANNERS, form="plan-review-decision", outputs=result)
+    review.exclusive("must_review").flow_if('=review_decision.outcome = "no_change"').end("unchanged")
+    review.at("must_review").flow_if('=review_decision.outcome = "revise"').end()
+    form = "plan-review-decision.form"
+    return {"review.bpmn": with_layout(review.xml()), form: bundle("provincial-plan")[form]}
 
 
 def _write(page: Page, text: str) -> None:
@@ -51,7 +64,7 @@ def _a_condition_is_clicked_together_and_its_expression_stays_in_step(desk: Page
     expect(desk.locator("[data-entry-id=condition]")).to_contain_text("count(plans) = 0")
     expect(desk.locator("[data-save-state]")).to_have_attribute("data-state", "saved")
     with office.engine.reading() as read:
-        assert b"=count(plans) = 0<" in read.drafts.files(draft)["provincial-plan.bpmn"]
+        assert b"=count(plans) = 0<" in read.drafts.files(draft)["review.bpmn"]
 
 
 def _what_cannot_be_read_is_marked_and_told_in_thai_as_functions_are(desk: Page, written: Locator) -> None:
@@ -90,7 +103,7 @@ def _the_large_editor_of_an_expression_is_thai_fits_a_phone_and_is_closed_there(
 
 
 def test_a_condition_is_clicked_together_and_written(desk: Page, address: str, office: Office) -> None:
-    draft = edit_new_draft(desk, address, office, bundle("provincial-plan"))
+    draft = edit_new_draft(desk, address, office, _review_decision_files())
     complaints, written = ConsoleErrors(desk), desk.locator("[data-entry-id=condition]")
 
     _a_condition_is_clicked_together_and_its_expression_stays_in_step(desk, office, draft)

@@ -3,39 +3,31 @@
 import pytest
 from playwright.sync_api import expect
 
-from engine import DiagramSteps
-from tests.support.pages.browser import assert_accessible, open_editor, select_element, served, sign_in
-from tests.support.product import Product
+from engine import DiagramSteps, with_layout
+from tests.support.engine.bpmn import process
+from tests.support.pages.browser import assert_accessible, edit_new_draft, open_editor, select_element, sign_in
+from tests.support.web import DECIDE_FILE, GOVERNOR, PLANNERS
 from workflows.processes.definitions import bundle
 
 pytestmark = pytest.mark.browser
 REVIEW = "ตรวจสอบทางกฎหมาย"
-SHIPPED = bundle("provincial-plan")
 
 
-@pytest.fixture
-def saved(desk, tmp_path):
-    """Open the editor. The result reads the draft's state, step names and file names once it is saved."""
-    product = Product(f"sqlite:///{tmp_path / 'test.db'}", tmp_path)
+def saved_draft(desk, engine, draft, diagram):
+    """Wait until the editor has saved, and return the draft's state, its steps by name and its file names."""
+    expect(desk.locator("[data-save-state]:not([data-state='saved'])")).to_have_count(0, timeout=20_000)
+    with engine.reading() as read:
+        files, state = read.drafts.files(draft), read.drafts.get(draft).state
+    return state, {step.name: step for step in DiagramSteps(files[diagram]).steps()}, set(files)
+
+
+def test_a_legal_review_with_a_new_role_is_proposed_within_15_clicks(desk, address, product):
     admin = product.holder("system_admin@TH").actor
     with product.engine.unit_of_work(admin) as uow:
-        draft = uow.drafts.create(SHIPPED, base_id=uow.deployments.find(process_id="provincial-plan")[0].id).id
-
-    def read_draft():
-        expect(desk.locator("[data-save-state]:not([data-state='saved'])")).to_have_count(0, timeout=20_000)
-        with product.engine.reading() as read:
-            files, state = read.drafts.files(draft), read.drafts.get(draft).state
-        return state, {step.name: step for step in DiagramSteps(files["provincial-plan.bpmn"]).steps()}, set(files)
-
-    with served(product.app) as address:
-        sign_in(desk, address, person=admin.id)
-        open_editor(desk, address, draft)
-        yield read_draft
-        desk.goto("about:blank")
-    product.close()
-
-
-def test_a_legal_review_with_a_new_role_is_proposed_within_15_clicks(desk, saved):
+        in_force = uow.deployments.find(process_id="provincial-plan")[0]
+        draft = uow.drafts.create(bundle("provincial-plan"), base_id=in_force.id).id
+    sign_in(desk, address, person=admin.id)
+    open_editor(desk, address, draft)
     clicks = []
 
     def click(target, text=""):
@@ -67,12 +59,18 @@ def test_a_legal_review_with_a_new_role_is_proposed_within_15_clicks(desk, saved
     desk.locator("blockquote.note").wait_for()
     assert_accessible(desk, "step-proposed")
 
-    state, steps, _files = saved()
+    state, steps, _files = saved_draft(desk, product.engine, draft, "provincial-plan.bpmn")
     assert (state, steps[REVIEW].lane, steps[REVIEW].settings["due"]) == ("proposed", "นิติกร", '="working-days:10"')
     assert len(clicks) <= 15
 
 
-def test_each_edit_is_one_undo_and_earlier_changes_can_still_be_undone(desk, saved):
+def test_each_edit_is_one_undo_and_earlier_changes_can_still_be_undone(desk, address, office):
+    plan = process("own", "จัดทำแผน").start().user_task("work_plan", name="วางแผนงาน", groups=PLANNERS, form="decide")
+    plan.user_task("sign", name="ลงนาม", groups=GOVERNOR, form="decide").end()
+    diagram = DiagramSteps(with_layout(plan.xml()))
+    diagram.put_into_lanes({"work_plan": "กลุ่มงานยุทธศาสตร์", "sign": "ผู้ว่าราชการจังหวัด"})
+    original = {"own.bpmn": diagram.written(), DECIDE_FILE[0]: DECIDE_FILE[1]}
+    draft = edit_new_draft(desk, address, office, original)
     undo, redo = (desk.locator(f"[data-editor-act='{act}']") for act in ("undo", "redo"))
     dialog, review = desk.locator("#step-dialog"), desk.locator(".djs-shape[data-element-id^='task_']")
     select_element(desk, "work_plan")
@@ -94,8 +92,8 @@ def test_each_edit_is_one_undo_and_earlier_changes_can_still_be_undone(desk, sav
     for button, count in ((desk.locator("[data-action='delete']"), 0), (undo, 1), (undo, 0)):
         button.click()
         expect(review).to_have_count(count)
-        _state, steps, files = saved()
-        assert (REVIEW in steps, "ผลตรวจ" in steps, len(files - SHIPPED.keys())) == (count, count, count)
+        _state, steps, files = saved_draft(desk, office.engine, draft, "own.bpmn")
+        assert (REVIEW in steps, "ผลตรวจ" in steps, len(files - original.keys())) == (count, count, count)
         assert "เตรียมงาน" in steps
     undo.click()
     expect(undo).to_be_disabled()
@@ -103,4 +101,5 @@ def test_each_edit_is_one_undo_and_earlier_changes_can_still_be_undone(desk, sav
     redo.click()
     redo.click()
     expect(review).to_have_count(1)
-    assert len(saved()[2] - SHIPPED.keys()) == 1
+    _state, _steps, files = saved_draft(desk, office.engine, draft, "own.bpmn")
+    assert len(files - original.keys()) == 1

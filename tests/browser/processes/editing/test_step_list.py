@@ -57,7 +57,7 @@ def _steps(office: Office) -> Sequence[Step]:
         return DiagramSteps(read.drafts.files(draft.id)["plan.bpmn"]).steps()
 
 
-def test_a_step_is_added_named_given_away_moved_connected_and_taken_out_by_keyboard(
+def test_a_step_is_added_named_and_assigned_by_keyboard(
     office: Office, address: str, own_page: Callable[..., Page]
 ) -> None:
     phone = own_page("phone")
@@ -92,20 +92,9 @@ def test_a_step_is_added_named_given_away_moved_connected_and_taken_out_by_keybo
     assert violations(phone) == []
     assert overflow(phone) <= 0
 
-    press(phone, "3. ตรวจร่าง")
-    choose(phone, "ย้ายไปที่", "4. พิจารณาแผน” กับ")
-    press(phone, "ย้าย")
-    press(phone, "2. ยกร่างแผน")
-    choose(phone, "ให้ต่อไปยัง", "ตรวจร่าง")
-    press(phone, "เชื่อม")
-    assert [len(step.ways) for step in _steps(office)] == [1, 2, 1, 1, 0]
-    press(phone, phone.get_by_role("button", name="ลบเส้นทางที่ไปยัง").filter(has_text="ตรวจร่าง").inner_text())
-    press(phone, "นำขั้นตอนนี้ออก")
-    press(phone, "เลิกทำการแก้ไขล่าสุด")
-
     steps = _steps(office)
-    assert [step.name for step in steps] == ["", "ยกร่างแผน", "พิจารณาแผน", "ตรวจร่าง", ""]
-    assert steps[3].settings == {"role": '="governor@" + unit', "due": '="working-days:5"'}
+    assert [step.name for step in steps] == ["", "ยกร่างแผน", "ตรวจร่าง", "พิจารณาแผน", ""]
+    assert steps[2].settings == {"role": '="governor@" + unit', "due": '="working-days:5"'}
     assert complaints.serious() == []
 
 

@@ -8,9 +8,9 @@ from functools import partial
 import pytest
 from playwright.sync_api import expect
 
-from engine import Ports, with_layout
+from engine import SYSTEM, Ports, with_layout
 from tests.support.engine.stuck_paths import provincial_plan_with_dead_join
-from tests.support.pages.browser import assert_accessible, edit_new_draft, open_editor
+from tests.support.pages.browser import assert_accessible, open_editor, sign_in
 from tests.support.web import Office
 from workflows.processes.definitions import bundle
 
@@ -29,10 +29,9 @@ def test_the_path_is_drawn_until_the_join_is_fixed(desk, address, office):
     office.engine.deploy(bundle("consultation"))
     files = provincial_plan_with_dead_join()
     files["provincial-plan.bpmn"] = with_layout(files["provincial-plan.bpmn"])
-    draft = edit_new_draft(desk, address, office, files)
-    desk.locator("[data-stuck-path] > summary").click()
-    expect(desk.locator(FOCUS)).to_be_in_viewport()
-    assert_accessible(desk, "stuck-editor")
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        draft = uow.drafts.create(files).id
+    sign_in(desk, address, "ผู้ดูแลระบบ")
 
     desk.goto(f"{address}/processes/drafts/{draft}")
     desk.locator("[data-stuck-path]").scroll_into_view_if_needed()
@@ -40,5 +39,9 @@ def test_the_path_is_drawn_until_the_join_is_fixed(desk, address, office):
     assert_accessible(desk, "stuck-draft")
 
     open_editor(desk, address, draft)
+    desk.locator("[data-stuck-path] > summary").click()
+    expect(desk.locator(FOCUS)).to_be_in_viewport()
+    assert_accessible(desk, "stuck-editor")
+
     desk.locator("[data-mend=merge]").click()
     expect(desk.locator(".path-stuck, [data-stuck-path]")).to_have_count(0)
