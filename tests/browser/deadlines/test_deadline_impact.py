@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import assert_accessible, flaws, served
+from tests.support.pages.browser import assert_accessible, overflow, served
 from tests.support.pages.demo_controls import click, open_sample_proposal
 from tests.support.simulation.demo import demo_app
 
@@ -33,4 +33,4 @@ def test_the_approver_sees_the_missed_submission_date_and_its_critical_path(desk
 
         desk.set_viewport_size({"width": 360, "height": 740})
         due.locator("[data-critical-path] summary").click()
-        assert flaws(desk) == []
+        assert overflow(desk) <= 0

@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.deadlines.slow_steps import product_with_history
-from tests.support.pages.browser import assert_accessible, served, sign_in
+from tests.support.pages.browser import assert_accessible, overflow, served, sign_in
 
 pytestmark = pytest.mark.browser
 
@@ -29,7 +29,8 @@ def test_the_heatmap_opens_at_the_slowest_step_and_leads_to_the_plan(sqlite_url,
             expect(shape).to_be_in_viewport(ratio=0.99)
             expect(shape).to_have_css("fill", "rgb(239, 127, 90)")
             assert shape.bounding_box()["width"] >= 75
-            assert_accessible(page, "slow-steps")
+            assert overflow(page) <= 0
+        assert_accessible(phone, "slow-steps")
 
         desk.locator("[data-step=work_plan] button").evaluate("name => name.append(' long name'.repeat(9))")
         headings = desk.locator(".slow-table thead .num").evaluate_all(TEXT_BOXES)

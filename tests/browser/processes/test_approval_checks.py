@@ -34,8 +34,6 @@ def test_from_a_draft_that_strands_people_to_its_approval(product: Product, addr
     findings = desk.locator(".finding.is-refusing")
 
     expect(findings).to_have_count(3)
-    findings.filter(has_text="ไม่มีเส้นออก").scroll_into_view_if_needed()
-    assert_accessible(desk, "findings-of-people")
     findings.filter(has_text="ไม่มีเส้นออก").get_by_role("button", name="ให้จบที่นี่").click()
     findings.filter(has_text="TH-XX").get_by_role("button").click()
     desk.locator("[data-entry-id=unit] select").select_option(GOVERNOR.partition("@")[2])

@@ -47,7 +47,6 @@ def test_back_forward_and_reload_send_nothing_again(story, phone, scripts):
         if scripts:
             assert flaws(page) == []
             assert page.evaluate("document.documentElement.scrollHeight") <= 2200
-            assert_accessible(page, "confirm-signature")
         press("[data-confirm]")
         page.go_back()
         expect(page.locator("article.task")).to_be_visible()

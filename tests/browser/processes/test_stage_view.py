@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.deadlines.slow_steps import product_with_history
-from tests.support.pages.browser import assert_accessible, served, sign_in
+from tests.support.pages.browser import assert_accessible, overflow, served, sign_in
 
 pytestmark = pytest.mark.browser
 
@@ -25,8 +25,9 @@ def test_a_stage_opens_as_bpmn_and_prints_on_one_page(sqlite_url, tmp_path, desk
                 page.wait_for_url(f"**stage={stage}")
                 page.locator("[data-diagram]").evaluate("diagram => diagram.scrollIntoView({block: 'center'})")
                 expect(page.locator(f"[data-element-id={step}]:not(.is-outside) > .djs-visual")).to_be_in_viewport()
-                page.evaluate("scrollTo({top: 0, behavior: 'instant'})")
-                assert_accessible(page, f"stage-{stage}")
+                assert overflow(page) <= 0
+            page.evaluate("scrollTo({top: 0, behavior: 'instant'})")
+        assert_accessible(phone, "stage")
 
         desk.set_viewport_size({"width": 1280, "height": 800})
         desk.locator("#worker-watch").evaluate("notice => notice.remove()")

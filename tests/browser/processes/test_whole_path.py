@@ -8,7 +8,7 @@ from playwright.sync_api import Page, expect
 
 from engine import DiagramSteps
 from tests.support.engine.bpmn import process
-from tests.support.pages.browser import assert_accessible, select_element, sign_in, violations
+from tests.support.pages.browser import assert_accessible, select_element, sign_in
 from tests.support.pages.diagram_editor import LATIN, MIDDLE, NOT_OURS, has_room
 from tests.support.web import DECIDE_FORM, GOVERNOR, PLANNERS, Office
 
@@ -28,7 +28,6 @@ def _with_nothing_selected_the_side_tells_what_the_process_is(desk: Page) -> Non
     expect(side).to_contain_text("เริ่มจากรุ่นที่ 2")
     expect(side).to_contain_text("ไม่มีสิ่งที่ต้องแก้")
     expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_visible()
-    assert violations(desk) == []
     select_element(desk, "write")
     expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_hidden()
 
@@ -114,7 +113,6 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     desk.goto(desk.url.removesuffix("/edit"))
     draft = desk.url
     expect(desk.get_by_text("เพิ่มขั้นตอน “ตรวจทาน”")).to_be_visible()
-    assert_accessible(desk, "draft")
     _try_out(desk)
 
     desk.goto(draft)

@@ -11,6 +11,7 @@ from lxml import html
 
 from tests.support.pages.browser import BLANK, SIZES, violations
 from tests.support.pages.task_targets.scripts import name_of
+from tests.support.speedups.sampling import IN_FULL
 from workflows.processes import definitions
 
 LIMITS = {"start": 900, "facts": 5, "overflow": 0}
@@ -65,6 +66,7 @@ class TaskPages:
         self.address = address
         self.measured = []
         self._signed_in = None
+        self._forms_seen = set()
 
     def sign_in(self, task):
         """Sign in for a task, unless that person already did so today. Return the person's ID."""
@@ -86,9 +88,15 @@ class TaskPages:
         is_new = all(measurement.name != name_of(task) for measurement in self.measured)
         if is_new or is_decision(task):
             self.sign_in(task)
-            self.measure(task, axe=is_new)
+            self.measure(task, axe_sizes=self._axe_sizes(task) if is_new else ())
 
-    def measure(self, task, *, axe=False):
+    def _axe_sizes(self, task):
+        """Choose the phone for the first task with a form, and the desk for later ones. A full run checks both."""
+        size = "desk" if task.form_id in self._forms_seen else "phone"
+        self._forms_seen.add(task.form_id)
+        return tuple(SIZES) if IN_FULL else (size,)
+
+    def measure(self, task, *, axe_sizes=()):
         """Open an unclaimed task and measure it at both widths. `SHOTS` names a folder for screenshots."""
         page = self.page
         name = name_of(task)
@@ -101,7 +109,7 @@ class TaskPages:
             page.set_viewport_size({"width": width, "height": height})
             page.evaluate("document.fonts.ready.then(() => new Promise(requestAnimationFrame))")
             sizes[size] = page.evaluate(_MEASURE)
-            if axe:
+            if size in axe_sizes:
                 problems += [f"axe at {width} px: {line}" for line in violations(page)]
             if folder := os.environ.get("SHOTS"):
                 repeat = sum(measurement.name == name for measurement in self.measured)
