@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from tests.support.budget.action_plans import MEETING, ActionOffice
 from tests.support.budget.proposals import WEIR, register_plan
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import served
+from tests.support.pages.browser import ConsoleErrors, served
 from tests.support.pages.browser_person import Person
 from tests.support.plans.paper_records import ADOPTED
 from workflows.budget.ledger.balances import load_year_position
@@ -70,11 +70,14 @@ def rank(planner):
     planner.finish()
 
 
-def resolve_and_sign(office, secretary, governor):
+def resolve(secretary):
     secretary.take("บันทึกมติต่อบัญชีโครงการ", folded=True)
     expect(secretary.page.locator("main")).to_contain_text("9,000,000.25")
     secretary.fill(**MEETING)
     secretary.finish("approve")
+
+
+def sign(office, governor):
     governor.take("ลงนามส่งแผนปฏิบัติราชการ")
     expect(governor.page.locator("button[value=sign]")).to_be_disabled()
     office.skip_printing()
@@ -156,20 +159,27 @@ def satang(office, figure):
     return {name: amount for name, row in rows.items() if (amount := getattr(row, figure))}
 
 
-def test_a_province_goes_from_the_call_to_a_funded_y2_project(sqlite_url, tmp_path, own_page):
+def test_a_province_goes_from_the_call_to_a_funded_y2_project(sqlite_url, tmp_path, desk, other_desk):
     with closing(ActionOffice(sqlite_url, tmp_path, opened=False)) as office, served(office.app) as address:
         register_plan(office)
-        people = [Person(own_page("desk"), address, who) for who in ("planner", "agency", "secretary", "governor")]
-        planner, agency, secretary, governor = people
+        planner, complaints = Person(desk, address, "planner"), ConsoleErrors(other_desk)
+
+        def colleague(login):
+            """Sign in at the second desk, which the planner's colleagues use in turn."""
+            other_desk.goto("about:blank")
+            other_desk.context.clear_cookies()
+            return Person(other_desk, address, login)
 
         open_year_and_call(planner)
-        propose(agency, planner)
+        propose(colleague("agency"), planner)
         rank(planner)
-        resolve_and_sign(office, secretary, governor)
+        resolve(colleague("secretary"))
+        sign(office, colleague("governor"))
         requested = {"pave": 7_000_000_00, "build": 2_000_000_25, "total": 9_000_000_25}
         assert satang(office, "requested") == requested
         assert {one.name: one.rank for one in office.rows(YearProject)} == {ROAD: 1, WEIR: 2}
 
+        secretary = colleague("secretary")
         record_review_and_screening(planner, secretary)
         assert satang(office, "supported") == {"pave": 6_800_000_50, "total": 6_800_000_50}
         assert satang(office, "standby") == {"build": 2_000_000_25, "total": 2_000_000_25}
@@ -189,4 +199,4 @@ def test_a_province_goes_from_the_call_to_a_funded_y2_project(sqlite_url, tmp_pa
         for name, amount in ((ROAD, "4,400,000.01"), (WEIR, "2,000,000.25")):
             open_project(planner, name)
             expect(planner.page.locator("[data-stage=budget]")).to_contain_text(amount)
-        assert [person.complaints.serious() for person in people] == [[]] * 4
+        assert planner.complaints.serious() + complaints.serious() == []

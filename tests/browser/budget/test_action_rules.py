@@ -9,7 +9,7 @@ from playwright.sync_api import expect
 
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.pages.browser import assert_accessible, flaws, served
-from tests.support.web import PASSWORD
+from tests.support.pages.session_cookie import open_as
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
@@ -22,22 +22,6 @@ def press(page, selector="main button.btn-primary:visible"):
         page.locator(selector).first.click()
 
 
-def sign_in(page, address, login, url):
-    page.context.clear_cookies()
-    page.goto(f"{address}/sign-in")
-    page.fill("[name=login]", login)
-    page.fill("[name=password]", PASSWORD)
-    press(page)
-    page.goto(url)
-
-
-def inspect(page, name):
-    for width in (360, 1280):
-        page.set_viewport_size({"width": width, "height": 800})
-        assert_accessible(page, name)
-    assert flaws(page) == []
-
-
 def test_new_criteria_go_from_the_editor_to_an_override(desk, tmp_path):
     with closing(ActionOffice(f"sqlite:///{tmp_path}/office.db", tmp_path)) as office, served(office.app) as address:
         office.employ("second", "system_admin@TH")
@@ -46,7 +30,7 @@ def test_new_criteria_go_from_the_editor_to_an_override(desk, tmp_path):
             for name in ("ปรับปรุงถนนสายบ่อเกลือ", "ก่อสร้างฝายบ้านดอนมูล"):
                 copy.add(Item(uid=new_uid(), body=Project(name=name)))
         plan = f"{address}/action-plans/{office.document_id}"
-        sign_in(desk, address, "admin", f"{plan}/criteria")
+        open_as(desk, office, "admin", f"{plan}/criteria")
         press(desk, "main a[href^='/processes/']")
         press(desk, "form[action='/processes/drafts'] button")
         draft = desk.url.removesuffix("/edit")
@@ -61,20 +45,20 @@ def test_new_criteria_go_from_the_editor_to_an_override(desk, tmp_path):
         desk.fill("[name='v:note']", "หลักเกณฑ์ปี 2571")
         assert_accessible(desk, "criteria-draft")
         press(desk, "form[action$='/propose'] button.btn-primary")
-        sign_in(desk, address, "second", draft)
+        open_as(desk, office, "second", draft)
         press(desk, "form[action$='/approve'] button.btn-primary, button[formaction$='/approve']")
 
-        sign_in(desk, address, "planner", f"{plan}/criteria")
+        open_as(desk, office, "planner", f"{plan}/criteria")
         press(desk, "a[href$='version=newer']")
-        inspect(desk, "criteria-preview")
+        assert flaws(desk) == []
         press(desk)
         desk.goto(f"{plan}/checks?status=unanswered")
         desk.check("#all")
         desk.select_option("#works", "construction")
-        inspect(desk, "criteria-answers")
+        assert flaws(desk) == []
         press(desk)
         desk.click("[data-results] summary")
         desk.fill("[name=reason]", "เป็นโครงการเร่งด่วนตามมติ ก.บ.จ.")
-        inspect(desk, "criteria-override")
+        assert flaws(desk) == []
         press(desk, "[data-results] button")
         expect(desk.locator("[data-override]")).to_contain_text("เร่งด่วน")

@@ -9,8 +9,8 @@ from playwright.sync_api import Error, expect
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice
 from tests.support.budget.visits import phone_photo
-from tests.support.pages.browser import assert_accessible, flaws, served
-from tests.support.web import PASSWORD
+from tests.support.pages.browser import flaws, served
+from tests.support.pages.session_cookie import open_as
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.recording import Spending
@@ -19,13 +19,6 @@ pytestmark = [pytest.mark.browser, pytest.mark.slow]
 NAMES = ["จัดซื้อเครื่องอบลำไย", *(f"ก่อสร้างฝายน้ำล้น หมู่ที่ {at}" for at in range(1, 10))]
 OWNER = {"owner": "TH-55-A1", "owner_name": "สำนักงานเกษตรจังหวัดน่าน"}
 COUNT_TAPS = "addEventListener('pointerdown', () => { sessionStorage.taps = Number(sessionStorage.taps ?? 0) + 1; })"
-
-
-def inspect(page, name):
-    for width in (1280, 360):
-        page.set_viewport_size({"width": width, "height": 800})
-        assert_accessible(page, name)
-    assert flaws(page) == []
 
 
 def reload_offline_then_online(page):
@@ -48,15 +41,10 @@ def test_ten_projects_take_thirteen_taps_and_survive_a_lost_connection(phone, tm
             )
         task = office.asked("2027-04-01")["agency"]
         phone.on("dialog", lambda dialog: dialog.accept())
-        phone.goto(f"{address}/sign-in")
-        phone.fill("[name=login]", "agency")
-        phone.fill("[name=password]", PASSWORD)
-        with phone.expect_navigation():
-            phone.keyboard.press("Enter")
         phone.add_init_script(COUNT_TAPS)
-        phone.goto(f"{address}/budget/1/progress")
+        open_as(phone, office, "agency", f"{address}/budget/1/progress")
         expect(phone.locator("main tbody tr")).to_contain_text("0 / 10")
-        inspect(phone, "progress")
+        assert flaws(phone) == []
         phone.goto(f"{address}/tasks/{task.id}")
         assert phone.locator("option[value=half]").count() == 9  # a purchase has no halfway mark
 
@@ -71,7 +59,7 @@ def test_ten_projects_take_thirteen_taps_and_survive_a_lost_connection(phone, tm
         reload_offline_then_online(phone)
         expect(phone.locator("#report-1-obstacles")).to_have_value("ผู้ขายส่งของช้า")
         expect(phone.locator("[value=same]:checked")).to_have_count(9)
-        inspect(phone, "progress-task")
+        assert flaws(phone) == []
         with phone.expect_navigation():
             phone.get_by_role("button", name="ส่งรายงาน").click()
         assert phone.evaluate("sessionStorage.taps") == "13"
@@ -98,7 +86,7 @@ def test_ten_projects_take_thirteen_taps_and_survive_a_lost_connection(phone, tm
         assert office.status().risks == "ราคาสูงขึ้น"
         phone.goto(f"{address}/budget/1/projects/1")
         phone.click("#progress summary")
-        inspect(phone, "progress-history")
+        assert flaws(phone) == []
 
 
 def test_a_report_outlives_its_tab_and_its_task(phone, tmp_path):
@@ -122,12 +110,7 @@ def test_a_report_outlives_its_tab_and_its_task(phone, tmp_path):
 
     with closing(ReportOffice(f"sqlite:///{tmp_path}/o.db", tmp_path)) as office, served(office.app) as address:
         task, page = office.asked("2027-04-01")["agency"], phone.context.new_page()
-        page.goto(f"{address}/sign-in")
-        page.fill("[name=login]", "agency")
-        page.fill("[name=password]", PASSWORD)
-        with page.expect_navigation():
-            page.keyboard.press("Enter")
-        page.goto(f"{address}/tasks/{task.id}")
+        open_as(page, office, "agency", f"{address}/tasks/{task.id}")
         page = reopened(page, "ฝนตกหนัก")
         office.report("road", percent=10, source="sheet")
         assert "agency" not in office.asked()

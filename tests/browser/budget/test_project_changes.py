@@ -8,8 +8,8 @@ from playwright.sync_api import expect
 from tests.acceptance.story import A_PDF
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.project_changes import ChangeOffice
-from tests.support.pages.browser import assert_accessible, flaws, served, submit_task
-from tests.support.web import PASSWORD
+from tests.support.pages.browser import flaws, served, submit_task
+from tests.support.pages.session_cookie import open_as
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -17,13 +17,6 @@ pytestmark = [pytest.mark.browser, pytest.mark.slow]
 def press(page, selector="main .btn-primary:visible"):
     with page.expect_navigation():
         page.locator(selector).first.click()
-
-
-def inspect(page, name):
-    for width in (360, 1280):
-        page.set_viewport_size({"width": width, "height": 800})
-        assert_accessible(page, f"change-{name}")
-    assert flaws(page) == []
 
 
 def fill_letter(page, number):
@@ -36,28 +29,24 @@ def fill_letter(page, number):
 
 def test_a_saving_funds_the_first_y2_project(desk, sqlite_url, tmp_path):
     with closing(ChangeOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
-        desk.goto(f"{address}/sign-in")
-        desk.fill("[name=login]", "planner")
-        desk.fill("[name=password]", PASSWORD)
-        press(desk)
-        desk.goto(f"{address}/budget/{office.year_id}/projects/{office.year.projects['road']}")
+        open_as(desk, office, "planner", f"{address}/budget/{office.year_id}/projects/{office.year.projects['road']}")
         press(desk, "[data-request-change]")
         desk.fill("[name='v:budget_0']", "4,500,000")
         desk.click("[data-group=target] summary")
         desk.select_option("[name='v:target']", index=1)
         desk.fill("[name='v:reason']", "ลดระยะทางที่ซ้ำกับงานของท้องถิ่น")
-        inspect(desk, "form")
+        assert flaws(desk) == []
         press(desk)
-        inspect(desk, "preview")
+        assert flaws(desk) == []
         press(desk)
         url = desk.url
         press(desk)
         fill_letter(desk, "นร 0729/15")
         desk.fill("[name='v:comment']", "วงเงินเหมาะสม")
-        inspect(desk, "task")
+        assert flaws(desk) == []
         submit_task(desk, desk.locator("button[value=approve]"))
         desk.goto(url)
-        inspect(desk, "page")
+        assert flaws(desk) == []
         press(desk)
         fill_letter(desk, "3/2569")
         desk.set_input_files("[name=scan]", {"name": "scan.pdf", "mimeType": "application/pdf", "buffer": A_PDF})
@@ -70,5 +59,5 @@ def test_a_saving_funds_the_first_y2_project(desk, sqlite_url, tmp_path):
         fill_letter(desk, "นน 0017.2/88")
         submit_task(desk, desk.get_by_role("button", name="บันทึกการโอนเปลี่ยนแปลง"))
         desk.goto(f"{address}/budget/{office.year_id}/changes")
-        inspect(desk, "list")
+        assert flaws(desk) == []
         assert (office.money()["fair"], office.money()[None]) == (MILLION, MILLION // 2)

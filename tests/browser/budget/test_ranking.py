@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ranking import MILLION, add_projects, order
 from tests.support.pages.browser import assert_accessible, served
-from tests.support.web import PASSWORD
+from tests.support.pages.session_cookie import open_as
 
 pytestmark = pytest.mark.browser
 
@@ -53,19 +53,16 @@ def fail_to_move(page, office):
     assert layout(page) == "db|ace"
 
 
-def test_a_meeting_reorders_by_keyboard_number_and_drag(sqlite_url, tmp_path, own_page):
+def test_a_meeting_reorders_by_keyboard_number_and_drag(sqlite_url, tmp_path, own_page, desk):
     with closing(ActionOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
         add_projects(office, {"a": 200 * MILLION}, part=1, flagship=True)
         add_projects(office, {"b": 90 * MILLION, "c": 50 * MILLION, "d": 120 * MILLION})
         add_projects(office, {"z": 10 * MILLION}, administration=True)
         office.play_to("committee_resolution")
-        page, projector = own_page("desk"), own_page("desk")
-        for one, login in ((page, "secretary"), (projector, "planner")):
-            one.goto(f"{address}/action-plans/{office.document_id}/ranking")
-            one.fill("[name=login]", login)
-            one.fill("[name=password]", PASSWORD)
-            one.keyboard.press("Enter")
-            expect(one.locator("#handle-a")).to_be_visible()
+        page, projector = desk, own_page("desk")
+        for window, login in ((page, "secretary"), (projector, "planner")):
+            open_as(window, office, login, f"{address}/action-plans/{office.document_id}/ranking")
+            expect(window.locator("#handle-a")).to_be_visible()
         projector.click("[data-projector]")
 
         reorder(page, office)

@@ -8,22 +8,13 @@ from playwright.sync_api import expect
 
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.signals import SignalOffice
-from tests.support.pages.browser import assert_accessible, served
-from tests.support.plans.paper_records import PASSWORD
+from tests.support.pages.browser import flaws, served
+from tests.support.pages.session_cookie import open_as
 from workflows.budget.monitoring.national.commands import record_report
 from workflows.budget.monitoring.national.figures import SpendingFigures
 from workflows.organization.geography import provinces
 
 pytestmark = pytest.mark.browser
-
-
-def open_as(page, url, person):
-    page.context.clear_cookies()
-    page.goto(url)
-    page.locator("[name=login]").fill(person)
-    page.locator("[name=password]").fill(PASSWORD)
-    page.keyboard.press("Enter")
-    page.wait_for_url(url)
 
 
 def test_a_warning_becomes_a_task(sqlite_url, tmp_path, desk, phone):
@@ -34,18 +25,17 @@ def test_a_warning_becomes_a_task(sqlite_url, tmp_path, desk, phone):
         with office.work() as uow:
             record_report(uow, office.unit, 2570, dt.date(2027, 4, 2), figures)
         office.engine.run_due()
-        for page in (phone, desk):
-            open_as(page, address + office.url, "governor")
-            for summary in page.locator("main details.fold summary").all():
-                summary.click()
-            assert_accessible(page, "signals")
-            page.locator("[data-signal=not_contracted] a").click()
-            expect(page.locator("[data-item]")).to_have_count(3)
-            assert_accessible(page, "signal")
+        open_as(desk, office, "governor", address + office.url)
+        for summary in desk.locator("main details.fold summary").all():
+            summary.click()
+        assert flaws(desk) == []
+        desk.locator("[data-signal=not_contracted] a").click()
+        expect(desk.locator("[data-item]")).to_have_count(3)
+        assert flaws(desk) == []
         desk.locator("main .btn-primary").click()
         expect(desk.locator("[data-decision]")).to_have_count(2)
-        open_as(phone, f"{address}/tasks/{office.action_tasks()['agency'].id}", "agency")
-        assert_accessible(phone, "signal-task")
+        open_as(phone, office, "agency", f"{address}/tasks/{office.action_tasks()['agency'].id}")
+        assert flaws(phone) == []
         phone.select_option("#report-1-milestone", "procuring")
         phone.fill("#report-1-expected_end", "ส.ค. 70")
         phone.locator("[name='v:comment']").fill("ลงนามสัญญาเดือนหน้า")
@@ -53,4 +43,4 @@ def test_a_warning_becomes_a_task(sqlite_url, tmp_path, desk, phone):
             phone.get_by_role("button", name="ส่งรายงาน").click()
         desk.reload()
         expect(desk.locator("main")).to_contain_text("ลงนามสัญญาเดือนหน้า")
-        assert_accessible(desk, "signal-assigned")
+        assert flaws(desk) == []

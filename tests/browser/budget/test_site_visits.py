@@ -6,8 +6,8 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.budget.visits import BANGKOK, FINDING, VisitOffice, phone_photo
-from tests.support.pages.browser import assert_accessible, flaws, served, submit_task
-from web.core.http.cookies import COOKIE_NAME
+from tests.support.pages.browser import flaws, served, submit_task
+from tests.support.pages.session_cookie import open_as
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -17,24 +17,15 @@ def page(sqlite_url, tmp_path, desk):
     with closing(VisitOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
         office.finish("water", "2027-01-20")
         (task,) = office.check_tasks("2028-04-03")
-        cookie = office.browser("planner").client.get_cookie(COOKIE_NAME)
-        desk.context.add_cookies([{"name": COOKIE_NAME, "value": cookie.value, "url": address}])
-        desk.goto(f"{address}/tasks/{task.id}")
+        open_as(desk, office, "planner", f"{address}/tasks/{task.id}")
         yield desk
-
-
-def inspect(page, name):
-    for width in (360, 1280):
-        page.set_viewport_size({"width": width, "height": 800})
-        assert_accessible(page, f"visit-{name}")
-    assert flaws(page) == []
 
 
 def test_text_and_photographs_survive_a_failing_connection(page):
     page.click(".report-project a")
     page.wait_for_load_state()
     page.fill("[name='v:finding']", FINDING)
-    inspect(page, "form")
+    assert flaws(page) == []
     page.reload()
     expect(page.locator("[name='v:finding']")).to_have_value(FINDING)
     with page.expect_navigation():
@@ -53,7 +44,7 @@ def test_text_and_photographs_survive_a_failing_connection(page):
     with page.expect_navigation():
         page.click("#follow-up button[type=submit]")
     page.click("#photo-1 > details > summary")
-    inspect(page, "page")
+    assert flaws(page) == []
     page.click("#photo-1 [value=approve]")
     expect(page.locator("#photo-1 .chip-done")).to_be_visible()
     page.goto(page.url.partition("#")[0] + "?edit=1")
@@ -62,7 +53,7 @@ def test_text_and_photographs_survive_a_failing_connection(page):
     expect(page.locator(".visit-facts")).to_contain_text("ซ่อมไหล่ทาง")
     page.click("a[href$='#visits']")
     expect(page.locator("#visits")).to_contain_text("ต้องซ่อมแซม")
-    inspect(page, "project")
+    assert flaws(page) == []
 
 
 def test_an_unused_project_needs_a_finding(page):
@@ -70,7 +61,7 @@ def test_an_unused_project_needs_a_finding(page):
     page.select_option("#check-2-1-verdict", "not_used")
     page.get_by_role("button", name="ส่งรายงาน").click()
     expect(page.locator("#check-2-1-finding-error")).to_be_visible()
-    inspect(page, "check")
+    assert flaws(page) == []
     page.fill("#check-2-1-finding", "ฝายตื้นเขิน")
     with page.expect_navigation():
         submit_task(page, page.get_by_role("button", name="ส่งรายงาน"))

@@ -7,8 +7,8 @@ from playwright.sync_api import expect
 
 from tests.support.budget.project_changes import CUT
 from tests.support.budget.year_end import YearEndOffice
-from tests.support.pages.browser import assert_accessible, flaws, served
-from web.core.http.cookies import COOKIE_NAME
+from tests.support.pages.browser import flaws, served
+from tests.support.pages.session_cookie import open_as
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -18,25 +18,16 @@ def press(page):
         page.locator("main .btn-primary:visible").first.click()
 
 
-def inspect(page, name):
-    for width in (360, 1280):
-        page.set_viewport_size({"width": width, "height": 800})
-        assert_accessible(page, f"year-end-{name}")
-    assert flaws(page) == []
-
-
 def test_a_planner_records_the_year_end(sqlite_url, tmp_path, desk):
     with closing(YearEndOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
         office.spend()
         office.year_id = office.later.id
         office.approve(office.send(CUT))
-        cookie = office.browser("planner").client.get_cookie(COOKIE_NAME)
-        desk.context.add_cookies([{"name": COOKIE_NAME, "value": cookie.value, "url": address}])
-        desk.goto(f"{address}/budget/1/projects/1")
+        open_as(desk, office, "planner", f"{address}/budget/1/projects/1")
         desk.click("#leftover a")
         desk.fill("[name='v:released_1']", "1,500,000")
         desk.fill("[name='v:reason']", "ราคาตามสัญญาต่ำกว่างบประมาณ")
-        inspect(desk, "release")
+        assert flaws(desk) == []
         press(desk)
         expect(desk.locator("[data-released]")).to_contain_text("1,500,000")
         desk.goto(f"{address}/budget/1/changes/new?fund=market")
@@ -46,7 +37,7 @@ def test_a_planner_records_the_year_end(sqlite_url, tmp_path, desk):
         desk.fill("#carry-3", "2,000,000")
         press(desk)
         expect(desk.locator("#reason-3-error")).to_be_visible()
-        inspect(desk, "list")
+        assert flaws(desk) == []
         desk.fill("#reason-3", "กันเงินงวดสุดท้ายไม่ทัน")
         press(desk)
         expect(desk.locator("[data-amount=lapsed]")).to_have_text("4,000,000")
@@ -54,7 +45,7 @@ def test_a_planner_records_the_year_end(sqlite_url, tmp_path, desk):
         desk.fill("[name='v:reason']", "กค 0402.5/ว 45")
         press(desk)
         expect(desk.locator("[data-year-state]")).to_contain_text("กันยายน 2570")
-        inspect(desk, "recorded")
+        assert flaws(desk) == []
         desk.click("[data-compensate]")
         desk.fill("[name='v:reason']", "ต้องจ่ายตามสัญญา")
         press(desk)

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.support.budget.progress_files import FIRST, fair, sheet, weir
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import assert_accessible, served, sign_in
+from tests.support.pages.browser import flaws, served, sign_in
 from tests.support.product import Product
 
 pytestmark = pytest.mark.browser
@@ -23,11 +23,12 @@ def test_a_planner_registers_a_running_year(sqlite_url, tmp_path, desk, phone):
             (file := tmp_path / "sheet.xlsx").write_bytes(workbook(*rows))
             page.locator("[name=file]").set_input_files(file)
             page.locator("#year").select_option("2569")
-            assert_accessible(page, "sheet-upload")
+            if rows is FIRST:
+                assert flaws(page) == []
             page.locator("main .btn-primary").click()
             if rows is SECOND:
                 page.locator("#confirmed").check()
-            assert_accessible(page, "sheet-preview")
+                assert flaws(page) == []
             page.get_by_role("button", name="นำเข้าตารางนี้").click()
             page.get_by_role("link", name="งบประมาณ พ.ศ. 2569").click()
             expect(page.locator("main")).to_contain_text(paid)

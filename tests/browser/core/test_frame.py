@@ -122,6 +122,8 @@ def test_the_inbox_is_worked_by_keyboard(office: Office, address: str, desk: Pag
     desk.keyboard.press("Shift+Slash")
     expect(desk.get_by_role("dialog")).to_be_visible()
     desk.get_by_role("button", name="ปิดแป้นลัด").click()
+    expect(desk.locator("body")).not_to_have_attribute("data-shortcuts", "on")
+    desk.wait_for_load_state()
     desk.keyboard.press("Shift+Slash")
     expect(desk.get_by_role("dialog")).to_be_hidden()
 
