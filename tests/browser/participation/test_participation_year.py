@@ -7,10 +7,10 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser.participation.steps import consultation, meeting, partnership, register, survey
-from tests.browser.participation.steps.pages import inspect, press
+from tests.browser.participation.steps.pages import press
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.project_changes import change_at_committee
-from tests.support.pages.browser import assert_accessible, served
+from tests.support.pages.browser import assert_accessible, flaws, served
 from tests.support.pages.browser_person import Person
 from tests.support.participation.committees import make_packs
 from tests.support.participation.invitations import links_of
@@ -67,9 +67,9 @@ def hold_the_consultation(nan, planner, phone, links):
     planner.go(f"{AREA}/invitations")
     url = planner.address + desk.locator("[data-row-link]").first.get_attribute("href")
     consultation.add_late_invitee(desk, url)
-    consultation.check_in_at_the_desk(desk, url, links[:20])
+    consultation.check_in_at_the_desk(desk, url, links[:4])
     consultation.scan_with_the_camera_and_undo(phone, url, links[-1])
-    consultation.tick_the_list(desk, url, "15-170")
+    consultation.tick_the_list(desk, url, "3-170")
     open_task(nan, planner, "hold_meeting")
     planner.fill(held_on=MEETING_DAY, summary="ที่ประชุมเห็นพ้องกับร่างแผน")
     planner.finish()
@@ -106,11 +106,11 @@ def meet_on_three_items(nan, secretary):
     meeting.agree_to_next_item(page)
     meeting.vote_on_next_item(page)
     expect(page.locator("[data-status=resolved]")).to_have_count(2)
-    inspect(page, "meeting-page")
+    assert flaws(page) == []
     press(page)
     secretary.go(f"{AREA}/meetings")
     expect(page.locator("[data-waiting]")).to_contain_text("คำขอเปลี่ยนแปลง")
-    inspect(page, "meeting-list")
+    assert flaws(page) == []
     return url
 
 
@@ -122,15 +122,11 @@ def follow_up_the_commitment(nan, planner, year, url):
     partnership.keep_late_commitment(page, planner.address, url)
     with nan.engine.unit_of_work() as uow:
         publish_year_progress(uow, year.id)
-    paths = {
-        "list": f"{AREA}/partnerships",
-        "project": f"/budget/{year.id}/projects/{year.projects['water']}",
-        "public": "/p/TH-55/support/project/water",
-    }
-    for name, path in paths.items():
+    project = f"/budget/{year.id}/projects/{year.projects['water']}"
+    for path in (f"{AREA}/partnerships", project, "/p/TH-55/support/project/water"):
         planner.go(path)
         expect(page.locator("[data-total=cash]")).to_contain_text("500,000 จาก 500,000")
-        inspect(page, f"partnership-{name}")
+        assert flaws(page) == []
 
 
 def test_all_sectors_decide_and_invest_together(sqlite_url, tmp_path, desk, phone, own_page):

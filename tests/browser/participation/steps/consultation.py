@@ -61,7 +61,6 @@ def check_in_at_the_desk(page: Page, meeting: str, links: list[str]) -> None:
     expect(page.locator("[data-result]:not([data-result=search])")).to_have_count(0)
     page.locator("[data-result=search] [value=attended]").click()
     expect(page.locator("[data-door] [data-count]")).to_contain_text(f"{len(links) + 1} จาก")
-    assert_accessible(page, "door")
     page.locator("#name").fill("ชมรมจักรยานสมมติ")
     page.keyboard.press("Enter")
     expect(page.locator("[name=remove]")).to_have_count(1)

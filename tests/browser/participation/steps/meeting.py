@@ -2,8 +2,8 @@
 
 from playwright.sync_api import expect
 
-from tests.browser.participation.steps.pages import inspect, press
-from tests.support.pages.browser import submit_task
+from tests.browser.participation.steps.pages import press
+from tests.support.pages.browser import flaws, submit_task
 from tests.support.participation.committees import SIX_SEATS
 
 
@@ -11,7 +11,7 @@ def set_up_seats(page):
     press(page)
     page.fill("[name=seats]", "\n".join(f"{number}. {one[0]}\tกรรมการ" for number, one in enumerate(SIX_SEATS, 1)))
     page.locator("main summary").last.click()
-    inspect(page, "meeting-seats")
+    assert flaws(page) == []
     press(page)
 
 
@@ -23,7 +23,7 @@ def call_meeting(page, day):
     page.fill("[name='v:day:year']", str(day.year + 543))
     page.fill("[name='v:place']", "ศาลากลางจังหวัด")
     page.fill("[name='v:reason']", "เรื่องเร่งด่วน")
-    inspect(page, "meeting-new")
+    assert flaws(page) == []
     press(page)
     page.click("[data-add] summary")
     page.fill("[name=title]", "การจัดงานประจำปี")
@@ -36,7 +36,7 @@ def record_half_as_present(page):
     page.check("#present-1")
     page.check("#present-4")
     page.fill("[name=representative_3]", "นางสาวมาลี ใจดี")
-    inspect(page, "meeting-attendance")
+    assert flaws(page) == []
     press(page)
     expect(page.locator("[data-quorum=met]")).to_be_visible()
 
@@ -48,7 +48,7 @@ def break_the_quorum(page, word):
     press(page)
     expect(page.locator("[data-quorum=lacking]")).to_be_visible()
     expect(page.locator("[name='v:outcome']")).to_have_count(0)
-    inspect(page, "meeting-no-quorum")
+    assert flaws(page) == []
     press(page, "[data-to-meeting]")
 
 
@@ -61,7 +61,7 @@ def open_next_item(page):
 
 def agree_to_next_item(page):
     open_next_item(page)
-    inspect(page, "meeting-item")
+    assert flaws(page) == []
     press(page)
 
 
@@ -71,14 +71,14 @@ def vote_on_next_item(page):
     page.fill("[name=in_favour]", "2")
     page.fill("[name=against]", "1")
     page.fill("[name=dissent]", "ประธานหอการค้าเห็นว่าควรเลื่อนวันจัดงาน")
-    inspect(page, "meeting-vote")
+    assert flaws(page) == []
     press(page, "[data-vote] [value=approve]")
 
 
 def sign_minutes(page, url):
     page.goto(url)
     press(page)
-    inspect(page, "meeting-sign")
+    assert flaws(page) == []
     submit_task(page, page.locator("button[value=sign]"))
     page.goto(url)
     expect(page.locator("[data-stage=signed]")).to_be_visible()

@@ -3,8 +3,8 @@
 from playwright.sync_api import expect
 
 from tests.acceptance.story import A_PDF
-from tests.browser.participation.steps.pages import inspect, press
-from tests.support.pages.browser import assert_accessible, submit_task
+from tests.browser.participation.steps.pages import press
+from tests.support.pages.browser import assert_accessible, flaws, submit_task
 from tests.support.participation.partnerships import PARTNER
 
 
@@ -31,7 +31,7 @@ def record_agreement(page, address, unit, signed_on, due_on, *, about=""):
     page.click("[data-list-add]")
     expect(page.locator("[data-list-row]")).to_have_count(2)
     page.locator("[data-list-remove]").last.click()
-    inspect(page, "partnership-form")
+    assert flaws(page) == []
     press(page)
     expect(page.locator("[data-state=active]")).to_be_visible()
     return page.url
@@ -51,7 +51,7 @@ def keep_late_commitment(page, address, url):
     """Deliver an overdue commitment in two parts, and close the agreement."""
     deliver_from_inbox(page, address, "200,000")
     expect(page.locator("[data-commitment=late]")).to_contain_text("200,000 จาก 500,000")
-    inspect(page, "partnership-late")
+    assert flaws(page) == []
     deliver_from_inbox(page, address)
     expect(page.locator("[data-commitment=kept_late]")).to_contain_text("500,000 จาก 500,000")
     press(page)
