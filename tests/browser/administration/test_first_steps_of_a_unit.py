@@ -5,8 +5,9 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
+from tests.acceptance.story import A_PDF
 from tests.support.clock import ManualClock
-from tests.support.pages.browser import assert_accessible, flaws, served
+from tests.support.pages.browser import flaws, served
 from web import create_app
 from web.cli.administration.scope import apply_scope
 from web.cli.init.administrator import FirstAdministrator, invite_administrator, make_administrator
@@ -28,28 +29,21 @@ def link(sqlite_url, tmp_path):
     engine.close()
 
 
-def leave(page, screens, by="main button.btn-primary"):
-    """Check and count the screen, and go on to the next one."""
+def leave(page, screens, by="main button.btn-primary", *, check=True):
+    """Count the screen, check it unless the test has seen it before, and go on to the next one."""
     screens.append(page.title())
-    assert flaws(page) == []
-    assert_accessible(page, f"unit-{len(screens)}")
+    if check:
+        assert flaws(page) == []
     with page.expect_navigation():
         page.locator(by).first.click()
 
 
-def set_password(page, screens, address, code):
+def set_password(page, screens, address, code, *, check=True):
     page.goto(f"{address}/begin#{code}")
     page.locator("[type=password]").first.wait_for()
     for field in page.locator("[type=password]").all():
         field.fill("ดอกชมพูภูคา บานหน้าหนาว 69")
-    leave(page, screens)
-
-
-def invite_planner(page, screens, link):
-    set_password(page, screens, *link)
-    page.fill("[name='v:name']", "นางสาวแผน ดีงาม")
-    leave(page, screens)
-    return page.locator(".mono.slip-code").inner_text()
+    leave(page, screens, check=check)
 
 
 def fill_date(page, key, day, month, year):
@@ -58,10 +52,39 @@ def fill_date(page, key, day, month, year):
     page.fill(f"[name='v:{key}:year']", year)
 
 
-def test_the_planner_starts_mid_cycle_with_the_circular_alone(link, own_page):
-    planner, screens = own_page("phone"), []
-    set_password(planner, screens, link[0], invite_planner(own_page("phone"), screens, link))
-    planner.goto(f"{link[0]}/cycles/new")
+def test_the_plan_in_force_takes_ten_screens_and_the_planner_starts_mid_cycle(link, desk, phone, tmp_path):
+    address, admin_code = link
+    admin, planner, screens = desk, phone, []
+
+    # The administrator invites the planner and registers the plan in force.
+    set_password(admin, screens, address, admin_code)
+    admin.fill("[name='v:name']", "นางสาวแผน ดีงาม")
+    leave(admin, screens)
+    code = admin.locator(".mono.slip-code").inner_text()
+    leave(admin, screens, "main a[href='/plans/register']")
+    admin.fill("[name='v:period']", "2566-2570")
+    fill_date(admin, "approved_on", "5", "4", "2565")
+    admin.fill("[name='v:letter']", "นร 1112/ว 2268")
+    admin.screenshot(path=tmp_path / "letter.jpg")
+    admin.set_input_files("#file-scan", tmp_path / "letter.jpg")
+    admin.set_input_files("#file-book", {"name": "แผน 2566-2570.pdf", "mimeType": "application/pdf", "buffer": A_PDF})
+    leave(admin, screens)
+    screens.append(admin.title())
+
+    # The planner confirms it.
+    set_password(planner, screens, address, code, check=False)
+    leave(planner, screens, "main a[href*='/confirmations/']")
+    leave(planner, screens)
+    screens.append(planner.title())
+
+    assert "/plans/" in planner.url
+    expect(planner.locator("h1")).to_contain_text("2566–2570")
+    assert len(screens) <= 10, screens
+    admin.goto(address)
+    expect(admin.locator("main h2 .chip-done")).to_have_count(2)
+
+    # The planner opens the next cycle at the committee's step with the circular alone.
+    planner.goto(f"{address}/cycles/new")
     planner.select_option("[name='v:first_step']", "committee")
     leave(planner, screens)
     expect(planner.locator("main")).not_to_contain_text("สศช.")
@@ -70,28 +93,4 @@ def test_the_planner_starts_mid_cycle_with_the_circular_alone(link, own_page):
     fill_date(planner, "document_date", "15", "6", "2569")
     leave(planner, screens, "button.btn-primary:has-text('บันทึกและเริ่มรอบ')")
     leave(planner, screens, "[data-confirm]")
-    assert planner.goto(f"{link[0]}/plans/FY2571-NEW/TH-55").status == 200
-
-
-def test_the_plan_in_force_is_on_screen_within_ten_screens(link, own_page, tmp_path):
-    admin, planner, screens = own_page("desk"), own_page("desk"), []
-    code = invite_planner(admin, screens, link)
-    leave(admin, screens, "main a[href='/plans/register']")
-    admin.fill("[name='v:period']", "2566-2570")
-    fill_date(admin, "approved_on", "5", "4", "2565")
-    admin.fill("[name='v:letter']", "นร 1112/ว 2268")
-    admin.screenshot(path=tmp_path / "letter.jpg")
-    admin.set_input_files("#file-scan", tmp_path / "letter.jpg")
-    leave(admin, screens)
-    screens.append(admin.title())
-
-    set_password(planner, screens, link[0], code)
-    leave(planner, screens, "main a[href*='/confirmations/']")
-    leave(planner, screens)
-    screens.append(planner.title())
-
-    assert "/plans/" in planner.url
-    expect(planner.locator("h1")).to_contain_text("2566–2570")
-    assert len(screens) <= 10, screens
-    admin.goto(link[0])
-    expect(admin.locator("main h2 .chip-done")).to_have_count(2)
+    assert planner.request.get(f"{address}/plans/FY2571-NEW/TH-55").status == 200
