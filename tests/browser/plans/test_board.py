@@ -42,7 +42,7 @@ def tell(product: Product, key: str) -> None:
         notify(uow.session, [notice], now=uow.now)
 
 
-def test_every_page_is_accessible_quiet_and_within_its_width(product: Product, address: str, phone: Page) -> None:
+def test_a_phone_lists_the_board_and_every_page_is_accessible(product: Product, address: str, phone: Page) -> None:
     complaints = ConsoleErrors(phone)
     tell(product, "one")
     sign_in(phone, address, person=DESK)
@@ -51,7 +51,16 @@ def test_every_page_is_accessible_quiet_and_within_its_width(product: Product, a
     def look(name: str) -> None:
         findings[name] = flaws(phone)
 
-    for path in ("", f"/{CYCLE}", f"/{CYCLE}?state=done", f"/{CYCLE}/clusters", "/new"):
+    # A phone shows a list instead of the board.
+    phone.goto(f"{address}/cycles/{CYCLE}")
+    look("the board")
+    expect(phone.locator(".board")).to_be_hidden()
+    row = phone.locator(".board-list li").filter(has_text="เชียงใหม่")
+    expect(row).to_contain_text("วางแผนงาน")
+    expect(row).to_contain_text("เกินกำหนด 2 วันทำการ")
+    expect(row.get_by_role("link")).to_have_attribute("href", re.compile(rf"/plans/{CYCLE}/TH-50"))
+
+    for path in ("", f"/{CYCLE}?state=done", f"/{CYCLE}/clusters", "/new"):
         phone.goto(f"{address}/cycles{path}")
         look(f"/cycles{path}")
     phone.get_by_label("ทั้งประเทศ").check()
@@ -128,18 +137,6 @@ def test_heads_stay_and_arrows_walk_from_cell_to_cell(address: str, desk: Page) 
     expect(desk.locator(".board-row").filter(has_text="เชียงใหม่").locator(".board-now")).to_have_text("รอ: วางแผนงาน")
     desk.keyboard.press("ArrowDown")
     expect(focused).to_have_attribute("href", re.compile(r"TH-50#stage-announcement$"))
-
-
-def test_on_a_phone_a_list_says_what_the_board_says(address: str, phone: Page) -> None:
-    sign_in(phone, address, person=DESK)
-    phone.goto(f"{address}/cycles/{CYCLE}")
-
-    expect(phone.locator(".board")).to_be_hidden()
-    row = phone.locator(".board-list li").filter(has_text="เชียงใหม่")
-    expect(row).to_contain_text("วางแผนงาน")
-    expect(row).to_contain_text("เกินกำหนด 2 วันทำการ")
-    row.get_by_role("link").click()
-    expect(phone).to_have_url(re.compile(rf"/plans/{CYCLE}/TH-50"))
 
 
 def test_a_screener_reads_of_which_plan_each_task_is_and_finds_it(product: Product, address: str, phone: Page) -> None:

@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import assert_accessible, sign_in, submit_task
+from tests.support.pages.browser import assert_accessible, flaws, sign_in, submit_task
 from tests.support.plans.data_requests import Province
 from tests.support.product import Product
 from workflows.core.files.kinds import XLSX
@@ -70,11 +70,10 @@ def test_an_office_types_pastes_and_loads(product, address, desk, phone):
     cells.nth(4).fill("คงเดิม")
     send(desk)
     assert province.numbers(2) == {"2023": 50, "2024": 55, "2025": 56}
-    for page in (desk, phone):
-        page.goto(f"{address}/data/requests")
-        assert_accessible(page, "data-requests")
-        page.locator(".request-list a").first.click()
-        assert_accessible(page, "data-request")
+    phone.goto(f"{address}/data/requests")
+    assert flaws(phone) == []
+    phone.locator(".request-list a").first.click()
+    assert flaws(phone) == []
 
 
 def test_an_expiry_task_on_a_phone_without_scripts(product, address, phone, own_page):

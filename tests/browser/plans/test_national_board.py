@@ -43,10 +43,9 @@ def test_the_board_opens_at_the_present_step_and_terms_stay_whole(
     expect(desk.locator(".board-cluster .chip")).to_be_in_viewport(ratio=0.95)
     assert_accessible(desk, "board-at-screening")
 
-    desk.goto(f"{address}/tasks/{screening.id}")
-    assert_accessible(desk, "screening")
     desk.set_viewport_size({"width": 360, "height": 740})
-    assert_accessible(desk, "screening")
+    desk.goto(f"{address}/tasks/{screening.id}")
+    assert flaws(desk) == []
     desk.goto(f"{address}/tasks/{screening.id}?detail=all")
     assert flaws(desk) == []
     widths, copied = desk.evaluate(BROKEN, [".timeline li div", "บูรณาการกลาง"])

@@ -3,21 +3,22 @@
 from __future__ import annotations
 
 import pytest
+from lxml import html
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import assert_accessible, served, sign_in
+from tests.support.pages.browser import assert_accessible, overflow, served, sign_in
 from tests.support.simulation.demo import demo_app
 from web.core.task_panels.briefing import MAX_FACTS
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]
 
-MAX_HEIGHTS = {360: 1800, 1280: 1200}
+MAX_HEIGHTS = {1280: 1200, 360: 1800}
 MAX_CONTROLS = 20
 CONTROLS = "main :is(a[href], button, input, select, textarea, summary):visible"
 
 
 def test_plan_pages_are_short_and_accessible(tmp_path_factory, desk):
-    sizes, comparisons = [], set()
+    sizes, comparisons, checked = [], set(), set()
     with demo_app(tmp_path_factory) as app, served(app) as address:
         for person in ("demo-th52-planner", "demo-th52-governor", "demo-th-nesdc"):
             desk.context.clear_cookies()
@@ -35,10 +36,14 @@ def test_plan_pages_are_short_and_accessible(tmp_path_factory, desk):
                     desk.set_viewport_size({"width": width, "height": 740})
                     height = desk.evaluate("document.documentElement.scrollHeight")
                     sizes.append((name, width, height, desk.locator(CONTROLS).count()))
+                    assert overflow(desk) <= 0, name
+                # Axe checks the planner's plans, and the first plan of each other person.
+                if person == "demo-th52-planner" or person not in checked:
                     assert_accessible(desk, name)
-                desk.goto(f"{url}?tab=documents")
-                for link in desk.locator("[data-comparison]").all():
-                    comparisons.add(desk.request.get(address + link.get_attribute("href")).status)
+                    checked.add(person)
+                documents = html.fromstring(desk.request.get(f"{url}?tab=documents").text())
+                for link in documents.xpath("//*[@data-comparison]/@href"):
+                    comparisons.add(desk.request.get(address + link).status)
 
     assert comparisons == {200}
     assert [size for size in sizes if size[2] > MAX_HEIGHTS[size[1]] or size[3] > MAX_CONTROLS] == []

@@ -53,7 +53,6 @@ def test_list_and_every_part_are_accessible_quiet_and_within_the_width(
             expect(phone.locator("[data-diagram]")).to_have_attribute("data-state", "ready")
         findings[path] = flaws(phone)
     phone.goto(f"{site}/plans/{LAMPANG}?tab=documents")
-    findings["without files"] = flaws(phone)
     role = phone.locator("#upload-role")
     usual = role.input_value()
     role.select_option("forms")

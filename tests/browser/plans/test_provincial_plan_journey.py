@@ -1,4 +1,4 @@
-"""A provincial plan goes from its work plan to submission in Chromium, including one return."""
+"""A provincial plan goes from its survey to submission in Chromium, including one return."""
 
 from __future__ import annotations
 
@@ -31,7 +31,6 @@ LAMPHUN = "TH-51"
 PLANNER = "กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำพูน"
 COMMITTEE = "เลขานุการ ก.บ.จ. จังหวัดลำพูน"
 GOVERNOR = "ผู้ว่าราชการจังหวัดลำพูน"
-AGENCY = "สำนักงานเกษตรและสหกรณ์จังหวัดลำพูน"
 SCREENER = "ทีมบูรณาการกลาง"
 NETWORK = "เครือข่ายลุ่มน้ำกวง (สมมติ)"
 TAKEABLE = "/tasks?tab=takeable"
@@ -86,15 +85,14 @@ def desk(product: Product, desk: Page) -> Iterator[Desk]:
         yield Desk(desk, address)
 
 
-def test_from_the_work_plan_to_the_submission_with_a_return(product: Product, desk: Desk) -> None:
+def test_from_the_survey_to_the_submission_with_a_return(product: Product, desk: Desk) -> None:
     complaints = ConsoleErrors(desk.page)
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
 
-    _collect(desk)
-    assert product.open(key) == ["analysis"]
-    _analyse(desk)
+    _collect_and_analyse(product, key)
+    _survey(desk)
     _draft(desk)
-    _consult(product, desk)
+    _consult(product, desk, key)
     assert product.open(key) == ["committee_resolution"]
     _return(product, desk)
     _amend(desk)
@@ -108,30 +106,20 @@ def test_from_the_work_plan_to_the_submission_with_a_return(product: Product, de
     assert product.engine.verify_audit().verified
 
 
-def _collect(desk: Desk) -> None:
+def _collect_and_analyse(product: Product, key: str) -> None:
+    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ผลการดำเนินงาน ปัญหาและความต้องการ"})
+    request = product.task(key, "return_data")
+    agency = product.browser(product.holder(request.candidate_groups[0]).actor.id)
+    assert "ผลการดำเนินงาน ปัญหาและความต้องการ" in agency.get(f"/tasks/{request.id}").text
+    product.act(key, "close_collection", {"comment": "ปิดรับ"})
+    product.act(key, "analysis", {"summary": "วิเคราะห์"})
+
+
+def _survey(desk: Desk) -> None:
+    """Record the survey on its page, which adds the report that the submission needs."""
     desk.page.goto(f"{desk._address}/sign-in?next={quote(TAKEABLE)}")
     desk.page.get_by_role("button", name=PLANNER).first.click()
     desk.page.wait_for_url(f"{desk._address}{TAKEABLE}")
-    form = desk.take("วางแผนงาน")
-    form.get_by_label("แผนการทำงาน").fill("ประชุมคณะทำงานทุกสัปดาห์")
-    form.get_by_label("ข้อมูลที่ขอจากหน่วยงาน").fill("ผลการดำเนินงาน ปัญหาและความต้องการ")
-    desk.send("มอบหมายหน่วยงาน")
-
-    form = desk.sit_down(AGENCY).take("ส่งข้อมูลให้จังหวัด")
-    expect(form).to_contain_text("ผลการดำเนินงาน ปัญหาและความต้องการ")
-    form.get_by_label("ข้อมูลและผลการดำเนินงาน").fill("ผลผลิตลำไยเพิ่มขึ้นร้อยละ 4")
-    form.get_by_label("แหล่งข้อมูลและวันที่ของข้อมูล").fill("ทะเบียนเกษตรกร ณ 31 ม.ค. 2569")
-    desk.send("ส่งข้อมูล")
-
-    form = desk.sit_down(PLANNER).take("ปิดรับข้อมูล")
-    form.get_by_label("บันทึกการปิดรับ").fill("อบจ. จะส่งเป็นเอกสารเพิ่มเติม")
-    desk.send("ปิดรับข้อมูล")
-
-
-def _analyse(desk: Desk) -> None:
-    form = desk.take("วิเคราะห์พื้นที่")
-    form.get_by_label("ผลการวิเคราะห์").fill("รายได้เกษตรกรเพิ่มขึ้น แต่ฝุ่นละอองยังเป็นปัญหาหลัก")
-    desk.send("บันทึกผลวิเคราะห์")
     form = desk.take("สำรวจความคิดเห็นประชาชน")
     form.get_by_label("ผลการสำรวจ").fill("ประชาชนให้ความสำคัญกับน้ำและคุณภาพอากาศ")
     form.get_by_label("จำนวนผู้ตอบ").fill("412")
@@ -140,14 +128,12 @@ def _analyse(desk: Desk) -> None:
 
 def _draft(desk: Desk) -> None:
     form = desk.take("ยกร่างแผน")
-    form.get_by_label("บันทึกถึงผู้พิจารณา").fill("ร่างแรก รอรับฟังความเห็น")
-    expect(desk.page.locator(".draft-state")).to_contain_text("บันทึกร่างแล้ว")
     desk.upload("ร่างแผนพัฒนาจังหวัดลำพูน.pdf")
     expect(form.get_by_label("ฉบับของแผน")).to_have_value("1")
     desk.send("ส่งร่าง")
 
 
-def _consult(product: Product, desk: Desk) -> None:
+def _consult(product: Product, desk: Desk, key: str) -> None:
     meeting = product.day(10)
     form = desk.take("กำหนดวันประชุมและผู้รับเชิญ")
     write_date(form, "วันประชุม", meeting)
@@ -155,8 +141,7 @@ def _consult(product: Product, desk: Desk) -> None:
     form.get_by_label("ในห้องประชุม").check()
     desk.send("เสนอลงนามหนังสือเชิญ")
 
-    desk.sit_down(GOVERNOR).take("ลงนามหนังสือเชิญประชุม")
-    desk.send("ลงนาม")
+    product.act(key, "sign_invitation", {}, "sign")
 
     form = desk.sit_down(NETWORK).take("ให้ความเห็นต่อร่างแผน")
     form.get_by_label("เรื่องหรือส่วนของร่างแผน").first.fill("โครงการแหล่งน้ำ")

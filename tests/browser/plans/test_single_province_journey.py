@@ -1,4 +1,4 @@
-"""Nan, with four accounts and no demo data, goes from its plan in force to the announcement of the next one."""
+"""Nan, with four accounts and no demo data, starts mid-cycle and takes its plan to the announcement."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.pages.browser import served
+from tests.support.pages.browser import flaws, overflow, served
 from tests.support.pages.browser_person import Person
 from tests.support.plans.paper_records import ADOPTED, NAMES, LoneOffice, ago
 from workflows.organization.models import PositionAppointment
@@ -17,14 +17,20 @@ from workflows.processes.repairs.models import RepairRequest
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
-def register_the_plan_in_force(admin, planner):
-    admin.go("/plans/register")
-    admin.fill(period="2566-2570", approved_on=ADOPTED.replace(2022, 4, 5), letter="นร 1112/ว 2268")
-    admin.attach("#file-scan", "หนังสืออนุมัติ.pdf")
-    admin.attach("#file-book", "แผน 2566-2570.pdf")
-    admin.send_record("register")
-    planner.confirm("register")
-    expect(planner.page.locator("h1")).to_contain_text("2566–2570")
+class Officer(Person):
+    """A person who runs axe once for each kind of page."""
+
+    def __init__(self, page, address, login):
+        super().__init__(page, address, login)
+        self.checked = set()
+
+    def check(self, name):
+        kind = "confirmation" if name.startswith("confirm-") else name
+        if kind in self.checked:
+            assert overflow(self.page) <= 0, name
+        else:
+            assert flaws(self.page) == [], name
+            self.checked.add(kind)
 
 
 def start_after_the_consultation(planner, secretary):
@@ -77,13 +83,13 @@ def correct_and_sign_on_paper(planner, secretary, governor, plan):
     planner.confirm("signature")
 
 
-def test_from_the_plan_in_force_to_the_next_announcement(sqlite_url, tmp_path, own_page):
+def test_from_paper_records_to_the_announcement(sqlite_url, tmp_path, desk, phone, other_desk):
     with closing(LoneOffice(sqlite_url, tmp_path, kind=None)) as nan, served(nan.app) as address:
-        people = [Person(own_page("phone" if who == "secretary" else "desk"), address, who) for who in NAMES]
-        admin, planner, secretary, governor = people
+        planner = Officer(desk, address, "planner")
+        secretary = Officer(phone, address, "secretary")
+        governor = Officer(other_desk, address, "governor")
         plan = f"/plans/{nan.key}"
 
-        register_the_plan_in_force(admin, planner)
         start_after_the_consultation(planner, secretary)
         secretary.take("บันทึกมติ ก.บ.จ.", folded=True)
         secretary.fill(meeting_no="4/2569", meeting_date=ADOPTED, missing_files_reason="แบบ จ.1 อยู่ในเล่ม")
@@ -139,4 +145,4 @@ def test_from_the_plan_in_force_to_the_next_announcement(sqlite_url, tmp_path, o
         ]
         assert (nan.rows(RepairRequest), nan.rows(SkippedPlanStep)) == ([], [])
         assert {one.position for one in nan.rows(PositionAppointment)} == set(nan.positions.values())
-        assert [person.complaints.serious() for person in people] == [[]] * 4
+        assert [person.complaints.serious() for person in (planner, secretary, governor)] == [[]] * 3

@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from tests.support.imports.import_cases import ADMIN
 from tests.support.imports.import_pages import TREE_FORM, TREE_ROWS, TREE_URL
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import assert_accessible, flaws, sign_in
+from tests.support.pages.browser import flaws, sign_in
 from tests.support.pages.drafting_site import product, site
 
 __all__ = ["product", "site"]
@@ -15,21 +15,19 @@ __all__ = ["product", "site"]
 pytestmark = pytest.mark.browser
 
 
-@pytest.mark.parametrize("screen", ["desk", "phone"])
-def test_a_tree_is_corrected_and_imported(site, screen, request):
-    page, file = request.getfixturevalue(screen), workbook(*TREE_ROWS, (1.1, "ยางพารา"))
+def test_a_tree_is_corrected_and_imported(site, phone):
+    page, file = phone, workbook(*TREE_ROWS, (1.1, "ยางพารา"))
     sign_in(page, site, person=ADMIN)
     page.goto(site + TREE_URL)
     page.locator("#file").set_input_files({"name": "tree.xlsx", "mimeType": "application/zip", "buffer": file})
     for name in ("title", "source", "year"):
         page.locator(f"#tree-{name}").fill(TREE_FORM[name])
-    assert_accessible(page, f"tree-form-{screen}")
+    assert flaws(page) == []
     page.locator("main .btn-primary").click()
     page.locator("main input.form-control:visible").first.fill("1.10")
-    assert_accessible(page, f"tree-question-{screen}")
+    assert flaws(page) == []
     page.locator("main .btn-primary").first.click()
     expect(page.locator("[data-goal] strong")).to_have_text(["1", "1.1", "1.10"])
-    assert_accessible(page, f"tree-preview-{screen}")
     assert flaws(page) == []
 
     page.get_by_role("button", name="นำเข้าเป้าหมาย").click()

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.data.catalogue import NAME, SOURCE
-from tests.support.pages.browser import look_at_both_widths, served, sign_in
+from tests.support.pages.browser import flaws, served, sign_in
 from tests.support.plans.drafting import open_drafting
 from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, save
@@ -25,7 +25,7 @@ def test_a_planner_picks_a_baseline_follows_it_to_its_source_and_types_over_it(p
         sign_in(desk, address, person=product.holder(WRITERS).actor.id)
         desk.goto(f"{address}{DESK}/{uid}")
         desk.locator("#measure a[href*='/baseline']").click()
-        look_at_both_widths(desk, "baseline-picker")
+        assert flaws(desk) == []
         desk.get_by_role("button", name="ใช้เป็นค่าฐาน").first.click()
         expect(desk.locator("#baseline_year")).to_have_value("2568")
 
@@ -36,9 +36,9 @@ def test_a_planner_picks_a_baseline_follows_it_to_its_source_and_types_over_it(p
 
         record(product, {"2025": 4567})
         desk.goto(f"{address}{FINDINGS}?about={uid}")
-        look_at_both_widths(desk, "baseline-finding")
+        assert flaws(desk) == []
         desk.goto(f"{address}{DESK}/{uid}")
-        look_at_both_widths(desk, "baseline-revised")
+        assert flaws(desk) == []
         desk.get_by_role("button", name="ปรับค่าฐาน").click()
         expect(desk.locator("#baseline")).to_have_value("4,567")
 

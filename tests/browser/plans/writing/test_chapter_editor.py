@@ -15,7 +15,7 @@ import pytest
 from PIL import Image
 from playwright.sync_api import Page, expect
 
-from tests.support.pages.browser import ConsoleErrors, assert_accessible, served
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, overflow, served
 from tests.support.plans.chapter_editor import Editor, cell_texts, paste
 from tests.support.plans.drafting import LAMPANG, open_drafting
 from tests.support.plans.rich_chapter import budget_table, numbered, paragraph, rich_blocks
@@ -224,7 +224,8 @@ def test_a_comment_leads_back_to_its_cell(editor: Editor, phone: Page) -> None:
         merged.click(position={"x": 20, "y": merged.bounding_box()["height"] - 5})
         expect(one.page.locator("[data-tool=split]")).to_be_enabled()
         one.go_to("850,000")
-        assert_accessible(one.page, "editor-table")
+    assert_accessible(phone, "editor-table")
+    assert overflow(editor.page) <= 0
     editor.page.click("[data-to-comment]")
     editor.page.fill("#text", "ขอที่มา")
     editor.page.click("#new .btn-primary")

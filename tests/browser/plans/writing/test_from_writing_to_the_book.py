@@ -73,6 +73,7 @@ def test_from_writing_to_the_book(sqlite_url: str, tmp_path: Path, desk: Page, p
         _the_committee_compares(stage)
         stage.opens(desk, WRITERS, page_of(product, 2).replace("content/compare", "papers"))
         assert _book_lacks(stage, *WRITTEN, *AGENCYS, FIRE, "150,000", "1,500,000", is_ordered=True) == []
+        assert_accessible(desk, "book")
         stage.opens(desk, "cluster_office@NU1", f"/plans/{CLUSTER}?tab=documents")
         desk.locator("a[href$='/papers#book']").first.click()
         assert _book_lacks(stage, FIRE, "ลำพูน", "ลำปาง", "3,000,000", ROAD) == [("pdf", ROAD), ("docx", ROAD)]
@@ -186,7 +187,6 @@ def _book_lacks(stage: Stage, *texts: str, is_ordered: bool = False) -> list[tup
             desk.click(f"a[href$='/book-{suffix}']")
         assert re.fullmatch(rf"เล่มแผน \((ร่าง)?ฉบับที่ \d\)\.{suffix}", download.value.suggested_filename)
         files[suffix] = download.value.path().read_bytes()
-    assert_accessible(desk, "book")
     said = {"pdf": bare_text_of(files["pdf"]), "docx": bare(docx_text(files["docx"]))}
     return [(suffix, one) for suffix, text in said.items() for one in texts if bare(one) not in text]
 

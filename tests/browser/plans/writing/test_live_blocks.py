@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.data.catalogue import NAME
-from tests.support.pages.browser import assert_accessible, look_at_both_widths, served, sign_in
+from tests.support.pages.browser import assert_accessible, flaws, served, sign_in
 from tests.support.participation.opinions import publish_draft
 from tests.support.plans.drafting import open_drafting
 from tests.support.plans.live_blocks import live, recorded
@@ -35,7 +35,7 @@ def test_a_picked_block_is_saved_as_a_query_and_follows_the_data(prepared, tmp_p
         desk.locator("#live-measure").select_option(str(measure))
         desk.locator("#live-query").select_option("districts")
         expect(desk.locator("#live-view")).to_have_value("map")
-        look_at_both_widths(desk, "live-picker")
+        assert flaws(desk) == []
         desk.get_by_role("button", name="ใช้ในบทนี้").click()
         expect(desk.locator("#blocks")).to_contain_text(f"{NAME} รายอำเภอ พ.ศ. 2568")
 
@@ -51,7 +51,7 @@ def test_a_picked_block_is_saved_as_a_query_and_follows_the_data(prepared, tmp_p
         recorded(product.engine, {"2025": 4567}, area="5201", released=False)
         desk.reload()
         expect(desk.locator(".editor-live")).to_contain_text("4,567")
-        look_at_both_widths(desk, "live-chapter")
+        assert flaws(desk) == []
     product.engine.close()
 
 

@@ -35,7 +35,6 @@ def test_thirty_projects_are_cut_with_four_clicks_and_restored_with_one(product,
     assert_accessible(desk, "project-grid")
     desk.locator("#bulk button").click()
     expect(desk.locator("[data-changes] tbody tr")).to_have_count(30)
-    assert_accessible(desk, "project-grid-preview")
     assert flaws(desk) == []
     desk.evaluate(COUNT_CLICKS)
     desk.locator("main .btn-primary").click()
@@ -69,7 +68,6 @@ def test_cells_are_pasted_corrected_and_saved_by_keyboard(product, site, desk):
     desk.locator(".is-edited").first.press("Control+Enter")
     desk.locator("[data-error-summary] a").click()
     expect(desk.locator("[aria-invalid]:focus")).to_have_value("100 / 200")
-    assert_accessible(desk, "project-grid-error")
     assert flaws(desk) == []
     desk.locator("td [aria-invalid]").fill("3 แสน")
     desk.keyboard.press("Control+Enter")

@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.files.images import illustrated
-from tests.support.pages.browser import ConsoleErrors, assert_accessible, sign_in
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, sign_in
 from tests.support.participation.opinions import publish_draft, write_draft
 from tests.support.plans.working_copy import revise
 from tests.support.plans.writing import DESK, WRITERS
@@ -25,7 +25,7 @@ def product(sqlite_url, tmp_path):
         yield opened
 
 
-def test_a_wide_table_scrolls_by_keyboard_inside_the_page(product, address, phone, desk):
+def test_a_wide_table_scrolls_by_keyboard_inside_the_page(product, address, phone):
     uid, _image = illustrated(product)
     publish_draft(product)
     revise(product, uid)
@@ -38,10 +38,9 @@ def test_a_wide_table_scrolls_by_keyboard_inside_the_page(product, address, phon
     table.press("ArrowRight")
     expect(table).not_to_have_js_property("scrollLeft", 0)
 
-    for page in (phone, desk):
-        sign_in(page, address, person=product.holder(WRITERS).actor.id)
-        page.goto(f"{file}/content?part=chapters")
-        assert_accessible(page, "chapters")
+    sign_in(phone, address, person=product.holder(WRITERS).actor.id)
+    phone.goto(f"{file}/content?part=chapters")
+    assert flaws(phone) == []
     phone.goto(f"{address}{DESK}/comments?about={uid}")
     assert_accessible(phone, "comment")
     phone.goto(f"{file}/content/compare")

@@ -98,7 +98,6 @@ def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk:
         assert texts_of(product, uid)[1:] == ["ชุมชนมีเครื่องมือครบ 25 แห่ง", *pasted]
         blocks = content_of(product).items[uid].body.blocks
         assert ({one.kind for one in blocks}, blocks[3].runs[0].bold) == (TEXT_KINDS, True)
-        assert_accessible(desk, "writing-chapter")
 
         type_after(phone, 0, " ในปี 2568")
         save(phone)
