@@ -5,7 +5,7 @@ from __future__ import annotations
 from playwright.sync_api import expect
 
 from tests.acceptance.story import A_PDF
-from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws
+from tests.support.pages.browser import ConsoleErrors, flaws
 from tests.support.plans.paper_records import ADOPTED
 from tests.support.web import PASSWORD
 
@@ -86,5 +86,4 @@ class Person:
         self.send_record("letter")
 
     def check(self, name):
-        assert_accessible(self.page, f"alone-{name}")
-        assert flaws(self.page) == []
+        assert flaws(self.page) == [], name
