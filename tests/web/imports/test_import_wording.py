@@ -2,7 +2,7 @@
 
 from tests.support.command import Command
 from tests.support.imports.import_cases import CASES, JOB
-from tests.support.imports.import_pages import product, upload
+from tests.support.imports.import_pages import count, product, send, upload
 from tests.support.imports.list_files import workbook
 
 __all__ = ["product"]
@@ -15,6 +15,17 @@ def test_guesses_and_running_numbers_are_not_quoted_as_statements(product):
 
     assert [text for text in ("ครบทุกเลขลำดับ", "ระบบอนุมานจากไฟล์", "ระบบเสนอ รอคำตอบ") if text not in page] == []
     assert [text for text in ("ไฟล์ระบุ", "ข้อรอคำตอบ") if text in page] == []
+
+
+def test_people_are_imported_into_the_office_that_their_sheet_names(product):
+    case = CASES["staff"]
+    browser, before = product.browser(case.person), count(product, case.table)
+    upload(browser, case, workbook(*STAFF, sheet="สสจ.ลำปาง"))
+    key = "context:unit@สสจ.ลำปาง"
+    browser.post("/imports/1/choices", {"question": key, f"choice:{key}": "สสจ.ลำปาง"})
+
+    send(browser, case, browser.get("/imports/1"))
+    assert count(product, case.table) == before + 2
 
 
 def test_the_command_names_districts_and_prints_a_repeated_warning_once(product, sqlite_url, tmp_path):

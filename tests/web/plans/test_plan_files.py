@@ -171,6 +171,14 @@ def test_a_file_beyond_the_store_s_limit_is_named_and_leaves_nothing_behind(draf
     assert list(folder.iterdir()) == []
 
 
+@pytest.mark.parametrize(("fields", "target"), [({"role": "nonsense"}, "upload-role"), ({"role": ""}, "upload-role")])
+def test_an_unknown_role_is_asked_for_again(drafting: Product, fields: dict[str, str], target: str) -> None:
+    answer = send(as_(drafting, PLANNER), **fields)
+
+    assert answer.status_code == 422
+    assert f'href="#{target}"' in answer.text
+
+
 def test_without_a_file_one_is_asked_for(drafting: Product) -> None:
     answer = as_(drafting, PLANNER).post(f"{LAMPANG}/files", {"role": "plan"}, content_type="multipart/form-data")
 

@@ -100,6 +100,17 @@ def test_what_is_confirmed_is_what_was_seen(product: Product) -> None:
     assert browser.post(REISSUE, wanted(act="confirm", effects=shown_effects(answer.text))).status_code == 303
 
 
+@pytest.mark.parametrize("person", ["demo-th52-planner", "demo-nu1-office", "demo-th-cabinet"])
+def test_whoever_plans_or_decides_opens_no_cycle_and_moves_no_date(product: Product, person: str) -> None:
+    browser = product.browser(person)
+
+    assert "เปิดรอบใหม่" not in browser.get("/cycles").text
+    assert "/calendar/reissue" not in browser.get(f"/cycles/{CYCLE}/calendar").text
+    for path in ("/cycles/new", REISSUE):
+        assert browser.get(path).status_code == 403
+        assert browser.post(path, wanted(act="confirm")).status_code == 403
+
+
 def test_the_dates_of_a_closed_cycle_stay(product: Product) -> None:
     with product.engine.unit_of_work(SYSTEM) as uow:
         close_cycle(uow.session, get_cycle(uow.session, CYCLE))

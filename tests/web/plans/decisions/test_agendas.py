@@ -6,14 +6,14 @@ from lxml import html
 
 from engine import Task
 from tests.acceptance.story import LETTER
-from tests.support.pages.form_users import FormUsers
+from tests.support.pages.form_users import FormUsers, text_at_xpath
 from tests.support.pages.page_text import text_of
 from tests.support.plans.cluster_inputs import bodies
 from tests.support.plans.decisions import BOTH, about, agenda, screened
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
 from web.processes.tasks.page_sections.history_and_diagram import VISIBLE_LINES
-from workflows.plans.queries import observations
+from workflows.plans.queries import observations, plan_summaries
 from workflows.plans.states import FileRole
 
 __all__ = ["bodies"]
@@ -161,6 +161,35 @@ def test_remarks_are_answered_in_the_correction_and_the_screener_reads_each_deci
     )
     assert before.count("ผู้ว่าราชการจังหวัด ลงนาม") + before.count("ผู้ว่าราชการจังหวัด: ลงนาม") == 2  # one for each edition
     assert before.count("ส่งตามที่มี") == 2  # as a concern, and with the signature
+
+
+def test_a_rejected_plan_is_called_so_and_editions_are_listed_newest_first(bodies: ReviewStory) -> None:
+    bodies.open_cycle("NU1", *BOTH)
+    bodies.to_review("TH-52")
+    bodies.upload("TH-52", FileRole.ATTACHMENT)
+    clerks = FormUsers(bodies.product)
+    plan = f"/plans/{bodies.key('TH-52')}?tab=documents"
+    assert clerks.read(DRAFTERS, plan).xpath("//section[starts-with(@id, 'edition-')]/@id") == [
+        "edition-2",
+        "edition-1",
+    ]
+    bodies.do("screen", {}, "approve", plan="TH-52")
+    bodies.do("close_intake", {}, "close")
+    bodies.body("regional_review", "agree")
+    bodies.body("policy_resolution", "agree")
+    bodies.body("cabinet_resolution", "agree", TH_52={"decision": "reject", "comment": "ขัดกับแผนชาติ"})
+    bodies.browser(NESDC).post(f"/cycles/{bodies.cycle}/intake")
+
+    row = text_at_xpath(
+        clerks.read(NESDC, f"/tasks/{bodies.task('close_intake').id}"), "//main//tr[contains(., 'ลำปาง')]"
+    )
+    assert row.endswith("ไม่ได้รับความเห็นชอบ หน่วยงานยังไม่เสนอใหม่")
+    with bodies.engine.reading() as read:
+        assert [one.standing for one in plan_summaries(read.session, units=["TH-52"])] == ["refused"]
+    assert clerks.read(DRAFTERS, plan).xpath("//section[starts-with(@id, 'edition-')]/@id") == [
+        "edition-2",
+        "edition-1",
+    ]
 
 
 def test_offices_that_work_side_by_side_do_not_follow_each_other_and_end_the_collection(bodies: ReviewStory) -> None:

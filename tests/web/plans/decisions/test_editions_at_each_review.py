@@ -17,7 +17,7 @@ from tests.support.pages.page_text import words_at
 from tests.support.plans import reviewing_bodies
 from tests.support.plans.plan_pages import A_PDF
 from tests.support.plans.reviewing_bodies import SAME_MEETING, ReviewStory, fields_of
-from tests.support.plans.signing_files import SIGN, before_the_button, refusal
+from tests.support.plans.signing_files import SIGN, before_the_button, decided, refusal
 from tests.support.product import Product
 from workflows.plans import commands
 from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, planner_group_of
@@ -169,6 +169,32 @@ def _goes_again(way: Way, element: str, returned: int, why: str) -> None:
     assert f"ฉบับที่ {returned} ถูกส่งกลับแก้ไข" in refusal(refused)
     story.do(element, {"edition": returned + 1, "substance_changed": False}, unit=way.unit)
     assert why not in words_at(way.writer.get(f"/plans/{way.key}"), "//*[@data-concerns]")
+
+
+@pytest.mark.parametrize("unit", ["TH-52"])
+def test_a_province_also_needs_its_survey_report_or_a_reason_at_the_signature(way: Way, unit: str) -> None:
+    way.add()
+    way.story.do("draft", {"edition": 1, "substance_changed": False}, unit=unit)
+    way.story.do("committee_resolution", MEETING, "approve", unit=unit)
+
+    unexplained = way.story.send(way.task("sign_submission"), SIGN | {"v:comment": ""})
+
+    for text in (refusal(unexplained), before_the_button(unexplained)):
+        assert re.search("ยังขาด: แบบ จ.1 และแบบ จ.1-1, (รายงานการประชุม, )?รายงานผลการสำรวจ", text), text
+
+
+@pytest.mark.parametrize("unit", ["TH-52", "NU1"])
+def test_two_plan_books_are_pointed_out_at_the_upload_and_to_all_who_decide(way: Way, unit: str) -> None:
+    story, both = way.story, f"เล่มแผนมากกว่าหนึ่งไฟล์: {BOOK}, แผนใหม่.pdf"
+    assert "เล่มแผนมากกว่า" not in way.add()
+    assert f"{both} ระบบจะส่งไปทุกไฟล์" in way.add("แผนใหม่.pdf")
+    story.do("draft", {"edition": 1, "substance_changed": False}, unit=unit)
+    assert both not in way.writer.get(f"/plans/{way.key}?tab=documents").text, "nothing can be taken out any more"
+
+    for element, typed in (("committee_resolution", APPROVE), ("sign_submission", SIGN), ("screen", {})):
+        task = way.task(element)
+        assert f"{both} โปรดตรวจสอบ" in decided(story.page(task))
+        assert not typed or story.send(task, typed).status_code == 303
 
 
 @pytest.mark.parametrize("unit", ["TH-52", "NU1"])

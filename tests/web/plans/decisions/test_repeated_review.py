@@ -116,6 +116,22 @@ def test_a_cluster_hears_of_a_meeting_once_and_a_unit_reads_its_remarks(bodies: 
     assert "งบไม่ตรง" in text_of(office.get(link, follow_redirects=True).text, "//*[@data-meeting]")
 
 
+def test_who_answers_remarks_of_a_postponement_is_asked_about_a_draft_too(bodies: ReviewStory) -> None:
+    before_cabinet(bodies)
+    bodies.body("cabinet_resolution", "approve", TH_52={"decision": "defer", "comment": "รอ", "observations": "งบ"})
+    attach(bodies, "TH-52", "เล่มใหม่.pdf", "plan")
+    task = bodies.task("answer_postponement", "TH-52")
+    bodies.post(task, "/claim", {})
+    (row,) = (name.removesuffix("how") for name in fields_of(bodies.page(task)) if name.endswith(":how"))
+    said = {f"{row}how": "answered", f"{row}proof": "ตามที่แนบ"}
+
+    asked = bodies.send(task, said)
+
+    assert text_of(asked.text, SUMMARY).count("ที่ประชุมจะไม่เห็นไฟล์ เล่มใหม่.pdf") == 1
+    sent = bodies.insist(task, asked, said)
+    assert sent.status_code == 303, text_of(sent.text, SUMMARY)
+
+
 @pytest.mark.parametrize(
     ("typed", "kept"), [("๑/๒๕๗๐", "1/2570"), ("01/2570", "1/2570"), ("พิเศษ๒/2569", "พิเศษ 2/2569"), ("นัดแรก", "นัดแรก")]
 )

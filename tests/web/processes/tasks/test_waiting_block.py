@@ -104,6 +104,14 @@ def test_the_governor_issues_the_notice_when_the_diagram_says_so(office):
     assert office.task_of(meeting).element_id == "record_committee_meeting"
 
 
+def test_the_secretary_records_a_meeting_whose_minutes_the_governor_submits(office):
+    edit(office, "committee-meeting", "role", "record_committee_meeting")
+    url = f"/meetings/{MeetingInSession(office).id}"
+    page = Page(office, "secretary", url)
+    assert (page.acts, f"{url}/attendance" in page.links) == (set(), True)
+    assert len(Page(office, "governor", url).buttons) == 1
+
+
 def test_a_meeting_without_a_signature_step_shows_final_minutes(office):
     edit(office, "committee-meeting", "remove", "sign_minutes")
     url = f"/meetings/{MeetingInSession(office).id}"
