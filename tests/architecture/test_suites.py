@@ -2,6 +2,8 @@
 
 import itertools
 import re
+import subprocess
+import sys
 from collections import Counter
 from pathlib import Path
 
@@ -60,6 +62,17 @@ def test_every_core_rule_names_an_existing_test():
         assert not name or f"def {name.partition('[')[0]}(" in (ROOT / path).read_text("utf-8"), remedy
 
 
+def test_the_listed_runs_on_postgresql_are_part_of_the_core_suite():
+    cases = {rule for rule in suites.CORE_RULES if re.search(r"\[.*postgresql", rule)}
+    modules = sorted({case.partition("::")[0] for case in cases})
+    command = [sys.executable, "-m", "pytest", "--collect-only", "-q", "--suite", "core", *modules]
+
+    collected = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()
+
+    assert cases
+    assert cases - set(collected) == set(), "Correct these IDs in tests/core.txt, or mark the tests `both_databases`."
+
+
 def test_the_most_specific_rule_decides_and_postgresql_needs_its_own(monkeypatch):
     monkeypatch.setattr(suites, "_INCLUDED", {"tests/a/", "tests/a/test_b.py::test_c", "tests/a/test_d.py::test_e[pg]"})
     monkeypatch.setattr(suites, "_EXCLUDED", {"tests/a/test_b.py"})
@@ -78,11 +91,10 @@ def test_the_core_suite_has_every_area_and_each_kind_of_protection():
     required += [f"tests/{kind}/{area}/" for kind in ("unit", "web") for area in AREAS]
 
     assert [folder for folder in required if not any(module.startswith(folder) for module in core)] == []
-    assert [rule for rule in suites.CORE_RULES if re.search(r"\[.*postgresql", rule)]
 
 
 def test_no_core_module_draws_its_cases_by_lot():
-    samples = re.compile(r"sampling import .*\b(sample_cases|one_of_each|is_sampled)\b")
+    samples = re.compile(r"^from \S+sampling import .*\b(sample_cases|one_of_each|is_sampled)\b", re.MULTILINE)
     core = [module for module in MODULES if suites.has_core_tests(module)]
 
     sampled = [module for module in core if samples.search((ROOT / module).read_text("utf-8"))]

@@ -67,7 +67,7 @@ def _check_types(root: Path, scripts: Sequence[str]) -> list[str]:
 
 def _run_checker(program: str, arguments: Sequence[str], root: Path) -> list[str]:
     """Run an installed checker. Return its report if it fails, and nothing if it passes."""
-    node, _npm = build.find_node()
+    node, _npm = build.find_packaged_node()  # ESLint needs a newer Node than the build does.
     command = [node, str(SCRIPT_CHECKS / "node_modules" / ".bin" / program), *arguments]
     result = subprocess.run(command, cwd=root, capture_output=True, text=True, check=False)  # noqa: S603  # our own command
     return [f"{program} failed:\n{result.stdout}{result.stderr}"] if result.returncode else []

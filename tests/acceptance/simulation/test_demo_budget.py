@@ -20,6 +20,7 @@ from workflows.simulation.replay.plan_content import seed_references
 from workflows.simulation.replay.script import at
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     ("day", "time", "year"),
     [("2026-09-30", "23:59", 2569), ("2026-10-01", "00:01", 2570), ("2032-02-29", "12:00", 2575)],

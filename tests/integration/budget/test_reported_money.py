@@ -143,6 +143,7 @@ def test_reports_alone_settle_and_close_a_year(office):
     assert ledger(office).balanced
 
 
+@pytest.mark.both_databases
 def test_a_warning_outlasts_a_reply_and_ends_with_its_fact(office):
     def assign():
         signal = office.signal()

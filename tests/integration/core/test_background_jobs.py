@@ -200,6 +200,7 @@ def test_a_hung_job_fails_and_the_next_job_runs_in_the_same_worker(engine, monke
     assert (runner.saved, stored(engine, "due_at", "error")) == ([Order("b")], (None, "JobStalledError"))
 
 
+@pytest.mark.both_databases
 def test_the_sweep_deletes_only_jobs_that_ended_long_ago(engine, tmp_path):
     enqueue(engine, Order("recent"), Order("waiting"))
     Example(engine).run_due(QueuedJob.key == "a")

@@ -100,6 +100,7 @@ def test_a_damaged_record_does_not_block_the_others(engine):
     assert count(engine, "2569", ["TH-50", "TH-52"]) == 1
 
 
+@pytest.mark.both_databases
 def test_the_migration_queues_existing_records_and_no_later_one_drops_a_trigger(engine, database_url):
     (path,) = (Path(install.__file__).parents[1] / "migrations/versions").glob("*_search_index.py")
     migration = runpy.run_path(str(path))

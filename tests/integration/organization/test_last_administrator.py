@@ -133,6 +133,7 @@ def test_of_two_who_end_each_other_at_the_same_moment_one_stays(engine: ProcessE
     assert len(refused) == 1
 
 
+@pytest.mark.both_databases
 def test_each_installation_of_a_process_has_its_own_rule(engine: ProcessEngine) -> None:
     other = install.open_engine("sqlite://")
     protect_last_administrator(other, can_sign_in_query(demo=True))

@@ -381,6 +381,7 @@ def test_a_due_window_and_a_process_narrow_the_list(rows: Rows) -> None:
     assert names(rows, TaskList.MINE, me(process_id="other")) == []
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     "after",
     [

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import Any
 
+import pytest
 from sqlalchemy import create_engine, event
 
 from tests.support.organization.accounts import Accounts, attempt_sign_in
@@ -27,6 +28,7 @@ def plans(office: Accounts, sent: list[tuple[str, Any]]) -> str:
     return "\n".join(found)
 
 
+@pytest.mark.both_databases
 def test_no_table_of_accounts_is_read_through(office: Accounts) -> None:
     office.sign_in()
     admin, sent = office.sign_in("admin"), []

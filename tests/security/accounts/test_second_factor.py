@@ -101,6 +101,7 @@ def test_of_two_who_send_the_same_code_at_once_one_gets_in(office: Accounts, mon
     assert [is_open(browser) for browser in browsers].count(True) == 1
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("code", ["", "abc", "12345", "1234567", "๑๒๓", "000000000000000", "\x00", "-1", " ", "٠١٢٣٤٥"])
 def test_what_is_no_code_is_refused_calmly(office: Accounts, code: str) -> None:
     office.give_factor()

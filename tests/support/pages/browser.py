@@ -272,9 +272,3 @@ def write_date(form: Locator, legend: str, day: dt.date) -> None:
     group.locator("input.day").fill(str(day.day))
     group.locator("select.month").select_option(str(day.month))
     group.locator("input.year").fill(str(day.year + 543))
-
-
-def look_at_both_widths(page, name):
-    for width in (360, 1280):
-        page.set_viewport_size({"width": width, "height": 800})
-        assert_accessible(page, name)

@@ -94,12 +94,14 @@ def test_no_value_causes_a_server_error(api, route):
     assert send(json.dumps(valid)).status_code in (200, 204)
 
 
+@pytest.mark.both_databases
 def test_the_longest_names_fit_into_an_index(api):
     for length, status in ((191, 200), (255, 400)):
         names = {name: NOISE[index::3][:length] for index, name in enumerate((*PAID, "messageId"))}
         post(api.client(), "messages/publication", status, timeToLive=1000, **names)
 
 
+@pytest.mark.both_databases
 def test_a_variable_that_is_too_long_to_index_is_not_reported_as_an_outage(api, database_url):
     api.engine.deploy(files())
     for process_id, name in (("review", "unit"), ("payment", "order")):
@@ -107,6 +109,7 @@ def test_a_variable_that_is_too_long_to_index_is_not_reported_as_an_outage(api, 
         post(api.client(), "process-instances", 200 if database_url.startswith("sqlite") else 413, **body)
 
 
+@pytest.mark.both_databases
 def test_damaged_files_are_refused(api):
     client, whole = api.client(), {name: files()[name] for name in ("review.bpmn", "review.form", "size.dmn")}
     for name, content in whole.items():

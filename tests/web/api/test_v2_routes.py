@@ -89,6 +89,7 @@ def test_each_route_needs_a_token_its_scope_and_its_province(api: Api, routes: l
     assert [one["processDefinitionId"] for one in search(limited, "process-instances")] == ["review"]
 
 
+@pytest.mark.both_databases
 def test_unsupported_options_and_malformed_keys_are_refused(own: FlaskClient, routes: list[Route]) -> None:
     for method, path, _, body in (route for route in routes if route[0] != "GET"):
         for url, sent in ((path, {**body, "tags": ["a"]}), (f"{path}?tags=a", body)):

@@ -201,6 +201,7 @@ def test_anchors_that_are_forged_missing_or_two_are_found(
     assert "follows another" in told(first, twin, third)[0][1]
 
 
+@pytest.mark.both_databases
 def test_an_anchor_that_the_database_lost_is_found(installation: Installation, tmp_path: Path) -> None:
     folder, keyfile = tmp_path / "kept", tmp_path / "anchors.pem"
     installation.environment["SAANPHAEN_AUDIT_KEY"] = str(keyfile)

@@ -122,6 +122,7 @@ def test_a_backup_made_while_people_work_is_of_one_moment(
     restored.close()
 
 
+@pytest.mark.both_databases
 def test_a_place_that_holds_data_is_replaced_only_when_it_is_meant(installation: Installation, backup: Path) -> None:
     before = installation.rows()
     installation.work(1)
@@ -139,6 +140,7 @@ def test_a_place_that_holds_data_is_replaced_only_when_it_is_meant(installation:
         assert Installation(f"sqlite:///{kept}", installation.data_dir).rows() == worked
 
 
+@pytest.mark.both_databases
 def test_a_database_in_use_is_refused(installation: Installation, backup: Path) -> None:
     engine = installation.open()
     engine.instances()
@@ -152,6 +154,7 @@ def test_a_database_in_use_is_refused(installation: Installation, backup: Path) 
     assert before is None or installation.rows() == before
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     "what", ["no zip", "other zip", "cut", "flipped", "swapped dump", "extra", "left out", "newer"]
 )
@@ -225,6 +228,7 @@ def test_loading_that_fails_half_way_leaves_the_old_database(
     assert installation("audit", "verify").exit_code == 0
 
 
+@pytest.mark.both_databases
 def test_a_database_of_somebody_else_is_never_replaced(
     installation: Installation, other: Installation, backup: Path
 ) -> None:
@@ -273,6 +277,7 @@ def test_an_altered_and_a_missing_upload_are_told(installation: Installation, tm
     assert (tmp_path / "a.backup").exists()
 
 
+@pytest.mark.both_databases
 def test_a_backup_never_overwrites_and_leaves_nothing_when_it_fails(
     installation: Installation, backup: Path, tmp_path: Path
 ) -> None:

@@ -189,6 +189,7 @@ def test_a_database_of_another_revision_or_none_is_found(healthy: Installation, 
     assert (status, "pg_ctlcluster" in told, "SAANPHAEN_DATABASE_URL" in told) == ("failing", True, True)
 
 
+@pytest.mark.both_databases
 def test_searches_without_an_index_of_words_are_told(healthy: Installation) -> None:
     assert checks(healthy)["search"][0] == "good"
     if healthy.url.startswith("sqlite"):

@@ -104,6 +104,7 @@ def test_backups_that_are_on_the_disk_of_the_data_alone_are_told(installation: I
     assert (long_ago[0], "last copied elsewhere 48 hours ago" in long_ago[1]) == ("warning", True)
 
 
+@pytest.mark.both_databases
 def test_without_a_file_it_goes_into_the_folder(installation: Installation, tmp_path: Path) -> None:
     installation.work(1)
     assert installation("backup").exit_code == 2

@@ -43,6 +43,7 @@ def in_a_child(work: Callable[[], bool]) -> Callable[[], bool]:
     return result
 
 
+@pytest.mark.both_databases
 def test_the_child_of_a_fork_has_connections_of_its_own(driver: Driver) -> None:
     driver.deploy(ONE_TASK)
     engine = driver.engine

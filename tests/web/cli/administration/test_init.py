@@ -55,6 +55,7 @@ def link_of(answer: Result) -> str:
     return token
 
 
+@pytest.mark.both_databases
 def test_it_ends_with_a_link_and_run_again_changes_nothing(machine: Machine) -> None:
     begun = machine.begin()
     first = link_of(begun)
