@@ -67,6 +67,7 @@ def raising(error):
     return work
 
 
+@pytest.mark.both_databases
 def test_a_job_that_is_replaced_while_running_stores_only_the_new_result(engine):
     new = Order("a", (Decimal("12345678901234567.89"),), dt.date(2026, 3, 9))
     runner = Example(engine, lambda: len(runner.started) == 1 and enqueue(engine, new))
@@ -82,6 +83,7 @@ def test_a_runner_leaves_other_kinds_alone(engine):
     assert (Other(engine).run_due(), Example(engine).run_due()) == (0, 1)
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("crash", [SystemExit, DatabaseUnavailable])
 def test_after_a_crash_the_job_runs_again_when_its_lease_expires(engine, crash):
     with pytest.raises(crash):
@@ -94,6 +96,7 @@ def test_after_a_crash_the_job_runs_again_when_its_lease_expires(engine, crash):
     assert (second.run_due(), second.saved) == (1, [Order("a")])
 
 
+@pytest.mark.both_databases
 def test_a_runner_that_lost_its_lease_cannot_end_the_job(engine):
     def stall():
         engine.clock.advance(minutes=1)
@@ -106,6 +109,7 @@ def test_a_runner_that_lost_its_lease_cannot_end_the_job(engine):
     assert stored(engine, "attempts", "due_at") == (2, engine.clock.now() + Example.lease_time)
 
 
+@pytest.mark.both_databases
 def test_the_heartbeat_stores_progress_and_keeps_the_lease(engine, monkeypatch):
     monkeypatch.setattr("workflows.core.jobs.queue.HEARTBEAT_SECONDS", 0.01)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from sqlalchemy import func, select, table
 
 from engine import ProcessEngine
@@ -9,6 +10,7 @@ from tests.support.engine.bpmn import process
 from workflows.core.database.read_cache import last_per_reading, once_per_reading
 
 
+@pytest.mark.both_databases
 def test_only_a_reading_reuses_a_result(database_url):
     asked = []
 

@@ -88,6 +88,7 @@ def test_old_text_leaves_in_the_transaction_that_changes_or_deletes_it(engine):
         assert read.session.scalars(select(SearchEntry)).all() == []
 
 
+@pytest.mark.both_databases
 def test_a_damaged_record_does_not_block_the_others(engine):
     def entries(read, changes):
         for entry in AGREEMENTS.entries(read, changes):

@@ -149,6 +149,7 @@ def test_of_many_who_claim_one_task_exactly_one_gets_it(driver: Driver) -> None:
     assert all(isinstance(result, TaskAlreadyClaimed) for result in results if isinstance(result, EngineError))
 
 
+@pytest.mark.both_databases
 def test_a_repeated_command_is_done_once_and_answered_alike(driver: Driver) -> None:
     driver.deploy(approval())
     first = driver.start("approval", {"n": 1}, actor="ann", idempotency_key="s1")
@@ -231,6 +232,7 @@ def test_a_rejected_command_changes_nothing(driver: Driver) -> None:
     assert contents(driver) == before
 
 
+@pytest.mark.both_databases
 def test_a_unit_of_work_is_all_or_nothing(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -265,6 +267,7 @@ def driver_task(uow: UnitOfWork, instance_id: str) -> str:
     return uow.tasks.find(TaskFilter(instance_id=instance_id))[0].id
 
 
+@pytest.mark.both_databases
 def test_claim_release_assign(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")

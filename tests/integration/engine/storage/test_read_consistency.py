@@ -36,6 +36,7 @@ def test_a_reading_sees_the_moment_of_its_first_question(driver: Driver, work: T
     assert driver.engine.task(work.id).state == "completed"
 
 
+@pytest.mark.both_databases
 def test_a_reading_leaves_the_next_transaction_of_its_connection_as_it_was(driver: Driver, work: Task) -> None:
     with driver.engine.reading() as read:
         read.tasks.find(TaskFilter())
