@@ -35,7 +35,8 @@ pytest_plugins = ["tests.support.suites"]
 settings.register_profile("shared machine", deadline=None, derandomize=True, database=None)
 settings.load_profile("shared machine")
 if not IN_FULL and "FUZZ_RUNS" not in os.environ:
-    # Else each worker reads all of our source for texts and numbers to try, and any edit changes the examples.
+    # Otherwise each worker scans the imported source for constants to try. That takes over a twentieth of `make test` in
+    # a fresh clone, and makes the examples depend on what the worker has imported. Hypothesis has no setting for it.
     providers._get_local_constants = lambda: providers._local_constants
 # Where no log is set up, an accident is written as Python does: drawn with all its variables it takes seconds.
 structlog.get_config()["processors"][-1].exception_formatter = structlog.dev.plain_traceback
