@@ -5,6 +5,8 @@ from __future__ import annotations
 import gc
 import os
 import shutil
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -20,6 +22,7 @@ from tests.support.speedups.compilation_cache import install_compilation_caches,
 from tests.support.speedups.database_cache import migrate_empty_files_once, servers
 from tests.support.speedups.quick_storage import UNSYNCED, SingleConnectionPostgres, keep_temporary_files_in_memory
 from tests.support.speedups.sampling import IN_FULL
+from tests.support.speedups.warm_starts import ForkServerClient, starter
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from web.organization.accounts.credentials import password_hashing
 from workflows.plans.documents import print_data
@@ -100,6 +103,21 @@ def shared_folder(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempP
     folder.mkdir(exist_ok=True)
     keep_templates_in(folder)
     return folder
+
+
+@pytest.fixture(scope="session")
+def warm_starter(shared_folder: Path) -> Iterator[ForkServerClient]:
+    """A process that has imported the product."""
+    with starter(shared_folder) as waiting:
+        yield waiting
+
+
+@pytest.fixture
+def warm_starts(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the commands that a test starts as processes begin with the product imported: two seconds less for each."""
+    if sys.platform == "linux" and not IN_FULL:
+        start = request.getfixturevalue("warm_starter").start
+        monkeypatch.setattr(subprocess.Popen, "_execute_child", lambda *given: start(*given))  # noqa: PLW0108 - to be bound
 
 
 @pytest.fixture(scope="module")

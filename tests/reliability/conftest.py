@@ -24,7 +24,7 @@ def place(tmp_path: Path, postgres: Postgres) -> Iterator[SoakWorkspace]:
 
 
 @pytest.fixture
-def short_form(place: SoakWorkspace) -> Callable[[ModuleType], Outcome]:
+def short_form(place: SoakWorkspace, warm_starts: None) -> Callable[[ModuleType], Outcome]:
     """Runs the short form of a plan and shows what it found."""
 
     def run(plan: ModuleType) -> Outcome:

@@ -27,6 +27,7 @@ from tests.support.speedups.sampling import rounds
 from tests.upgrades.conftest import Released, early_releases
 from tests.upgrades.story import Stage
 
+pytestmark = pytest.mark.usefixtures("warm_starts")
 ROOT = Path(__file__).resolve().parents[2]
 KILLS = rounds(1, 3)  # the last one comes before the last statement
 # Upgrades a database and kills itself, as a machine that loses its power does, before the n-th statement.

@@ -38,7 +38,7 @@ from workflows.organization.positions.capacities import holders_of
 from workflows.organization.positions.successions import appoint_successor
 
 # On a machine that is busy; alone it takes a minute.
-pytestmark = pytest.mark.timeout(1_200)
+pytestmark = [pytest.mark.timeout(1_200), pytest.mark.usefixtures("warm_starts")]
 GOVERNOR = "governor@TH-52"
 NEXT_PASSWORD = "กาดกองต้า ลำปาง 2570"
 PLANNER, WRITER = "นางสาวแผน ดีงาม", "นายร่าง เขียนเก่ง"

@@ -26,6 +26,7 @@ def store(sqlite_template: Path) -> Iterator[SqliteStore]:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("warm_starts")
 @pytest.mark.parametrize("name", [name for name in BENCHMARKS if name not in {*ONLY_IN_FULL, "opinions"}])
 def test_a_measure_tells_its_figure(name: str, store: SqliteStore) -> None:
     measure = load(name)
@@ -53,6 +54,7 @@ def test_a_scenario_reports_its_figures(name: str, store: SqliteStore) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("warm_starts")
 def test_opinions_are_settled_in_few_acts_and_neither_pass_the_gate_nor_grow_the_state(store: SqliteStore) -> None:
     rows = {row.name.removeprefix("opinions/"): row for row in opinions.measure(BenchmarkRun(store, quick=True))}
 

@@ -9,6 +9,7 @@ import pytest
 from web.benchmarks.application.sign_ins import serve_office, sign_in_at_once
 from web.benchmarks.served import Browser
 
+pytestmark = pytest.mark.usefixtures("warm_starts")
 GUESSES = 20
 
 

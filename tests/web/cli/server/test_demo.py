@@ -29,7 +29,7 @@ from workflows.install import open_engine
 from workflows.plans.documents.models import Printing
 
 # The first one waits for a build and an installation, on a machine that is busy.
-pytestmark = pytest.mark.timeout(900)
+pytestmark = [pytest.mark.timeout(900), pytest.mark.usefixtures("warm_starts")]
 PATIENCE = 120.0
 OURS = (sys.executable, "-m", "web.cli")
 REPLAYED = {"SAANPHAEN_SITE_URL": "http://localhost:8000"}  # the snapshot's documents name another site

@@ -42,7 +42,7 @@ def served(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
 
 
 @pytest.fixture
-def site(served: Site) -> Site:
+def site(served: Site, warm_starts: None) -> Site:
     """One for all tests; the first starts it."""
     if not (served.home / "serve.log").exists():
         served.serve()
@@ -208,6 +208,7 @@ def test_sighup_replaces_the_processes_and_who_is_in_the_midst_of_a_request_is_a
     assert site.log().count('"web_processes_replaced"') == 1
 
 
+@pytest.mark.usefixtures("warm_starts")
 @pytest.mark.parametrize("cause", ["reload", "crash"])
 def test_a_replaced_process_refuses_a_schema_that_has_changed(database_url: str, tmp_path: Path, cause: str) -> None:
     with closing(open_engine(database_url)) as engine, Site(database_url, tmp_path, web=1) as site:

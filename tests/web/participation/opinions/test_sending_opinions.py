@@ -214,6 +214,7 @@ def test_sending_takes_few_statements(hearing):
     assert (asked.count("SELECT"), asked.count("INSERT"), asked.count("UPDATE")) == (4, 5, 0)
 
 
+@pytest.mark.usefixtures("warm_starts")
 def test_a_real_server_loses_none_of_a_crowd_and_holds_all_of_a_flood(sqlite_url):
     run = BenchmarkRun(SimpleNamespace(name="sqlite"))
     with closing(open_engine(sqlite_url)) as engine:
