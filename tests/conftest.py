@@ -20,6 +20,7 @@ from engine import open_database, upgrade
 from tests.support.environment.settings_isolation import hide_machine_settings
 from tests.support.speedups.compilation_cache import install_compilation_caches, keep_templates_in
 from tests.support.speedups.database_cache import migrate_empty_files_once, servers
+from tests.support.speedups.large_pages import LARGE_PAGES, gather_in_large_pages
 from tests.support.speedups.quick_storage import UNSYNCED, SingleConnectionPostgres, keep_temporary_files_in_memory
 from tests.support.speedups.sampling import IN_FULL
 from tests.support.speedups.warm_starts import ForkServerClient, starter
@@ -47,6 +48,14 @@ keep_temporary_files_in_memory()
 hide_machine_settings()
 install_compilation_caches()
 migrate_empty_files_once()
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    """Give the workers, and nothing that they start, memory in large pages."""
+    if hasattr(config, "workerinput"):
+        os.environ.pop("GLIBC_TUNABLES", None)
+    elif config.getoption("numprocesses", None):
+        os.environ.setdefault("GLIBC_TUNABLES", LARGE_PAGES)
 
 
 @pytest.hookimpl(wrapper=True)
@@ -77,6 +86,7 @@ def pytest_collection_finish() -> None:
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> Iterator[None]:
     """Let it pass over what outlives a module, too: what was compiled grows to millions of objects."""
+    gather_in_large_pages()
     try:
         return (yield)
     finally:
@@ -97,7 +107,7 @@ def cheap_hashes() -> Iterator[None]:
 
 @pytest.fixture(scope="session", autouse=True)
 def shared_folder(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A folder that all workers of this run share, for compiled templates and prepared data."""
+    """What all workers of this run, and their commands, have in common: the compiled templates."""
     own = tmp_path_factory.getbasetemp()
     folder = (own.parent if hasattr(request.config, "workerinput") else own) / "shared"
     folder.mkdir(exist_ok=True)
