@@ -55,6 +55,19 @@ def test_each_plan_gets_its_own_outcome_and_a_returned_plan_comes_again_in_a_fur
     assert decisions(story, "TH-52")[-1] == ("cabinet", "note", 2)
 
 
+def test_a_plan_that_is_late_does_not_hold_up_the_bundle_and_is_named(story: Story) -> None:
+    story.open_cycle("TH-50", "TH-52")
+    story.to_review("TH-50")
+    story.do("screen", {}, "approve", plan="TH-50")
+
+    story.do("close_intake", {}, "close")
+
+    region = story.task("regional_review").variables["region"]
+    assert isinstance(region, dict)
+    assert [str(name).split(" ")[0] for name in region["missing"]] == ["แผนพัฒนาจังหวัดลำปาง"]
+    assert [row["unit"] for row in region["plans"]] == ["TH-50"]
+
+
 def test_what_a_body_postpones_or_sends_back_does_not_wait_for_the_others(story: Story) -> None:
     story.open_cycle("TH-50", "TH-52", "NU1")
     for unit in ("TH-50", "TH-52"):
