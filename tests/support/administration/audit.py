@@ -26,8 +26,8 @@ def exported(story: Story, kind: str) -> list[dict[str, Any]]:
     file = io.BytesIO()
     story.engine.export_history(file)
     lines = [json.loads(line.partition(b" ")[2]) for line in file.getvalue().splitlines()]
-    found = [json.loads(one[7]) | {"by": one[4], "at": one[6]} for one in lines if one[5] == kind]
-    return sorted(found, key=lambda one: one.get("decision", 0))
+    found = [json.loads(row[7]) | {"by": row[4], "at": row[6]} for row in lines if row[5] == kind]
+    return sorted(found, key=lambda event: event.get("decision", 0))
 
 
 def found(page: TestResponse) -> list[str]:
@@ -45,8 +45,8 @@ def report(product: Product) -> dict[str, str]:
     page = html.fromstring(product.browser(AUDITOR).get(f"/audit/plans/{LAMPANG}").text)
     parts = page.xpath('//main//section | //*[@id="differences" or @id="unfounded"]')
     return {
-        (one.get("id") or one.get("aria-labelledby")).removesuffix("-title"): " ".join(one.text_content().split())
-        for one in parts
+        (part.get("id") or part.get("aria-labelledby")).removesuffix("-title"): " ".join(part.text_content().split())
+        for part in parts
     }
 
 

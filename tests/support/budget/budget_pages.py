@@ -13,7 +13,11 @@ ENTRY = "/budget/1/statements/new"
 
 
 def submit(browser, url, ending, **values):
-    form = next(one for one in html.fromstring(browser.get(url).text).forms if (one.action or "").endswith(ending))
+    form = next(
+        candidate
+        for candidate in html.fromstring(browser.get(url).text).forms
+        if (candidate.action or "").endswith(ending)
+    )
     return browser.post(form.action, MultiDict(form.form_values()).to_dict(flat=False) | values)
 
 

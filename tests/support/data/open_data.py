@@ -24,7 +24,7 @@ def release(product, measure_id=1, office=None, **terms):
 
 
 def fields_of(answer):
-    form = next(one for one in html.fromstring(answer.text).forms if "/release" in one.action)
+    form = next(candidate for candidate in html.fromstring(answer.text).forms if "/release" in candidate.action)
     return dict(form.form_values()) | {"seen": form.xpath("string(.//button[@name='seen']/@value)")}
 
 

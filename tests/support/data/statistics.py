@@ -42,11 +42,11 @@ def read_statistics(table, **options):
 
 
 def codes(found):
-    return [str(one.code) for one in found.findings]
+    return [str(finding.code) for finding in found.findings]
 
 
 def upload(user, *tables):
-    return user.post(URL, {"file": [(io.BytesIO(one.encode()), f"{n}.csv") for n, one in enumerate(tables)]})
+    return user.post(URL, {"file": [(io.BytesIO(table.encode()), f"{n}.csv") for n, table in enumerate(tables)]})
 
 
 def form_of(page, **fields):

@@ -55,7 +55,7 @@ def process_file(inside: str, namespaces: str, *, roots: str = "") -> bytes:
 
 
 def moves(direction: str, source: str, target: str, more: str = "") -> str:
-    sources = "".join(f"<bpmn:sourceRef>{one}</bpmn:sourceRef>" for one in source.split())
+    sources = "".join(f"<bpmn:sourceRef>{reference}</bpmn:sourceRef>" for reference in source.split())
     end = f"<bpmn:targetRef>{target}</bpmn:targetRef>" if target else ""
     return f"<bpmn:data{direction}Association>{sources}{end}{more}</bpmn:data{direction}Association>"
 

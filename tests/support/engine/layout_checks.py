@@ -69,8 +69,8 @@ def check(data: bytes) -> None:
         assert set(process.elements) <= set(shapes)
         for ids in process.children.values():
             boxes = [name for name in ids if process.elements[name].attached_to is None]
-            for one, other in combinations(boxes, 2):
-                assert not overlaps(shapes[one], shapes[other]), (one, other)
+            for first, other in combinations(boxes, 2):
+                assert not overlaps(shapes[first], shapes[other]), (first, other)
         for element in process.elements.values():
             if element.attached_to is not None:
                 x, y, width, height = shapes[element.id]

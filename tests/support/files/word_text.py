@@ -11,7 +11,11 @@ TEXT = p("จังหวัดมีภูเขาล้อมรอบ พื
 
 def lines(*body: str, **parts: str) -> list[str]:
     passages = read_text(document(*body, **parts)).passages
-    return [line for one in passages for line in one.lines or [f"{'#' * one.level or one.label} {one.text}".strip()]]
+    return [
+        line
+        for passage in passages
+        for line in passage.lines or [f"{'#' * passage.level or passage.label} {passage.text}".strip()]
+    ]
 
 
 def headings(*body: str) -> list[str]:
@@ -19,7 +23,7 @@ def headings(*body: str) -> list[str]:
 
 
 def notes(*body: str, **parts: str) -> list[tuple[str, int, str]]:
-    return [(one.code, one.block, one.text) for one in read_text(document(*body, **parts)).notes]
+    return [(note.code, note.block, note.text) for note in read_text(document(*body, **parts)).notes]
 
 
 def bold(text: str, said: str = "", size: int = 0) -> str:

@@ -52,7 +52,7 @@ def upload(browser, case, file):
 def import_form(page, case):
     assert page.status_code == 200
     forms = html.fromstring(page.text).forms
-    return next((one for one in forms if one.method == "POST" and one.action.startswith(case.url)), None)
+    return next((form for form in forms if form.method == "POST" and form.action.startswith(case.url)), None)
 
 
 def send(browser, case, page):

@@ -40,7 +40,7 @@ def import_list(product, *rows, headings=HEADINGS, overrides=False):
             add_import(uow, ImportKind.CONTENT, str(round_.document.id), "a.xlsx", parsed),
             load_list(parsed.content),
         )
-        apply_list(uow, stored, PLAN, listed, overriding=[one.at for one in listed.lines if overrides])
+        apply_list(uow, stored, PLAN, listed, overriding=[line.at for line in listed.lines if overrides])
         return stored.id
 
 

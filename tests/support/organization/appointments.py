@@ -91,19 +91,19 @@ def absence(days: int) -> dict[str, str]:
 
 def without_orders(product: Product) -> None:
     with product.engine.unit_of_work() as uow:
-        for one in uow.session.scalars(select(ActingOrder.id).where(ActingOrder.person_id == DEPUTY)).all():
-            withdraw_order(uow.session, one, end=uow.now, reason="กลับมาแล้ว", actor=SYSTEM)
+        for order_id in uow.session.scalars(select(ActingOrder.id).where(ActingOrder.person_id == DEPUTY)).all():
+            withdraw_order(uow.session, order_id, end=uow.now, reason="กลับมาแล้ว", actor=SYSTEM)
     product.clock.advance(minutes=1)
 
 
 def acts_for_governor(product: Product, at: dt.datetime) -> list[str]:
     with product.engine.reading() as read:
-        return [one.person for one in holders_of(read.session, "governor@TH-52", at) if one.order]
+        return [holder.person for holder in holders_of(read.session, "governor@TH-52", at) if holder.order]
 
 
 def placed(product: Product, position: str = AGENCY) -> tuple[str, int]:
     """Return the page of somebody new who holds a position from the first day to the last, and that holding."""
-    start, end = (moment_of(one, dt.time()) for one in (FIRST_DAY, LAST_DAY + DAY))
+    start, end = (moment_of(day, dt.time()) for day in (FIRST_DAY, LAST_DAY + DAY))
     with product.engine.unit_of_work() as uow:
         person = register_person(uow.session, "นายวาระ สมมติ").id
         holding = appoint(uow.session, person, position, start=start, end=end, actor=SYSTEM, now=uow.now)
@@ -119,7 +119,7 @@ def held(product: Product, person: str) -> dict[str, int]:
         lasting = select(PositionAppointment).where(
             PositionAppointment.person_id == person, PositionAppointment.valid_to.is_(None)
         )
-        return {one.position: one.id for one in read.session.scalars(lasting)}
+        return {appointment.position: appointment.id for appointment in read.session.scalars(lasting)}
 
 
 def holders(product: Product, position: str, at: dt.datetime | None = None) -> list[str]:

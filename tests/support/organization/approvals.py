@@ -20,12 +20,12 @@ NEW_YEAR = dt.date(2026, 12, 30)
 
 def asked_as(product: Product) -> list[str]:
     with product.engine.reading() as read:
-        return [one.act for one in find_changes(read.session, waiting=True)]
+        return [change.act for change in find_changes(read.session, waiting=True)]
 
 
 def waiting(product: Product) -> list[int]:
     with product.engine.reading() as read:
-        return [one.id for one in find_changes(read.session, waiting=True)]
+        return [change.id for change in find_changes(read.session, waiting=True)]
 
 
 def approve(product: Product, second: Browser, act: str = "appoint") -> str:
@@ -64,4 +64,4 @@ def day_off(browser: Browser, area: str) -> str:
 
 def days_off(product: Product) -> set[str]:
     with product.engine.reading() as read:
-        return {one.area for one in holidays_between(read.session, NEW_YEAR, NEW_YEAR)}
+        return {holiday.area for holiday in holidays_between(read.session, NEW_YEAR, NEW_YEAR)}

@@ -19,7 +19,7 @@ def fetch_page(browser, url):
 
 
 def element_texts(page, path):
-    return [" ".join(one.text_content().split()) for one in page.xpath(path)]
+    return [" ".join(element.text_content().split()) for element in page.xpath(path)]
 
 
 def find_elements(page, path):
@@ -30,7 +30,7 @@ def fetch_texts(browser: Browser, address: str, path: str) -> list[str]:
     answer = browser.get(address)
     assert answer.status_code == 200
     found = html.fromstring(answer.text).xpath(path)
-    return [one if isinstance(one, str) else " ".join(" ".join(one.itertext()).split()) for one in found]
+    return [match if isinstance(match, str) else " ".join(" ".join(match.itertext()).split()) for match in found]
 
 
 def words_at(page: TestResponse, path: str) -> str:
@@ -42,7 +42,7 @@ def text_of(page: str, path: str) -> str:
 
 
 def texts_at(answer, path: str) -> list[str]:
-    return [" ".join(" ".join(one.itertext()).split()) for one in html.fromstring(answer.text).xpath(path)]
+    return [" ".join(" ".join(element.itertext()).split()) for element in html.fromstring(answer.text).xpath(path)]
 
 
 def texts_in(page: str, path: str) -> list[str]:

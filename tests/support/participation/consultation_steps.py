@@ -37,7 +37,7 @@ def meet(story: Story, *spoken: str, early: bool = False) -> str:
     if not early:
         wait_for_closing(story.engine, story.clock, PLAN)
     task = story.task("hold_meeting", UNIT)
-    minutes = {"held_on": day_ahead(story, 0), "opinions": [{"sector": "civil", "text": one} for one in spoken]}
+    minutes = {"held_on": day_ahead(story, 0), "opinions": [{"sector": "civil", "text": opinion} for opinion in spoken]}
     with story.engine.unit_of_work(story.actor(task)) as uow, uow.reopenings.keeping(task.id):
         uow.tasks.complete(task.id, minutes)
     return task.id

@@ -44,7 +44,7 @@ def everybody(_session: Session, groups: Collection[str], _at: dt.datetime) -> C
 
 def stuck(story: Story) -> list[str]:
     with story.engine.reading() as read:
-        return [f"{one.plan_key}: {one.wait_kind}" for one in find_pending_steps(read, everybody) if one.is_stuck]
+        return [f"{step.plan_key}: {step.wait_kind}" for step in find_pending_steps(read, everybody) if step.is_stuck]
 
 
 def add_step(

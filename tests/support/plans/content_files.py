@@ -32,7 +32,7 @@ def lay(content: Content, file: bytes, *, confirms: bool = False) -> ListImportP
     listed = read_list(file, FRAME)
     if confirms:
         listed = replace(
-            listed, confirmed={one.key for one, _lines in propose_list_import(content, listed, AROUND).guesses()}
+            listed, confirmed={guess.key for guess, _lines in propose_list_import(content, listed, AROUND).guesses()}
         )
     proposal = propose_list_import(content, listed, AROUND)
     assert propose_list_import(proposal.after, listed, AROUND).items == []
@@ -63,9 +63,9 @@ def exported(content: Content, *edits: tuple[str, object], copies: bool = False)
 def as_file(items) -> bytes:
     written = (
         SimpleNamespace(
-            uid=one.uid, kind=one.body.kind, parent=one.parent, body=dumps(to_plain(one.body)), derived_from=None
+            uid=item.uid, kind=item.body.kind, parent=item.parent, body=dumps(to_plain(item.body)), derived_from=None
         )
-        for one in Content(plans.FRAME, items).subtree(None)
+        for item in Content(plans.FRAME, items).subtree(None)
     )
     return rows.file_from_rows(plans.FRAME, written)
 

@@ -71,5 +71,5 @@ def recall(bodies: ReviewStory, task: Task, place: int = -1) -> None:
 
 
 def agenda(bodies: ReviewStory, element: str) -> list[list[str]]:
-    tasks = (bodies.engine.task(one.id) for one in bodies.engine.tasks(element_id=element))
+    tasks = (bodies.engine.task(task.id) for task in bodies.engine.tasks(element_id=element))
     return sorted([row["unit"] for row in task.variables["plans"]] for task in tasks)

@@ -55,13 +55,19 @@ def blocks(*lines: str) -> tuple[Block, ...]:
 
 
 def findings(*blocks: Block) -> list[tuple[str, str]]:
-    return [(one.code, one.text) for one in list_open_findings(plan(chapter={"blocks": blocks}))]
+    return [(finding.code, finding.text) for finding in list_open_findings(plan(chapter={"blocks": blocks}))]
 
 
 def as_file(content: Content) -> bytes:
     objects = [
-        {"uid": one.uid, "kind": one.body.kind, "parent": one.parent, "derived_from": None, "body": to_plain(one.body)}
-        for one in content.items.values()
+        {
+            "uid": item.uid,
+            "kind": item.body.kind,
+            "parent": item.parent,
+            "derived_from": None,
+            "body": to_plain(item.body),
+        }
+        for item in content.items.values()
     ]
     return dumps({"schema": 1, "frame": to_plain(content.frame), "objects": objects}).encode()
 

@@ -59,15 +59,18 @@ BOOK = as_word_book(LAID_OUT, DocumentStyle(), [1] * len(LAID_OUT.entries))
 
 def back(*edits: tuple[str, str], into=CHAPTERS, book=BOOK, source=CHAPTERS, **choices) -> TextProposal:
     text = read_text(rewritten(book, *((old.encode(), new.encode()) for old, new in edits)))
-    was = {one.uid: one.body.blocks for one in source}
+    was = {chapter.uid: chapter.body.blocks for chapter in source}
     return propose_text(
         Content(FRAME, into),
         text,
         TextImportChoices(**choices),
         share=None,
-        as_printed=lambda one, _noted: was[one.uid],
+        as_printed=lambda chapter, _noted: was[chapter.uid],
     )
 
 
 def texts(proposal: TextProposal) -> dict[str, list[str]]:
-    return {f"{one.number} {one.item.body.name}": list(map(text_of, one.text.blocks)) for one in proposal.changes}
+    return {
+        f"{change.number} {change.item.body.name}": list(map(text_of, change.text.blocks))
+        for change in proposal.changes
+    }

@@ -127,4 +127,4 @@ def revise(product, uid):
     def cut(block):
         return replace(block, runs=(Run(text="4,500,000"),)) if run_text(block) == "5,000,000" else block
 
-    rewrite(product, uid, (map_blocks(one, cut) for one in rich_blocks(stored(product, "blue"))))
+    rewrite(product, uid, (map_blocks(block, cut) for block in rich_blocks(stored(product, "blue"))))

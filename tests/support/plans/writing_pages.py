@@ -75,6 +75,6 @@ def newest_file(product):
 
 def two(product: Product, part: str) -> tuple[Browser, Browser]:
     """Return a writer of the plan, and somebody of an office to which a part is given."""
-    planner, office = (product.browser(product.holder(one).actor.id) for one in (WRITERS, AGRI))
+    planner, office = (product.browser(product.holder(position).actor.id) for position in (WRITERS, AGRI))
     assert planner.post(f"{DESK}/assign", DUE | {"uid": part}).status_code == 303
     return planner, office

@@ -52,12 +52,16 @@ def problems(engine, files, **options):
 
 
 def refused(engine, files, **options):
-    return [(one.rule, one.facts.get("name")) for one in problems(engine, files, **options) if one.severity == "error"]
+    return [
+        (problem.rule, problem.facts.get("name"))
+        for problem in problems(engine, files, **options)
+        if problem.severity == "error"
+    ]
 
 
 def with_outcome(files, name, value="unlawful", label=UNLAWFUL):
     form = json.loads(files[name])
-    next(one for one in form["components"] if one.get("key") == "outcome")["values"].insert(
+    next(component for component in form["components"] if component.get("key") == "outcome")["values"].insert(
         0, {"value": value, "label": label}
     )
     return {**files, name: json.dumps(form).encode()}
@@ -73,7 +77,7 @@ def revision(page: str) -> dict[str, str]:
 def send(browser: Browser, draft: int, act: str, **said: str) -> int:
     address = f"/processes/drafts/{draft}"
     page = browser.get(address).text
-    newer = {one.name: one.value for one in html.fromstring(page).xpath("//input[@name='newer']")}
+    newer = {field.name: field.value for field in html.fromstring(page).xpath("//input[@name='newer']")}
     return browser.post(f"{address}/{act}", {**revision(page), **newer, **said}).status_code
 
 

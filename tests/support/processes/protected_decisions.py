@@ -31,7 +31,7 @@ def on_record(uow: UnitOfWork) -> set[object]:
         select(Document.id, Document.review_stage, Document.submitted_at, Document.announced_on),
         select(Consultation.id, Consultation.meeting_date).where(Consultation.meeting_date.is_not(None)),
     )
-    return {tuple(row) for one in facts for row in uow.session.execute(one)}
+    return {tuple(row) for query in facts for row in uow.session.execute(query)}
 
 
 def behind_a_body(process: Process, here: str) -> set[str]:
@@ -47,7 +47,7 @@ def behind_a_body(process: Process, here: str) -> set[str]:
             todo += new - stops
         return found
 
-    leads_back = {one for one in process.elements if here in reach({one}, set())}
+    leads_back = {element for element in process.elements if here in reach({element}, set())}
     unconsulted = {"committee_resolution"} if here == "draft" else set()  # only the gateway leads around that
     return (reach({here}, set()) - reach({here}, words) - leads_back) | unconsulted
 
@@ -67,7 +67,9 @@ class Station:
     def at(cls, story: Story, step: str, unit: str | None) -> Station:
         runs = story.engine.instances(business_key=story.key(unit), limit=100)
         tokens = {run.id: list(story.engine.tokens(run.id)) for run in runs if run.state == "active"}
-        run, token = next((run, one) for run, own in tokens.items() for one in own if one.element_id == step)
+        run, token = next(
+            (run, candidate) for run, own in tokens.items() for candidate in own if candidate.element_id == step
+        )
         found = story.engine.instance(run)
         with story.engine.reading() as read:
             return cls(story, found, read.deployments.process(found.definition_id), token, tokens[run])
@@ -93,8 +95,10 @@ class Station:
         with suppress(EngineError), self.story.engine.trying(BOB) as uow:
             before = on_record(uow)
             does(uow)
-            now = {one.element_id for one in uow.instances.tokens(self.run.id)}
-            past = (now - {one.element_id for one in self.tokens}) & behind_a_body(self.process, self.token.element_id)
+            now = {token.element_id for token in uow.instances.tokens(self.run.id)}
+            past = (now - {token.element_id for token in self.tokens}) & behind_a_body(
+                self.process, self.token.element_id
+            )
             if not may_be or past or on_record(uow) - before:
                 self.got_through.append(f"{self.process.id} at {self.token.element_id}: {what}")
 

@@ -26,8 +26,8 @@ BOTH = "ข้ามโดย นายก้องภพ ระบบดี (�
 def repair_at(story: Story, act: str, element: str, unit: str | None = None, **more: object) -> RepairPlan:
     """Return a repair of the run that waits at an element."""
     found = story.engine.tasks(business_key=unit and story.key(unit), limit=1_000)
-    task = next(one for one in found if one.element_id == element)
-    tokens = [one.id for one in story.engine.tokens(task.instance_id) if one.element_id == element]
+    task = next(candidate for candidate in found if candidate.element_id == element)
+    tokens = [token.id for token in story.engine.tokens(task.instance_id) if token.element_id == element]
     return RepairPlan(task.instance_id, (RepairStep(RepairAct(act), tuple(tokens), **more),))
 
 
@@ -41,7 +41,7 @@ def leave_out(story: Story, element: str, unit: str | None = None) -> None:
 
 
 def token_at(product: Product, run: str, element: str) -> str:
-    return next(one.id for one in product.engine.tokens(run) if one.element_id == element)
+    return next(token.id for token in product.engine.tokens(run) if token.element_id == element)
 
 
 def skip_step(product: Product, run: str, element: str, **more: str) -> str:
