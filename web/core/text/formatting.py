@@ -22,6 +22,7 @@ from web.core.text.history_folding import repeats
 from web.core.text.template_texts import install_texts, language
 from web.core.text.translated_names import translated
 from web.core.text.typed_text import as_typed, too_long_message, with_whole_places
+from web.core.text.years import install_years
 from workflows.core import calendar, fiscal_years
 from workflows.core.calendar import BANGKOK, end_of, was_overdue_on_arrival
 from workflows.core.fiscal_years import buddhist_year
@@ -324,6 +325,7 @@ def weekday_name(value: dt.date, style: str = "wide") -> str:
 def install_formatting(app: Flask) -> None:
     """Register the formatting functions as template filters and globals."""
     install_texts(app)
+    install_years(app)
     app.jinja_env.filters.update(
         bangkok_date=bangkok_date,
         short_date=short_date,
@@ -341,7 +343,6 @@ def install_formatting(app: Flask) -> None:
         has_marker=has_marker,
         file_size=file_size,
         thai_digits=thai_digits,
-        fiscal_year=fiscal_year,
         ago=ago,
         waited=waited,
         web_address=web_address,
