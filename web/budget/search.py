@@ -14,6 +14,7 @@ from web.core.composition import current_access
 from web.core.search.sources import Result, SearchRequest, SearchSource, ranked
 from web.core.text.areas import area_name
 from web.core.text.formatting import bangkok_date
+from web.core.text.years import format_year
 from workflows.budget.ledger.balances import load_year_positions
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
@@ -43,7 +44,7 @@ def _describe(search: SearchRequest, hits: Sequence[SearchHit]) -> Iterator[Resu
             title=entry.title,
             url=url_for("budget.project", year_id=year.id, project_id=project.id),
             icon="folder2-open",
-            context=[_("Fiscal year %(year)s", year=year.fiscal_year), area_name(year.unit)],
+            context=[_("Fiscal year %(year)s", year=format_year(year.fiscal_year)), area_name(year.unit)],
             status=STATUSES[row.status],
             tone=STATUS_TONES.get(row.status, ""),
             text=entry.text,

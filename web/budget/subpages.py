@@ -16,6 +16,7 @@ from web.budget.layout import TABS
 from web.core.search.sources import SearchRequest
 from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages
 from web.core.text.translated_names import translated
+from web.core.text.years import format_year
 from web.plans.search import searched_plans
 from web.plans.subpages import own_plans, reads_draft
 from workflows.budget.ledger.lines import year_is_in_use
@@ -33,7 +34,11 @@ def _current_year(search: SearchRequest) -> SubpageTarget | None:
     order = (BudgetYear.fiscal_year != fiscal_year(day_of(search.read.now)), BudgetYear.fiscal_year.desc())
     years = select(BudgetYear).where(BudgetYear.unit == position_unit(), year_is_in_use())
     year = search.read.session.scalar(years.order_by(*order).limit(1))
-    return SubpageTarget({"year_id": year.id}, _("Fiscal year %(year)s", year=year.fiscal_year)) if year else None
+    return (
+        SubpageTarget({"year_id": year.id}, _("Fiscal year %(year)s", year=format_year(year.fiscal_year)))
+        if year
+        else None
+    )
 
 
 def _all_units(_search: SearchRequest) -> SubpageTarget | None:

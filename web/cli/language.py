@@ -19,11 +19,12 @@ def use_language(language: str | None) -> Iterator[None]:
     from flask import Flask
 
     from web.core.http.extensions import babel
+    from web.core.text.years import export_years
 
     locale = language or _language_of_terminal()
     app = Flask("web")
     babel.init_app(app, default_locale=locale, locale_selector=lambda: locale)
-    with app.app_context():
+    with app.app_context(), export_years():
         yield
 
 

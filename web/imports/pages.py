@@ -14,6 +14,7 @@ from web.core.http.downloads import download
 from web.core.pagination import offset_page
 from web.core.text.imports.causes import file_notices
 from web.core.text.imports.spreadsheets import describe_row_location, describe_wrong_list_kind
+from web.core.text.years import export_years
 from web.imports.importer import Importer, ImportPage, TableImporter
 from web.imports.sheet import SheetPreview
 from web.imports.undo import undo_status
@@ -116,7 +117,7 @@ def build_sheet_preview(read: Reading, importer: Importer, stored: StoredImport)
 
 def rejected_rows(importer: Importer, import_id: int) -> Response:
     """Send the rejected rows of an import as a workbook."""
-    with reading() as read:
+    with reading() as read, export_years():
         stored = importer.find(read, import_id)
         if not isinstance(importer, TableImporter) or not stored.content:
             abort(404)

@@ -37,7 +37,7 @@ _HINTS: Final = {
     Aspect.RANGE: _l("Enter the first and last cell, such as A3:K120."),
     Aspect.HEADER_ROWS: _l("Enter row numbers, such as 3 or 3-4, or “none”."),
     Aspect.AREA: _l("Enter the name of a province, or of one of your districts or sub-districts."),
-    Aspect.PERIOD: _l("Enter a year, such as 2569. Statistics can also have a month or quarter: 2569-12, 2569-Q4."),
+    Aspect.PERIOD: _l("Enter a year, such as 2026. Statistics can also have a month or quarter: 2026-12, 2026-Q4."),
 }
 
 

@@ -20,6 +20,7 @@ from web.core.permissions.route_guards import public
 from web.core.text.formatting import bangkok_date, clock_time, weekday_date
 from web.core.text.template_texts import language
 from web.core.text.translated_names import load_translations, translated
+from web.core.text.years import export_years
 from workflows.core.calendar import end_of
 from workflows.core.calendar.icalendar_files import icalendar_bytes
 from workflows.deadlines.due_dates.revisions import Revision, due_date_revisions
@@ -59,7 +60,7 @@ def feed(secret: str) -> Response:
         person = entry.person_id
         entry_id = entry.id
         last_used_at = entry.used_at
-        with force_locale(get_preferences(read.session, person).language):
+        with force_locale(get_preferences(read.session, person).language), export_years():
             content = icalendar_bytes(calendar_of(read, person))
         now = read.now
     if last_used_at is None or now - last_used_at >= _USAGE_UPDATE_INTERVAL:

@@ -65,7 +65,7 @@ def _find_plans(search: SearchRequest) -> Iterator[tuple[Rank, VisiblePlan]]:
 @lru_cache(maxsize=4_096)
 def _searchable_plan_text(title: str, key: str, unit: str) -> str:
     return normalised(
-        " ".join((*in_both_languages(title), key, common_era_years(f"{title} {key}"), unit_keywords(unit)))
+        " ".join((*in_both_languages(title), "B.E.", key, common_era_years(f"{title} {key}"), unit_keywords(unit)))
     )
 
 
@@ -104,7 +104,7 @@ def _describe_plans(search: SearchRequest, plans: Sequence[VisiblePlan]) -> Iter
 def _find_cycles(search: SearchRequest) -> Iterator[tuple[Rank, Cycle]]:
     cycle_ids = {plan.cycle_id for plan in searched_plans(search).values()}
     for cycle in search.read.session.scalars(select(Cycle).where(Cycle.id.in_(cycle_ids)).order_by(Cycle.id.desc())):
-        if search.terms.match(*in_both_languages(cycle.name), cycle.code, cycle.circular_number or ""):
+        if search.terms.match(*in_both_languages(cycle.name), "B.E.", cycle.code, cycle.circular_number or ""):
             yield Rank.PART_IN_TITLE, cycle
 
 

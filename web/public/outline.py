@@ -19,10 +19,10 @@ from sqlalchemy.orm import Session
 
 from web.core.display.richtext import BlockView, block_name, block_views, book_numbers
 from web.core.text.formatting import number
+from web.core.text.years import reader_year
 from web.plans.editions.baselines import baseline_period
 from web.public.labels import format_public_amount
 from web.public.search_words import searchable, spellings, without_tones
-from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.personal_data.masking import PUBLIC_OUTPUT
 from workflows.core.richtext.blocks import TEXT_KINDS
 from workflows.core.richtext.walk import run_text
@@ -299,7 +299,7 @@ def _brief_facts(body: Body) -> Iterator[tuple[str, str]]:
 
 
 def _year(year: int) -> str:
-    return str(_("in the year %(year)s", year=to_buddhist_year(year)))
+    return str(_("in the year %(year)s", year=reader_year(year)))
 
 
 def _non_empty_facts(facts: Iterable[tuple[str, str]]) -> Facts:

@@ -14,6 +14,7 @@ from web.administration.audit.forms import AuditCriteria
 from web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
 from web.budget.ledger import labels
 from web.core.composition import Reading, directory
+from web.core.text.years import format_fiscal_year
 from web.data.labels import area_label
 from workflows.budget.ledger.models import BudgetYear, YearEvent
 
@@ -41,7 +42,7 @@ def _find_ledger_events(read: Reading, criteria: AuditCriteria, before: str, lim
             at=event.recorded_at,
             action=str(labels.ACTIONS[event.action]),
             actor_name=describe_author(event),
-            about=f"{area_label(year.unit)} · {year.fiscal_year}",
+            about=f"{area_label(year.unit)} · {format_fiscal_year(year.fiscal_year)}",
             url=url_for("budget.history", year_id=year.id),
             comment=labels.detail(event),
             facts=[] if event.amount is None else [_("%(baht)s baht", baht=labels.amount(event.amount))],

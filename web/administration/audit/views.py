@@ -27,6 +27,7 @@ from web.core.http.downloads import download_sheet
 from web.core.pagination import cursor_page
 from web.core.permissions.route_guards import requires_role
 from web.core.text.formatting import bangkok_date, clock_time
+from web.core.text.years import export_years
 from workflows.core.spreadsheets import ExportSheet
 from workflows.organization.authority import AUDITOR
 
@@ -114,9 +115,10 @@ def _search(log: SearchableLog) -> ResponseReturnValue:
         if request.method == "POST" and not form.errors:
             return redirect(f"{search_url}#lists", code=303)
         if "sheet" in request.args and not form.errors:
-            all_results = list(islice(_all_results(read, log, criteria), MAX_SHEET_ROWS + 1))
-            if len(all_results) <= MAX_SHEET_ROWS:
-                return download_sheet(_results_sheet(log, all_results), "xlsx")
+            with export_years():
+                all_results = list(islice(_all_results(read, log, criteria), MAX_SHEET_ROWS + 1))
+                if len(all_results) <= MAX_SHEET_ROWS:
+                    return download_sheet(_results_sheet(log, all_results), "xlsx")
             message = _("The export is limited to %(num)s rows. Choose a shorter date range.", num=MAX_SHEET_ROWS)
             add_error(form, "first", message)
         results = () if form.errors else log.find(read, criteria, before, PAGE_SIZE + 1)

@@ -13,6 +13,7 @@ from web.budget.labels import PARTS, STATUSES, amount
 from web.budget.monitoring.indicators.labels import STATES
 from web.budget.monitoring.visits.labels import VERDICTS
 from web.core.text.formatting import number, short_date
+from web.core.text.years import format_fiscal_year, format_year
 from workflows.budget.evaluation.figures import (
     OVERALL,
     DeliveryResult,
@@ -44,8 +45,10 @@ _REMOVED: Final = _l("Removed by a revision of the plan")
 def title(scope: EvaluationScope) -> str:
     """Return the title of an evaluation."""
     if scope.is_year:
-        return str(_("Evaluation of fiscal year %(year)s", year=scope.first))
-    return str(_("Evaluation of the plan for %(first)s–%(last)s", first=scope.first, last=scope.last))
+        return str(_("Evaluation of fiscal year %(year)s", year=format_year(scope.first)))
+    return str(
+        _("Evaluation of the plan for %(first)s–%(last)s", first=format_year(scope.first), last=format_year(scope.last))
+    )
 
 
 def issue_name(name: str) -> str:
@@ -92,7 +95,7 @@ def details(project: ProjectResult, scope: EvaluationScope) -> Iterator[str]:
     if project.removed:
         yield str(_REMOVED)
     for project_year in project.years:
-        year = "" if scope.is_year else f"{project_year.fiscal_year} · "
+        year = "" if scope.is_year else f"{format_fiscal_year(project_year.fiscal_year)} · "
         if project_year.owner:
             yield f"{year}{_('Office in charge')}: {project_year.owner}"
         if dates := " · ".join(_dates(project_year)):
@@ -111,7 +114,7 @@ def details(project: ProjectResult, scope: EvaluationScope) -> Iterator[str]:
         yield f"{name} ({short_date(check.on)}): {verdict} {check.finding}".strip()
     for indicator in project.indicators:
         values = (
-            f"{measurement.year}: {measured(measurement)}"
+            f"{format_year(measurement.year)}: {measured(measurement)}"
             for measurement in indicator.values
             if (measurement.actual, measurement.target) != (None, None)
         )

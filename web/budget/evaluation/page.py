@@ -18,6 +18,7 @@ from flask_babel import gettext as _
 from web.budget.evaluation import labels
 from web.core.composition import Reading, current_access
 from web.core.text.formatting import long_date
+from web.core.text.years import format_year
 from workflows.budget.evaluation.figures import OVERALL, EvaluationFigures, Money, amounts_to_breakdown, sum_money
 from workflows.budget.evaluation.models import Evaluation, EvaluationNote
 from workflows.budget.evaluation.queries import (
@@ -100,10 +101,12 @@ class EvaluationView:
         if not figures.has_plan:
             yield _("No development plan with content is recorded, so targets and unfunded projects are unknown."), ""
         started_years = [year for year in figures.years if year.fiscal_year <= fiscal_year(figures.as_of)]
-        if years := [str(year.fiscal_year) for year in started_years if "budget" not in year.money]:
+        if years := [format_year(year.fiscal_year) for year in started_years if "budget" not in year.money]:
             yield _("Years without budget data: %(years)s", years=", ".join(years)), ""
         if years := [
-            str(year.fiscal_year) for year in started_years if "budget" in year.money and "paid" not in year.money
+            format_year(year.fiscal_year)
+            for year in started_years
+            if "budget" in year.money and "paid" not in year.money
         ]:
             yield _("Years without spending data: %(years)s", years=", ".join(years)), ""
         missing = Counter((project.result, project.outcome) for project in figures.projects if project.result.is_gap)

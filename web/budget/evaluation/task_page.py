@@ -11,6 +11,7 @@ from web.budget.evaluation.page import load_evaluation
 from web.core.composition import Reading, current_access
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
+from web.core.text.years import format_year
 from workflows.budget.evaluation.next_plan import count_open_lessons
 from workflows.budget.evaluation.scopes import EvaluationScope, previous_scope
 from workflows.budget.ledger.follow_up import EVALUATE, YEAR
@@ -54,7 +55,7 @@ def _plan_slots(read: Reading, task: Task) -> Contribution | None:
         "url": url_for("previous_plan.show", cycle=document.plan_key.partition("/")[0], unit=document.unit),
         "counts": {"indicators": len(figures.indicators), "projects": len(figures.projects), "gaps": gaps},
         "has_plan": figures.has_plan,
-        "years": ", ".join(str(year.fiscal_year) for year in figures.years if year.year_id),
+        "years": ", ".join(format_year(year.fiscal_year) for year in figures.years if year.year_id),
         "open": count_open_lessons(read.session, document.plan_key),
     }
     return Contribution("evaluation/slots/previous.html", context)

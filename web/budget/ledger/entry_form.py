@@ -17,6 +17,7 @@ from web.core.forms.confirm_questions import amount_question, require_confirmati
 from web.core.forms.page_forms import add_control_error, add_error, date_field, page_form, schema, text_field
 from web.core.task_forms.bound_form import FormError
 from web.core.text.formatting import long_date
+from web.core.text.years import format_year
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.follow_up import DOCUMENTS
@@ -132,7 +133,7 @@ class EntryForm:
         questions = [amount_question(amount.line or _("Total"), amount.satang, amount.reference) for amount in large]
         is_new_date = self.corrected is None or self.corrected.as_of != statement.as_of
         if is_new_date and is_far_from_year(statement.as_of, self._fiscal_year):
-            values = {"date": long_date(statement.as_of), "year": self._fiscal_year}
+            values = {"date": long_date(statement.as_of), "year": format_year(self._fiscal_year)}
             questions.append(
                 _("%(date)s is more than a year away from fiscal year %(year)s. Check the year.", **values)
             )

@@ -17,6 +17,7 @@ from web.core.pagination import cursor_page, int_cursor, offset_page
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
+from web.core.text.years import format_year
 from web.data.labels import area_label
 from web.processes.tasks.waiting_block import waiting_block
 from workflows.budget.ledger.balances import load_year_position, load_year_positions
@@ -121,7 +122,7 @@ def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
     year = YEAR.record_of_task(read.session, task)
     if year is None or YEAR.action_of(read, task) or not current_access(BudgetAccess).may_read(year.unit):
         return None
-    label = _("Budget for fiscal year %(year)s", year=year.fiscal_year)
+    label = _("Budget for fiscal year %(year)s", year=format_year(year.fiscal_year))
     return Contribution("tasks/slots/record.html", {"label": label, "url": url_for("budget.overview", year_id=year.id)})
 
 

@@ -20,6 +20,7 @@ from web.budget.project_changes.labels import FIELDS
 from web.core.composition import Reading
 from web.core.record_forms import Checkbox, Choice, Form, FormField, Group, LongText, Money, Text
 from web.core.text.formatting import short_date
+from web.core.text.years import format_fiscal_year
 from web.organization.approvals.forms import show_refusal
 from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.errors import InsufficientFunds, InvalidEntry
@@ -204,7 +205,7 @@ class ChangeForm(Form):
             yield key, _("Y2, rank %(rank)s: %(name)s (needs %(amount)s baht)", **facts)
         for key, contract in self.lapsed.items():
             facts = {
-                "year": contract.fiscal_year,
+                "year": format_fiscal_year(contract.fiscal_year),
                 "name": contract.activity.name,
                 "amount": format_baht(contract.amount),
             }

@@ -19,7 +19,7 @@ from web.cli.importing.read import findings_as_json, show_findings
 from web.cli.importing.read_documents import note_as_json
 from web.cli.output import print_as_json, print_line, print_table
 from web.core.text.finding_kinds import by_cause
-from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, buddhist_year_label, describe_row_location
+from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, describe_row_location
 from web.core.text.plan_content import (
     KINDS,
     STATES,
@@ -28,6 +28,7 @@ from web.core.text.plan_content import (
     describe_import_cell,
     describe_missing_kinds,
 )
+from web.core.text.years import year_label
 from web.plans.projects.importing.preview import cell_text
 from web.plans.projects.importing.word_preview import (
     CHAPTER_STATES,
@@ -162,7 +163,7 @@ def print_edition(
     counts = Counter(content_object.body.kind for content_object in content.items.values())
     print_line(", ".join(f"{KINDS[kind]} {counts[kind]}" for kind in Kind if counts[kind]))
     if money := content.money():
-        headings = [*map(buddhist_year_label, money), str(FIELDS_OF_PLANS["total"])]
+        headings = [*map(year_label, money), str(FIELDS_OF_PLANS["total"])]
         print_table("", headings, [list(map(format_baht, (*money.values(), sum(money.values()))))], right=headings)
         if unclear_count := unread_amounts(content):
             print_line(

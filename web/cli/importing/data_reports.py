@@ -17,7 +17,7 @@ from web.cli.importing.read import findings_as_json
 from web.cli.output import print_line
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.text.imports.data_imports import COUNT_LABELS, import_notices
-from web.core.text.imports.spreadsheets import buddhist_period_label, describe_unreadable_spreadsheet
+from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet, numeric_period_label
 from web.data.labels import area_label
 from workflows.core.errors import DomainError
 from workflows.core.spreadsheets import csv_lines
@@ -146,7 +146,7 @@ def _change_line(change: ObservationChange) -> str:
     parts = [
         observation.label,
         area_label(observation.area, observation.place),
-        buddhist_period_label(observation.period),
+        numeric_period_label(observation.period),
         f"{before} → {after}",
     ]
     parts.append(str(COUNT_LABELS[change.outcome]))

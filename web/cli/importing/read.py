@@ -443,11 +443,12 @@ def show_projects(lines: Sequence[ProjectLine]) -> None:
     """Print projects with a column for each year."""
     from flask_babel import gettext as _
 
-    from web.core.text.imports.spreadsheets import FIELDS, FIELDS_OF_PLANS, buddhist_year_label
+    from web.core.text.imports.spreadsheets import FIELDS, FIELDS_OF_PLANS
+    from web.core.text.years import year_label
     from workflows.core.money import format_baht
 
     years = sorted({year for line in lines for year in line.money})
-    money = [*map(buddhist_year_label, years), str(FIELDS_OF_PLANS["total"])]
+    money = [*map(year_label, years), str(FIELDS_OF_PLANS["total"])]
     rows = [
         [row_label(line.at), line.name, line.unit or "", line.area or ""]
         + [format_baht(amount) for amount in (*map(line.money.get, years), line.total)]
@@ -461,7 +462,7 @@ def show_indicators(lines: Sequence[IndicatorLine]) -> None:
     """Print indicators with a column for each period."""
     from flask_babel import gettext as _
 
-    from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, buddhist_period_label
+    from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, numeric_period_label
 
     def format_figure(figure: ValueCell | None) -> str:
         if figure is None or figure.value is None:
@@ -474,7 +475,7 @@ def show_indicators(lines: Sequence[IndicatorLine]) -> None:
         + [format_figure(line.figures.get(period)) for period in periods]
         for line in lines
     ]
-    labels = [buddhist_period_label(period.text) for period in periods]
+    labels = [numeric_period_label(period.text) for period in periods]
     headings = [_("Row"), FIELDS_OF_PLANS["measure"], _("Unit of measure"), FIELDS_OF_PLANS["area"], *labels]
     print_table("", list(map(str, headings)), rows, right=labels)
     if any(figure.is_provisional for line in lines for figure in line.figures.values()):

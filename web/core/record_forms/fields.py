@@ -23,6 +23,7 @@ from web.core.task_forms import Field, FieldType, Option
 from web.core.task_forms.date_limits import read_limits
 from web.core.task_forms.values import Wrong
 from web.core.text.formatting import long_date, short_date
+from web.core.text.years import reader_year
 from workflows.core.fiscal_years import from_either_era
 from workflows.core.money import MAX_SATANG, format_baht, is_implausible
 from workflows.core.thai import tidy
@@ -216,7 +217,7 @@ class Search(FormField[str]):
 
 
 class Day(FormField[Value]):
-    """A date in the Buddhist Era. A date outside the limits in `within` is rejected or must be confirmed."""
+    """A date in either era. A date outside the limits in `within` is rejected or must be confirmed."""
 
     control_type = FieldType.DATETIME
 
@@ -283,7 +284,7 @@ class TypedDay(FormField[dt.date]):
 
     @staticmethod
     def _example() -> str:
-        return str(_("For example %(date)s", date="25/12/2569"))
+        return str(_("For example %(date)s", date=f"25/12/{reader_year(2026)}"))
 
     @override
     def to_input(self, value: Any) -> object:

@@ -22,7 +22,7 @@ def render_form_text(evaluate: Evaluate, text: str, variables: Mapping[str, obje
 
 
 def format_for_display(value: object) -> str:
-    """Format a value for display, with dates in the Buddhist Era."""
+    """Format a value for display, with dates in the reader's era."""
     if isinstance(value, dt.datetime):
         return date_time(value)
     if isinstance(value, dt.date):

@@ -22,6 +22,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.task_forms.values import MAX_BUDDHIST_YEAR, MIN_BUDDHIST_YEAR
 from web.core.text.formatting import date_time, long_date
+from web.core.text.years import reader_year
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.numbers import format_plain, format_trimmed
 from workflows.imports.readers.values.dates import read_date
@@ -275,7 +276,7 @@ def _to_input(value: object) -> tuple[ValueKind, str]:
     if isinstance(value, int | float | Decimal):
         return ValueKind.NUMBER, feel_text(value)
     if isinstance(value, dt.date) and not isinstance(value, dt.datetime):
-        return ValueKind.DATE, f"{value.day}/{value.month}/{to_buddhist_year(value.year)}"
+        return ValueKind.DATE, f"{value.day}/{value.month}/{reader_year(value.year)}"
     return ValueKind.FEEL, feel_text(value)
 
 

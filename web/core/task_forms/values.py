@@ -15,8 +15,9 @@ from flask_babel import gettext as _
 from web.core.task_forms.numbers import mismatched_unit, normalize_numbers, unit_from_label
 from web.core.task_forms.schema import Field, FieldType, Option
 from web.core.text.typed_text import close_bidi_controls, normalize_line_endings
+from web.core.text.years import format_year, reader_year
 from workflows.core.calendar import BANGKOK
-from workflows.core.fiscal_years import from_either_era, to_buddhist_year, to_common_year
+from workflows.core.fiscal_years import from_either_era, to_common_year
 from workflows.core.numbers import format_number, format_plain
 from workflows.core.thai import trimmed
 from workflows.organization.directory.shared_emails import EMAIL_ADDRESS
@@ -79,7 +80,16 @@ def value_to_inputs(field: Field, value: object) -> dict[str, list[str]]:
         text = format(value, "f")
     else:
         text = "" if isinstance(value, (dict, list)) else Option("", value).code
+    if _follows_reader_era(field):
+        text = format_year(text)
     return {field.name: [text]} if text else {}
+
+
+def _follows_reader_era(field: Field) -> bool:
+    """Return whether a field holds a year and its author has not labelled it as พ.ศ. (Buddhist Era)."""
+    if field.type is not FieldType.NUMBER or not _asks_for_year(field):
+        return False
+    return "พ.ศ." not in f"{field.untranslated.label} {field.untranslated.prefix} {field.unit}"
 
 
 def plain_digits(text: str) -> str:
@@ -279,7 +289,7 @@ def _datetime_inputs(field: Field, value: object) -> dict[str, list[str]]:
         inputs |= {
             f"{field.name}:day": [str(value.day)],
             f"{field.name}:month": [str(value.month)],
-            f"{field.name}:year": [str(to_buddhist_year(value.year))],
+            f"{field.name}:year": [str(reader_year(value.year))],
         }
     return {name: texts for name, texts in inputs.items() if name in field.names()}
 

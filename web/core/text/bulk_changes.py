@@ -8,7 +8,7 @@ from typing import Any, Final
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 
-from web.core.text.imports.spreadsheets import buddhist_year_label
+from web.core.text.years import year_label
 
 CHANGES: Final = {
     "cut": _l("Cut the budget"),
@@ -24,6 +24,6 @@ CHANGES: Final = {
 def bulk_change_title(label: Mapping[str, Any]) -> str:
     """Return the name of a bulk change in the undo list."""
     percent = f": {label['percent']}%" if label.get("percent") else ""
-    year = f" ({buddhist_year_label(label['year'])})" if label.get("year") else ""
+    year = f" ({year_label(label['year'])})" if label.get("year") else ""
     projects = ngettext("%(num)d project", "%(num)d projects", label["projects"])
     return f"{CHANGES[label['change']]}{percent}{year} · {projects}"

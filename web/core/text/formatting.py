@@ -1,4 +1,4 @@
-"""Formats dates, times, numbers and delays, using the Buddhist Era, Bangkok time and working days."""
+"""Formats dates, times, numbers and delays, using the reader's era, Bangkok time and working days."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from web.core.text.history_folding import repeats
 from web.core.text.template_texts import install_texts, language
 from web.core.text.translated_names import translated
 from web.core.text.typed_text import as_typed, too_long_message, with_whole_places
-from web.core.text.years import install_years
+from web.core.text.years import install_years, uses_common_era
 from workflows.core import calendar, fiscal_years
 from workflows.core.calendar import BANGKOK, end_of, was_overdue_on_arrival
 from workflows.core.fiscal_years import buddhist_year
@@ -65,17 +65,21 @@ def display_year(day: dt.date) -> int:
     return buddhist_year(day) if language() == "th" else day.year
 
 
+def _short_year(day: dt.date) -> str:
+    return str(day.year) if uses_common_era() else f"{display_year(day) % 100:02}"
+
+
 @lru_cache(maxsize=4_000)
 def _format_date(day: dt.date, pattern: str, locale: str) -> str:
     return babel_date(day, pattern, locale=locale)
 
 
 def short_date(value: dt.datetime | dt.date | None) -> str:
-    """Return "22 พ.ย. 69", for lists."""
+    """Return "22 พ.ย. 69" or "22 Nov 2026", for lists."""
     if value is None:
         return "–"
     day = bangkok_date(value)
-    return f"{_format_date(day, 'd MMM', language())} {display_year(day) % 100:02}"
+    return f"{_format_date(day, 'd MMM', language())} {_short_year(day)}"
 
 
 def long_date(value: dt.datetime | dt.date | None) -> str:
@@ -307,7 +311,7 @@ def month_names() -> list[str]:
 def month_name(value: dt.date, style: str = "long") -> str:
     """Return "ธันวาคม 2569", or "ธ.ค. 69" in the `short` style."""
     if style == "short":
-        return f"{babel_date(value, 'LLL', locale=language())} {display_year(value) % 100:02}"
+        return f"{babel_date(value, 'LLL', locale=language())} {_short_year(value)}"
     return f"{babel_date(value, 'LLLL', locale=language())} {display_year(value)}"
 
 

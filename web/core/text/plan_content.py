@@ -16,6 +16,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text.formatting import join_with_and, number
 from web.core.text.imports.spreadsheets import import_field_label
+from web.core.text.years import uses_common_era
 from workflows.core.money import format_baht
 from workflows.core.numbers import format_trimmed
 from workflows.imports.readers.findings import Code
@@ -194,9 +195,9 @@ FINDINGS_AFFECTING_TOTAL: Final[Mapping[Code | Doubt, LazyString]] = {
 _FIELDS: Final[Mapping[str, LazyString]] = {
     "urgency": _l("Urgency ranking"),
     "baseline": _l("Baseline"),
-    "baseline_year": _l("Year of the baseline (B.E.)"),
-    "first_year": _l("First fiscal year (B.E.)"),
-    "last_year": _l("Last fiscal year (B.E.)"),
+    "baseline_year": _l("Year of the baseline"),
+    "first_year": _l("First fiscal year"),
+    "last_year": _l("Last fiscal year"),
     "expense": _l("Kind of expense"),
     "provinces": _l("Provinces that it serves"),
     REMOVE: _l("Remove it from the plan"),
@@ -205,6 +206,11 @@ _FIELDS: Final[Mapping[str, LazyString]] = {
 """The labels of fields that appear in findings but not in imported lists."""
 _INDICATOR_FIELDS: Final = {"unit": _l("Unit of measure"), "place": _l("Area concerned")}
 # The ways in which two similar projects can be related.
+_BUDDHIST_YEAR_FIELDS: Final = {
+    "baseline_year": _l("Year of the baseline (B.E.)"),
+    "first_year": _l("First fiscal year (B.E.)"),
+    "last_year": _l("Last fiscal year (B.E.)"),
+}
 LIKENESSES: Final[Mapping[Likeness, LazyString]] = {
     Likeness.SAME: _l("the same project: keep one"),
     Likeness.SERIES: _l("a series: for one set of projects"),
@@ -292,6 +298,8 @@ def cell_title(field: str, kind: ListKind) -> str:
 
 def field_title(field: str) -> str:
     """Return the title of an object's field, including its year."""
+    if field in _BUDDHIST_YEAR_FIELDS and not uses_common_era():
+        return str(_BUDDHIST_YEAR_FIELDS[field])
     title = str(_FIELDS.get(field) or import_field_label(field))
     return str(_("Target for %(year)s", year=title)) if field.startswith(f"{TARGETS}.") else title
 

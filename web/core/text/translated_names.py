@@ -8,6 +8,7 @@ from flask import g
 from sqlalchemy.orm import Session
 
 from web.core.text.template_texts import language
+from web.core.text.years import uses_common_era
 from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, Catalogue
 from workflows.organization.translations.custom import current_catalogue
 
@@ -26,10 +27,10 @@ def translated(name: str | None) -> str:
     if not name or language() == "th":
         return name or ""
     catalogue: Catalogue = g.get("name_catalogue", SHIPPED_CATALOGUE)
-    return catalogue.find(str(name)) or name
+    return catalogue.find(str(name), common_era=uses_common_era()) or name
 
 
 @lru_cache(maxsize=4_096)
 def in_both_languages(name: str) -> tuple[str, str]:
     """Return a name and its shipped English translation, whatever the reader's language is."""
-    return name, SHIPPED_CATALOGUE.find(name) or name
+    return name, SHIPPED_CATALOGUE.find(name, common_era=True) or name

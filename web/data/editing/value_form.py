@@ -39,7 +39,7 @@ class ValueForm(Form):
 
     # Either "S" and the id of an existing series, or the code of an area that has no series yet.
     target = Choice[str](_l("Area and group"))
-    period = Text(_l("Period of the value"), hint=_l("For example 2567, Q1/2567 or 12/2567."), limit=60)
+    period = Text(_l("Period of the value"), hint=_l("For example 2024, Q1/2024 or 12/2024."), limit=60)
     number = Text(_l("Numeric value"), limit=70, required=False)
     value_status = Choice[str](_l("Status"), {**labels.STATUSES, **labels.MISSING_REASONS}, name="status")
     source = Text(_l("Data source"), limit=1000)

@@ -14,6 +14,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.runtime.cpu_slots import heavy_computation
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.translated_names import translated
+from web.core.text.years import export_years
 from web.deadlines.analytics.filters import read_filters
 from web.deadlines.analytics.views import blueprint
 from workflows.deadlines.analytics import event_log
@@ -36,7 +37,7 @@ def export() -> Response:
     """Return the event log of the selected cases. A temporary file keeps a slow download out of the transaction."""
     file_format = request.args.get("format", "xes")
     media_type = _MEDIA_TYPES.get(file_format) or abort(404)
-    with ExitStack() as on_error, heavy_computation():
+    with ExitStack() as on_error, heavy_computation(), export_years():
         update_analytics(batches=None)
         file = on_error.enter_context(TemporaryFile())
         with reading() as read:

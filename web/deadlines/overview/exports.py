@@ -15,6 +15,7 @@ from web.core.task_panels.registry import TaskSubject
 from web.core.text import labels
 from web.core.text.formatting import bangkok_date, describe_received_overdue, month_name
 from web.core.text.translated_names import translated
+from web.core.text.years import export_years
 from web.deadlines.overview.calendar import requested_month
 from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
 from web.deadlines.overview.list_rows import build_deadline_rows
@@ -45,7 +46,7 @@ from workflows.organization.roles import UnitKind
 def export(part: str, kind: str) -> Response:
     """Download one page as a file. Lists of steps have at most 5,000 rows, the earliest due first."""
     filters = DeadlineFilters.from_query(request.args)
-    with reading() as read:
+    with reading() as read, export_years():
         return download_sheet(
             _SHEET_BUILDERS[part](read, filters.narrow_units(current_visible_units(read)), filters), kind
         )

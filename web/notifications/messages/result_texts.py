@@ -16,6 +16,7 @@ from flask_babel import lazy_gettext as _l
 from web.core.text import labels
 from web.core.text.dispatch import dispatch_instruction
 from web.core.text.formatting import weekday_date
+from web.core.text.years import format_year
 from web.notifications.messages.new_task_texts import format_reason_note, shorten_to_line
 from workflows.core.form_values import day, number, rows, text
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
@@ -213,4 +214,4 @@ def _describe_obligations(facts: Mapping[str, object]) -> Iterator[str]:
     elif count and text(facts, "next") == NextAction.CORRECT:
         yield _("The answer is due in the corrected edition.")
     elif year := number(facts, "due_year"):
-        yield _("The answer is due in the edition for fiscal year %(year)s.", year=year)
+        yield _("The answer is due in the edition for fiscal year %(year)s.", year=format_year(year))

@@ -38,10 +38,10 @@ from web.core.record_forms import (
 from web.core.task_forms import BoundForm
 from web.core.task_forms.bound_form import Control
 from web.core.task_forms.schema import FieldType
+from web.core.text.years import reader_year
 from web.participation.committees.labels import SHARES, SWITCHES
 from web.processes.tasks.page import read_form
 from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import to_buddhist_year
 from workflows.participation.committees.errors import InvalidClosingTime
 from workflows.participation.committees.meetings import Schedule, next_number
 from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting
@@ -177,7 +177,7 @@ class ResolutionForm:
         form_data = request.form.to_dict(flat=False)
         for key, value in self._supplied.items():
             if isinstance(value, dt.date):
-                parts = {"day": value.day, "month": value.month, "year": to_buddhist_year(value.year)}
+                parts = {"day": value.day, "month": value.month, "year": reader_year(value.year)}
                 form_data |= {f"v:{key}:{part}": [str(number)] for part, number in parts.items()}
             elif key != "meeting_time":
                 form_data[f"v:{key}"] = [str(value)]

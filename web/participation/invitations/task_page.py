@@ -17,11 +17,11 @@ from web.core.composition import Reading, current_access
 from web.core.task_forms.checks import QUESTIONS, field_warning
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
+from web.core.text.years import reader_year
 from web.participation.invitations.page import MeetingPage
 from web.participation.stakeholders.layout import unit_frame
 from web.processes.tasks.form_drafts.store import DraftAnswers
 from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.form_values import mapping, time_of_day
 from workflows.core.thai import shortened
 from workflows.participation.invitations.queries import (
@@ -114,7 +114,7 @@ def _inputs_from_check_in(read: Reading, task: Task, draft: DraftAnswers) -> Dra
         if set(draft.get(name, ())) <= {"", Presence.ABSENT}
     }
     if not any(draft.get("v:held_on:day", ())) and (day := check_in_day(invited)):
-        parts = {"day": day.day, "month": day.month, "year": to_buddhist_year(day.year)}
+        parts = {"day": day.day, "month": day.month, "year": reader_year(day.year)}
         inputs |= {f"v:held_on:{part}": [str(number)] for part, number in parts.items()}
     is_as_planned = (check_in_day(invited) or day_of(read.now)) == round_.consultation.meeting_date
     start = time_of_day(mapping(task.variables.get("meeting")), "time")

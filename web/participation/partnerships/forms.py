@@ -32,6 +32,7 @@ from web.core.record_forms import (
     Upload,
 )
 from web.core.text.labels import SECTORS
+from web.core.text.years import format_fiscal_year
 from web.participation.partnerships.labels import KINDS
 from workflows.core.calendar import day_of
 from workflows.organization.models import Unit
@@ -256,4 +257,4 @@ def _commitment_values(commitment: Commitment) -> dict[str, object]:
 def _target_label(target: CommitmentTarget) -> str:
     if target.is_issue:
         return f"{_('Development issue')}: {target.name}"
-    return f"{target.name} ({target.fiscal_year})" if target.fiscal_year else target.name
+    return f"{target.name} ({format_fiscal_year(target.fiscal_year)})" if target.fiscal_year else target.name

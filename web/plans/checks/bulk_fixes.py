@@ -25,8 +25,8 @@ from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.core.text.finding_kinds import cause_title
 from web.core.text.formatting import number
-from web.core.text.imports.spreadsheets import buddhist_year_label
 from web.core.text.plan_content import KINDS, LIKENESSES, field_title
+from web.core.text.years import year_label
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.display import FindingView
 from web.plans.editions.object_descriptions import describe_object
@@ -43,7 +43,7 @@ from workflows.plans.content.checks.fixes.table import CORRECTION, DISMISSAL, LI
 PROBLEMS: Final[Mapping[FixInputProblem, LazyString]] = {
     FixInputProblem.AMOUNT: _l("Enter 0 or at least 1,000 baht, such as 250,000 or 2.5 ล้าน."),
     FixInputProblem.NUMBER: _l("Enter a number without its unit, such as 12.5."),
-    FixInputProblem.YEAR: _l("Enter a year, such as 2571."),
+    FixInputProblem.YEAR: _l("Enter a year, such as 2028."),
     FixInputProblem.CHOICE: _l("This option is no longer available. Choose another."),
     FixInputProblem.REASON: _l("Enter a reason in words, with at most 1,000 characters."),
     FixInputProblem.LENGTH: _l("Shorten the text to 10,000 characters."),
@@ -223,5 +223,5 @@ def choice_label(column: str, value: str, name: str) -> str:
     if value in _CHOICES:
         return str(_CHOICES[value])
     if column == CORRECTION:
-        return str(_("Keep the total and put the difference in %(year)s", year=buddhist_year_label(int(value))))
-    return str(_("Move the amount to %(year)s", year=buddhist_year_label(int(value))))
+        return str(_("Keep the total and put the difference in %(year)s", year=year_label(int(value))))
+    return str(_("Move the amount to %(year)s", year=year_label(int(value))))

@@ -81,9 +81,9 @@ def _opening_schema(_locale: str, unit: str) -> FormSchema:
             ),
             "validate": {"required": True},
         },
-        year_field("fiscal_year", _("Fiscal year (B.E.)")),
-        _period_year("plan_from", _("First year of the plan (B.E.)"), unit),
-        _period_year("plan_to", _("Last year of the plan (B.E.)"), unit),
+        year_field("fiscal_year", _("Fiscal year (C.E. or B.E.)")),
+        _period_year("plan_from", _("First year of the plan"), unit),
+        _period_year("plan_to", _("Last year of the plan"), unit),
         _first_step(unit)
         if unit != NATION
         else {
@@ -183,7 +183,7 @@ def _reschedule_schema(_locale: str) -> FormSchema:
             "type": "textfield",
             "key": "order_ref",
             "label": _("Authorising order or resolution"),
-            "description": _("For example: cabinet resolution of 19 August 2568, or the number of a circular."),
+            "description": _("For example: cabinet resolution of 19 August 2025, or the number of a circular."),
             "validate": {"required": True, "maxLength": 300},
         },
         {
@@ -197,7 +197,7 @@ def _reschedule_schema(_locale: str) -> FormSchema:
 
 
 def year_field(key: str, label: str) -> Mapping[str, object]:
-    """Return a required year of the Buddhist era."""
+    """Return a required year, which is typed in either era and stored in the Buddhist Era."""
     limits = {"required": True, "min": MIN_FISCAL_YEAR, "max": MAX_FISCAL_YEAR}
     return {"type": "number", "key": key, "label": label, "validate": limits, "decimalDigits": 0}
 

@@ -27,6 +27,7 @@ from web.core.task_forms import BoundForm
 from web.core.text import labels
 from web.core.text.formatting import fiscal_year
 from web.core.text.translated_names import translated
+from web.core.text.years import format_year
 from web.plans.cycles.forms import ANNOUNCED, DRAFTED, opening_form
 from web.plans.cycles.unit_picker import UNITS_ID, Country, no_units_error, read_country
 from web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by_cluster
@@ -202,8 +203,8 @@ def _chosen_period(session: Session, bound: BoundForm) -> tuple[int, int]:
     if not first <= year <= last:
         message = _(
             "The plan to revise covers %(first)s–%(last)s. Enter a fiscal year in that period, or choose a new plan.",
-            first=first,
-            last=last,
+            first=format_year(first),
+            last=format_year(last),
         )
         add_error(bound, "fiscal_year", message)
     return first, last

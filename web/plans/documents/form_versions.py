@@ -25,6 +25,7 @@ from web.core.forms.repair_fields import reason_problem
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.text.areas import area_name
+from web.core.text.years import format_year
 from web.plans.documents.page import describe_rendering_error
 from web.plans.documents.previews import LETTERS, SAMPLES, plans_to_preview, preview
 from web.plans.documents.reports import RENDERING_LOCK
@@ -145,7 +146,7 @@ def _initial_fields() -> dict[str, str]:
     fields = _fields_of(source)
     if f"[{BOOK}]" not in fields["layout"]:
         fields["layout"] += shipped_book()
-    return fields | {"note": ""}
+    return fields | {name: format_year(fields[name]) for name in ("from_year", "to_year")} | {"note": ""}
 
 
 @blueprint.post("/forms")
@@ -242,9 +243,9 @@ def _problems(read: Reading, fields: Mapping[str, str], *, needs_note: bool) -> 
     first = _typed_year(fields["from_year"])
     last = _typed_year(fields["to_year"])
     if first not in _YEARS:
-        problems["from_year"] = _("Enter a fiscal year, such as 2571.")
+        problems["from_year"] = _("Enter a fiscal year, such as 2028.")
     elif last and (last not in _YEARS or last < first):
-        problems["to_year"] = _("Enter a year from %(year)s on, or leave this empty.", year=first)
+        problems["to_year"] = _("Enter a year from %(year)s on, or leave this empty.", year=format_year(first))
     for name in _BUILTIN_TEXTS:
         if not fields[name].strip() or len(fields[name]) > MAX_SOURCE_LENGTH:
             problems[name] = _("A template has between 1 and 100,000 characters.")
@@ -261,8 +262,10 @@ def _typed_year(text: str) -> str:
 
 def _years(first: object, last: object) -> str:
     if last:
-        return str(_("for the cycles of fiscal years %(first)s to %(last)s", first=first, last=last))
-    return str(_("from the cycles of fiscal year %(year)s", year=first))
+        return str(
+            _("for the cycles of fiscal years %(first)s to %(last)s", first=format_year(first), last=format_year(last))
+        )
+    return str(_("from the cycles of fiscal year %(year)s", year=format_year(first)))
 
 
 def _describe_version(version: Template) -> str:

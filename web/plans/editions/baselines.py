@@ -10,8 +10,8 @@ from flask import g, url_for
 from flask_babel import gettext as _
 
 from web.core.composition import current_access, current_or_new_reading
-from web.core.text.imports.spreadsheets import buddhist_year_label
 from web.core.text.periods import period_label
+from web.core.text.years import year_label
 from workflows.data.permissions import DataAccess
 from workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for
 from workflows.plans.content.baselines.choices import find_matching_value, series_by_name
@@ -26,7 +26,7 @@ def baseline_period(baseline: Baseline) -> str:
     """Return the period that a baseline covers, which pages show beside its number."""
     if citation := baseline.citation:
         return period_label(citation.period, citation.period_kind)
-    return buddhist_year_label(baseline.year) if baseline.year else str(_("year not stated"))
+    return year_label(baseline.year) if baseline.year else str(_("year not stated"))
 
 
 def usable_catalogues(unit: str) -> list[str]:

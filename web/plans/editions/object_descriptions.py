@@ -21,8 +21,8 @@ from web.core.composition import current_or_new_reading
 from web.core.text.annual_requests import request_facts
 from web.core.text.areas import area_name
 from web.core.text.formatting import number, short_date
-from web.core.text.imports.spreadsheets import buddhist_year_label
 from web.core.text.plan_content import KINDS, SCHEMES, field_title
+from web.core.text.years import year_label
 from web.plans.editions.baselines import baseline_period
 from web.plans.editions.block_labels import readable_lines
 from workflows.core.money import format_baht, to_baht
@@ -148,7 +148,7 @@ def describe_object(content: Content, content_object: Item[Body], *, with_parts:
             if text
         ],
         figures=[
-            (title, [(buddhist_year_label(year), text) for year, (_value, text) in years.items()])
+            (title, [(year_label(year), text) for year, (_value, text) in years.items()])
             for title, years in yearly_figures(body)
             if years
         ],
@@ -171,7 +171,7 @@ def describe_as_lines(content: Content, body: Body) -> list[str]:
         *_common_facts(Content(content.frame, [content_object, *linked]), content_object),
     ]
     for title, years in yearly_figures(body):
-        facts += [(f"{title} {buddhist_year_label(year)}", figure) for year, (_value, figure) in years.items()]
+        facts += [(f"{title} {year_label(year)}", figure) for year, (_value, figure) in years.items()]
     if isinstance(body, Project) and (order := request_of(body).order):
         facts.append((_("Sort key in the ranking"), str(order)))
     facts += [(_("dismissed"), answer.reason or "✓") for answer in body.answers]
@@ -231,7 +231,7 @@ def _project_facts(body: Project) -> Iterator[_Fact]:
     yield _("Outputs"), body.output
     yield _("Expected outcomes"), body.outcome
     yield _("Target group"), body.target_group
-    years = dict.fromkeys(buddhist_year_label(year) if year else "…" for year in (body.first_year, body.last_year))
+    years = dict.fromkeys(year_label(year) if year else "…" for year in (body.first_year, body.last_year))
     yield _("Time frame"), " – ".join(years) if body.first_year or body.last_year else ""
 
 

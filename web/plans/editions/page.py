@@ -16,8 +16,8 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from web.core.pagination import PAGE_SIZE, Page, offset_page
-from web.core.text.imports.spreadsheets import buddhist_year_label
 from web.core.text.plan_content import KINDS, describe_gap
+from web.core.text.years import year_label
 from web.plans.editions.object_descriptions import ObjectDescription, describe_object, mark_unmatched, name_of
 from web.plans.working_copy import plan_url_arguments
 from workflows.plans.content.checks.findings import GAPS_AFFECTING_TOTAL, ContentFinding, Gap
@@ -108,7 +108,7 @@ def build_content_page(content: Content, all_findings: Sequence[ContentFinding])
     return ContentPage(
         projects=len(content.every(Project)),
         satang=sum(money.values()),
-        by_year=[(buddhist_year_label(year), money[year]) for year in sorted(money)],
+        by_year=[(year_label(year), money[year]) for year in sorted(money)],
         by_set=_paginate_breakdown("by_set", money_by_set(content)),
         by_issue=_paginate_breakdown("by_issue", money_by_issues(content, mark_unmatched)),
         by_source=_paginate_breakdown("by_source", money_by_source(content)),

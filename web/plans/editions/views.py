@@ -8,7 +8,7 @@ from werkzeug.wrappers import Response as AnyResponse
 from web.core.composition import current_or_new_reading, reading
 from web.core.display.richtext import install_richtext
 from web.core.permissions.route_guards import signed_in
-from web.core.text.imports.spreadsheets import buddhist_year_label
+from web.core.text.years import year_label
 from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.images import send_archive
 from web.plans.attachments.read_permissions import readable_content
@@ -26,7 +26,7 @@ from workflows.plans.models import Edition
 
 contents = Blueprint("content", __name__)
 contents.record_once(lambda state: install_richtext(state.app))
-contents.add_app_template_filter(buddhist_year_label)
+contents.add_app_template_filter(year_label, "buddhist_year_label")
 contents.add_app_template_filter(describe_object_origin)
 contents.add_app_template_filter(describe_provinces)
 contents.add_app_template_global(unread_amounts)

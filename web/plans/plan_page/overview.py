@@ -13,6 +13,7 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from web.core.composition import current_access
+from web.core.text.years import reader_year
 from workflows.data.permissions import DataAccess
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.content.baselines.catalogue import catalogues_for
@@ -53,7 +54,7 @@ def edition_values(
         "shown_edition": edition,
         "content_file": content,
         "overview": overview,
-        "trends": build_trend_charts(session, indicators, list(readable)),
+        "trends": build_trend_charts(session, indicators, list(readable), reader_year),
         "book_url": _book_url(document, edition) if edition else "",
     }
 

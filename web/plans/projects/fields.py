@@ -95,7 +95,7 @@ def is_field(name: str) -> bool:
 
 
 def normalise_field_text(name: str, entries: Iterable[str]) -> str:
-    """Return entered text as the form shows it, with money in baht and years in the Buddhist Era."""
+    """Return entered text in its standard form, with money in baht and years in the Buddhist Era."""
     field = name.rpartition(":")[2]
     texts = [entry and clean_content_text(entry) for entry in entries]
     if field in LONG_TEXT_FIELDS or not any(texts):

@@ -20,7 +20,7 @@ from web.core.forms.confirm_questions import GO_BACK, amount_question, require_c
 from web.core.http.request_limits import takes_long_form
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
-from web.core.text.imports.spreadsheets import buddhist_year_label
+from web.core.text.years import year_label
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.grid.bulk_form import BulkForm
 from web.plans.projects.grid.cells import FieldError, Refused, submitted_edits
@@ -115,7 +115,7 @@ def _ask_about_amounts(cycle: str, unit: str, edits: Sequence[CellEdit]) -> None
         require_writable_plan_share(read, cycle, unit)
         items = load_project_workspace(read, cycle, unit)[0].content.items
     questions = [
-        amount_question(f"{items[edit.uid].body.name} ({buddhist_year_label(int(edit.column))})", *amounts)
+        amount_question(f"{items[edit.uid].body.name} ({year_label(int(edit.column))})", *amounts)
         for edit, amounts in implausible.items()
         if edit.uid in items
     ]
@@ -150,9 +150,7 @@ def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str
     return {
         "unfunded": unfunded,
         "unchanged": len(unchanged) - unfunded,
-        "years": [
-            (buddhist_year_label(year), year not in years, before[year], after[year]) for year in sorted(before | after)
-        ],
+        "years": [(year_label(year), year not in years, before[year], after[year]) for year in sorted(before | after)],
         "totals": (before.total(), after.total()),
         "largest": max((before | after).values(), default=0),
         "outside": outside_plan_years,
@@ -173,7 +171,7 @@ def _format_affected_value(content: Content, uid: str, change: Change) -> str:
             return format_baht(sum(content.money(uid).values()))
         case Shift():
             years = [*content.money(uid)] or [project.body.first_year or 0, project.body.last_year or 0]
-            return " – ".join(buddhist_year_label(year) for year in dict.fromkeys((years[0], years[-1])) if year)
+            return " – ".join(year_label(year) for year in dict.fromkeys((years[0], years[-1])) if year)
         case MoveToIssue():
             return " · ".join(issue_name(content, key) for key in facets_of(content, project).issues)
         case Reassign():

@@ -9,6 +9,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
+from web.core.text.years import format_year, format_years_in
 from web.plans.projects.fields import (
     CODES,
     FUNDING_FIELDS,
@@ -20,6 +21,7 @@ from web.plans.projects.fields import (
     SERVED_PROVINCE_PREFIX,
     SET,
     is_field,
+    is_valid_code_entry,
     join_entry,
     normalise_field_text,
     split_entry,
@@ -87,7 +89,7 @@ def inputs_to_fields(slots: Slots, inputs: Mapping[str, str]) -> dict[str, str]:
 
 
 def fields_to_inputs(slots: Slots, fields: Mapping[str, str], typed: Mapping[str, str] | None = None) -> dict[str, str]:
-    """Split field texts into the values of their inputs.
+    """Split field texts into the values of their inputs, with years in the reader's era.
 
     A list that still equals what was `typed` keeps its gaps, so that entries do not move while the user types.
     """
@@ -104,9 +106,11 @@ def fields_to_inputs(slots: Slots, fields: Mapping[str, str], typed: Mapping[str
                 ]
         for key, entry in zip(keys, [*entries, *[""] * len(keys)], strict=False):
             if has_two_inputs:
-                inputs[key], inputs[key + SECOND_INPUT_SUFFIX] = split_entry(entry)
+                inputs[key], second = split_entry(entry)
+                is_date = name in CODES and is_valid_code_entry(entry)
+                inputs[key + SECOND_INPUT_SUFFIX] = format_years_in(second) if is_date else second
             else:
-                inputs[key] = entry
+                inputs[key] = format_year(entry) if name in PERIOD else entry
     return inputs
 
 

@@ -10,8 +10,8 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.text.imports.spreadsheets import buddhist_year_label
 from web.core.text.plan_content import field_title, format_cell_value
+from web.core.text.years import year_label
 from web.plans.checks.display import findings_at
 from web.plans.projects.page import LABELS, label_of
 from web.plans.projects.working_copy import AssignedOffice
@@ -62,7 +62,7 @@ def _describe_changed_amounts(change: ChangesByOthers, content: Content) -> list
     for (year, uid), (before, after) in sorted(change.amounts.items()):
         if before != after:
             suffix = f" ({activity_names[uid]})" if len(activity_names) > 1 and activity_names.get(uid) else ""
-            phrases.append(f"{buddhist_year_label(year)}{suffix}: {format_baht(before)} → {format_baht(after)}")
+            phrases.append(f"{year_label(year)}{suffix}: {format_baht(before)} → {format_baht(after)}")
     return phrases
 
 

@@ -25,7 +25,7 @@ from web.core.composition import reading, transact
 from web.core.http.request_limits import takes_long_form
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import clock_time
-from web.core.text.imports.spreadsheets import buddhist_year_label
+from web.core.text.years import year_label
 from web.plans.projects.amount_questions import hold_implausible
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.choices import read_amount
@@ -170,9 +170,7 @@ def _merge(
 
 
 def _format_amounts_by_year(money: Mapping[str, str]) -> str:
-    return "\n".join(
-        f"{buddhist_year_label(int(name.rpartition('.')[2]))}: {text}" for name, text in money.items() if text
-    )
+    return "\n".join(f"{year_label(int(name.rpartition('.')[2]))}: {text}" for name, text in money.items() if text)
 
 
 def _default_activity_name(fields: Mapping[str, str], before: Mapping[str, str]) -> dict[str, str]:

@@ -20,7 +20,7 @@ from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import signed_in
-from web.core.text.imports.spreadsheets import buddhist_year_label
+from web.core.text.years import year_label
 from web.plans.checks.display import unresolved_findings
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.page import offers_in_cluster_plan
@@ -113,7 +113,7 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
             set_assignment=None
             if office or selected_set not in sets
             else _assignment_context(read, space, selected_set, assignment),
-            by_year=[(buddhist_year_label(year), by_year[year]) for year in grid.years],
+            by_year=[(year_label(year), by_year[year]) for year in grid.years],
             by_set=set_page.slice(set_totals) if sets and not selected_set else (),
         )
 

@@ -186,7 +186,7 @@ def _heading_from_form(form: Mapping[str, str]) -> TreeHeading:
             _("Enter the title and the source, each with at most %(most)s characters.", most=_MAX_TEXT_LENGTH)
         )
     if year is None:
-        errors.append(_("Enter the first fiscal year, such as 2571."))
+        errors.append(_("Enter the first fiscal year, such as 2028."))
     allowed: list[str] = []
     if code != _REGIONAL:
         allowed.append(NATION)

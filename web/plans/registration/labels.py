@@ -14,10 +14,10 @@ from flask_babel import gettext as _
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.text.imports.causes import notices
 from web.core.text.imports.spreadsheets import (
-    buddhist_year_label,
     describe_row_location,
     describe_unreadable_spreadsheet,
 )
+from web.core.text.years import year_label
 from web.plans.registration.questions import answer_text
 from workflows.core.errors import DomainError
 from workflows.core.fiscal_years import to_buddhist_year
@@ -40,7 +40,7 @@ def total_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
     for year, satang in lists.by_year:
         is_inside = period.first <= to_buddhist_year(year) <= period.last
         yield (
-            buddhist_year_label(year),
+            year_label(year),
             format_baht(satang) if is_inside else f"{format_baht(satang)} · {_('outside the plan period')}",
         )
     if lists.without_year:

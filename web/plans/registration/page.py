@@ -18,6 +18,7 @@ from web.core.display.change_authors import describe_command_line_author
 from web.core.display.provenance import confirmation_warning_in
 from web.core.text.formatting import date_time, long_date
 from web.core.text.translated_names import translated
+from web.core.text.years import format_years_in
 from web.organization.approvals.descriptions import CommandDescription
 from web.plans.attachments.personal_data import book_concerns
 from web.plans.registration.labels import list_facts, total_facts
@@ -103,7 +104,7 @@ def trail_facts(read: Reading, details: Mapping[str, object]) -> Iterator[str]:
 
 def _letter_facts(read: Reading, command: RegisterPlan) -> Iterator[tuple[str, str]]:
     yield _("Plan of"), translated(get_unit(read.session, command.unit).name_th)
-    yield _("Plan period"), command.period.text
+    yield _("Plan period"), format_years_in(command.period.text)
     yield _("Approval date"), long_date(command.approved_on)
     yield _("Number of the approval letter"), command.letter
     if command.supersedes and (earlier := find_registered(read.session, command.supersedes)):

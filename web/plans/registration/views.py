@@ -23,6 +23,7 @@ from web.core.http.uploads import describe_file_refusal
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Choice, Day, FileField, Text, Upload
 from web.core.text.translated_names import translated
+from web.core.text.years import format_years_in
 from web.imports.importer import TABLE_ENDINGS
 from web.organization.approvals.descriptions import describes
 from web.organization.approvals.forms import ApprovalForm, earlier_command, send_for_confirmation, show_refusal
@@ -78,7 +79,7 @@ class RegistrationForm(ApprovalForm):
     """The approval of the plan in force, with its book and lists. `earlier` is a command that is being corrected."""
 
     unit = Choice[str](_l("Plan of"))
-    period = Text(_l("Plan period"), hint=_l("For example 2566-2570 or 2023-2027."), limit=40)
+    period = Text(_l("Plan period"), hint=_l("For example 2023-2027 or 2566-2570."), limit=40)
     approved_on = Day(_l("Approval date"), within=UNTIL_TODAY)
     letter = Text(_l("Number of the approval letter"), limit=MAX_LETTER_NUMBER_LENGTH)
     scan = Upload(_l("Scan of the approval letter"))
@@ -149,7 +150,7 @@ class RegistrationForm(ApprovalForm):
     def _fill_in(self, earlier: RegisterPlan) -> None:
         self.initial = {
             "unit": earlier.unit,
-            "period": earlier.period.text,
+            "period": format_years_in(earlier.period.text),
             "approved_on": earlier.approved_on,
             "letter": earlier.letter,
             "supersedes": request.args.get("supersedes", earlier.supersedes),

@@ -9,8 +9,8 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.imports.spreadsheets import buddhist_year_label
 from web.core.text.plan_content import KINDS, field_title
+from web.core.text.years import year_label
 from web.plans.editions.object_descriptions import VALUE_LABELS
 from workflows.plans.content.imports.lines import VALUES
 from workflows.plans.content.objects.values import Direction, Horizon, Kind, NeedSource
@@ -50,7 +50,7 @@ def label_of(kind: Kind, key: str) -> str:
     if (kind, key) == (Kind.NEED, "source"):
         return str(_("Where it was raised"))
     if key.startswith(f"{VALUES}."):
-        return str(_("Actual value for %(year)s", year=buddhist_year_label(int(key.partition(".")[2]))))
+        return str(_("Actual value for %(year)s", year=year_label(int(key.partition(".")[2]))))
     return str(_LABELS.get(key) or field_title(key))
 
 

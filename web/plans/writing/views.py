@@ -28,6 +28,7 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import clock_time
 from web.core.text.plan_content import KINDS
+from web.core.text.years import format_year, reader_year
 from web.plans.editions.object_descriptions import name_of
 from web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
 from web.plans.writing import labels
@@ -35,7 +36,6 @@ from web.plans.writing.offices import AssignmentForm, office_names, submission_c
 from web.plans.writing.page import WorkspaceView
 from workflows.core.charts import Line, LineChart, Point
 from workflows.core.database.ids import MAX_ID
-from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.richtext.plain_text import blocks_to_lines
 from workflows.imports.readers.values.areas import names_within
 from workflows.organization.geography import provinces_overlapping
@@ -130,11 +130,15 @@ def _build_form(
     return PartForm(
         item=item,
         prefix=prefix,
-        values=values,
-        base=dumps(base),
+        values=_in_reader_era(values),
+        base=dumps(_in_reader_era(base)),
         link_checkboxes=ticks,
         clashes=conflict.clashes if conflict else (),
     )
+
+
+def _in_reader_era(fields: Mapping[str, str]) -> dict[str, str]:
+    return {key: format_year(text) if key == "baseline_year" else text for key, text in fields.items()}
 
 
 def _values_and_base(conflict: SaveOutcome | None) -> tuple[Mapping[str, str], Mapping[str, str]]:
@@ -248,9 +252,9 @@ def save(cycle: str, unit: str, uid: str) -> Response:
                 "writing/_clashes.html", clashes=outcome.clashes, kind=outcome.kind, rival=editor_name
             )
     return jsonify(
-        values=outcome.values,
-        base=outcome.base,
-        behind=outcome.behind,
+        values=_in_reader_era(outcome.values),
+        base=_in_reader_era(outcome.base),
+        behind=_in_reader_era(outcome.behind),
         revision=outcome.revision,
         clashes=conflicts_html,
         said=_("Saved at %(time)s", time=clock_time(now)),
@@ -375,4 +379,4 @@ def chart_of(body: Indicator) -> LineChart | None:
 
 def _point(year: int, value: Decimal, *, provisional: bool = False) -> Point:
     day = dt.date(min(max(year, dt.MINYEAR), dt.MAXYEAR), 1, 1)
-    return Point(day, str(to_buddhist_year(year)), value, provisional)
+    return Point(day, str(reader_year(year)), value, provisional)

@@ -9,12 +9,13 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import Final
 
+from workflows.core.fiscal_years import to_common_year
 from workflows.organization.geography import clusters, provinces, regions
 from workflows.organization.roles import ROLES
 
 _THAI: Final = re.compile("[\u0e01-\u0e2e]")
 _PLACEHOLDER: Final = re.compile(r"\\\{(([a-z]+)\d?)\\\}")
-_MATCHES: Final = {"name": ".+?", "word": r"\S+", "number": r"\d+", "text": ".+"}
+_MATCHES: Final = {"name": ".+?", "word": r"\S+", "number": r"\d+", "year": r"\d+", "text": ".+"}
 _MAX_GENERATED_LENGTH: Final = 400
 
 
@@ -24,10 +25,13 @@ class Catalogue:
     def __init__(self, custom: Mapping[str, str]) -> None:
         self._custom = custom
 
-    def find(self, text: str) -> str | None:
-        """Return the English for a whole text, or None if there is none."""
+    def find(self, text: str, *, common_era: bool = False) -> str | None:
+        """Return the English for a whole text, or None if there is none.
+
+        With `common_era`, a generated title has "2027" in place of "B.E. 2570". The titles of laws do not change.
+        """
         key = source_key(text)
-        return self._custom.get(key) or _shipped(key)
+        return self._custom.get(key) or _shipped(key, common_era=common_era)
 
 
 SHIPPED_CATALOGUE: Final = Catalogue({})
@@ -48,22 +52,29 @@ def is_generated_subject(text: str) -> bool:
     return any(pattern.fullmatch(text) for pattern in _subject_patterns())
 
 
-def _shipped(key: str) -> str | None:
-    return _names().get(key) or (_generated(key) if len(key) <= _MAX_GENERATED_LENGTH and has_thai(key) else None)
+def _shipped(key: str, *, common_era: bool) -> str | None:
+    return _names().get(key) or (
+        _generated(key, common_era=common_era) if len(key) <= _MAX_GENERATED_LENGTH and has_thai(key) else None
+    )
 
 
 @lru_cache(maxsize=4096)
-def _generated(key: str) -> str | None:
+def _generated(key: str, *, common_era: bool) -> str | None:
     """Translate a generated name, such as a plan's title. A pattern applies only if every name in it is known."""
     for pattern, english in _patterns():
         if match := pattern.fullmatch(key):
             parts = {
-                name: _shipped(part) if name.startswith(("name", "word")) else part
-                for name, part in match.groupdict().items()
+                name: _translate_part(name, part, common_era=common_era) for name, part in match.groupdict().items()
             }
             if all(parts.values()):
-                return english.format_map(parts)
+                return english.format(era="" if common_era else "B.E. ", **parts)
     return None
+
+
+def _translate_part(placeholder: str, part: str, *, common_era: bool) -> str | None:
+    if placeholder.startswith(("name", "word")):
+        return _shipped(part, common_era=common_era)
+    return str(to_common_year(int(part))) if common_era and placeholder.startswith("year") else part
 
 
 @cache

@@ -70,7 +70,7 @@ def _longest_phrase(text: str) -> tuple[int, str] | None:
 def _translate_phrase(phrase: str) -> str | None:
     """Translate a known phrase, or an excerpt that ends in an ellipsis and matches only one text."""
     texts = _translations()
-    if english := texts.get(phrase) or SHIPPED_CATALOGUE.find(phrase):
+    if english := texts.get(phrase) or SHIPPED_CATALOGUE.find(phrase, common_era=True):
         return english
     if guideline := texts.get(phrase.removeprefix(_PURPOSE)):  # A project's objective repeats its guideline.
         return f"To {guideline[0].lower()}{guideline[1:]}"

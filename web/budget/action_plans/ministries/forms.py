@@ -81,7 +81,7 @@ class AnswerForm(EditForm[Sequence[MinistryAnswer]]):
     @override
     def check(self, _read: Reading, /) -> None:
         if self.year and read_year(self.year) is None:
-            self.add_error("year", _("Enter a fiscal year, such as 2571."))
+            self.add_error("year", _("Enter a fiscal year, such as 2028."))
 
     def command(self) -> RecordAnswer:
         """Return the command of a valid form."""

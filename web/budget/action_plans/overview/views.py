@@ -34,6 +34,7 @@ from web.core.task_forms.translation import translated_form
 from web.core.task_forms.values import Wrong
 from web.core.text.areas import area_name
 from web.core.text.formatting import fiscal_year
+from web.core.text.years import format_year
 from web.plans.cycles.forms import calendar_field, year_field
 from web.plans.cycles.unit_picker import UNITS_ID, no_units_error, read_country
 from web.plans.working_copy import plan_url_arguments
@@ -130,7 +131,7 @@ def create() -> tuple[str, int] | Response:
     code = transact(
         lambda uow: open_action_plans(uow, year, units, envelopes=envelopes, calendar=calendar, circular=circular)
     )
-    flash(_("The action plan for fiscal year %(year)s is open.", year=year), "done")
+    flash(_("The action plan for fiscal year %(year)s is open.", year=format_year(year)), "done")
     if len(selected_units) == 1:
         return redirect(url_for("plans.plan", cycle=code, unit=selected_units[0]), code=303)
     return redirect(url_for("cycles.cycle", code=code), code=303)
@@ -181,7 +182,7 @@ def opening_form(read: Reading, units: Mapping[str, str]) -> TaskForm:
             folded({"type": "group", "label": _("Envelope of each unit (baht)"), "components": amounts})
         ]
     fields = (
-        year_field("fiscal_year", _("Fiscal year (B.E.)")),
+        year_field("fiscal_year", _("Fiscal year (C.E. or B.E.)")),
         *main_fields,
         calendar_field(_("Due dates"), DUE_DATE_LIMITS),
         folded(text_field("number", _("Number of the circular"), longest=80, required=False)),

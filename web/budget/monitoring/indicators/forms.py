@@ -11,7 +11,7 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.record_forms import Checkbox, Choice, EditForm, Number, Parameter, Text
-from web.core.text.imports.spreadsheets import buddhist_year_label
+from web.core.text.years import year_label
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.actuals import find_indicator, recordable_years
@@ -44,9 +44,7 @@ class ActualForm(EditForm[IndicatorStatus]):
         self._year = year
         # The number that the user is now asked to confirm. It comes back as `checked`.
         self.questioned = ""
-        self.change(
-            "year", choices={number: buddhist_year_label(number) for number in recordable_years(read, indicator)}
-        )
+        self.change("year", choices={number: year_label(number) for number in recordable_years(read, indicator)})
         self.change("number", hint=indicator.body.unit)
 
     @override

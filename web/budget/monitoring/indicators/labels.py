@@ -11,7 +11,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.imports.spreadsheets import buddhist_year_label
+from web.core.text.years import year_label
 from workflows.budget.monitoring.indicators import IndicatorState, IndicatorStatus
 from workflows.core.charts.specs import Line, LineChart, Point
 from workflows.core.numbers import format_trimmed
@@ -51,11 +51,12 @@ def chart(row: IndicatorStatus) -> LineChart:
         point.year: point for point in (row.start, *row.actuals) if point and row.start and point.year >= row.start.year
     }
     actuals = tuple(
-        Point(dt.date(year, 1, 1), buddhist_year_label(year), point.value, point.provisional, point.source)
+        Point(dt.date(year, 1, 1), year_label(year), point.value, point.provisional, point.source)
         for year, point in points_by_year.items()
     )
-    targets = tuple(
-        Point(dt.date(year, 1, 1), buddhist_year_label(year), value) for year, value in sorted(row.targets.items())
-    )
+    targets = tuple(Point(dt.date(year, 1, 1), year_label(year), value) for year, value in sorted(row.targets.items()))
     lines = (Line(_("Actual value"), actuals), Line(_("Target"), targets, target=True))
     return LineChart(row.body.display_name, tuple(line for line in lines if line.points), row.body.unit)
+
+
+buddhist_year_label: Final = year_label  # The name that the templates use.

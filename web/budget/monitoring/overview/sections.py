@@ -23,6 +23,7 @@ from web.core.composition import Reading, composition, current_access, present_u
 from web.core.permissions.visibility import task_filter
 from web.core.text.formatting import number, short_date
 from web.core.text.translated_names import translated
+from web.core.text.years import reader_year
 from web.processes.tasks.inbox_page.lists import format_capped_count
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import BudgetAccess
@@ -35,7 +36,6 @@ from workflows.budget.monitoring.signals.models import Signal
 from workflows.budget.monitoring.signals.queries import last_signal_checks, open_signals
 from workflows.budget.project_changes.queries import readable_changes
 from workflows.budget.project_changes.values import ChangeState
-from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.short_names import short_names
 
 MAX_SECTION_ROWS: Final = 3
@@ -249,8 +249,8 @@ def _indicator_line(row: IndicatorStatus, url: str) -> SummaryLine:
     note = ""
     if (actual := row.actual) and (target := row.target):
         goal = _("target %(value)s", value=number(target.value))
-        note = f"{to_buddhist_year(actual.year)}: {number(actual.value)} · {goal}"
-        note += f" {row.body.unit}" if target.year == actual.year else f" ({to_buddhist_year(target.year)})"
+        note = f"{reader_year(actual.year)}: {number(actual.value)} · {goal}"
+        note += f" {row.body.unit}" if target.year == actual.year else f" ({reader_year(target.year)})"
     tone = {IndicatorState.BEHIND: "late", IndicatorState.ON_TRACK: "done"}.get(row.state, "")
     return SummaryLine(row.body.display_name, url, note, str(STATES[row.state]), tone)
 

@@ -29,6 +29,7 @@ from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.task_forms import BoundForm
 from web.core.text.imports.causes import notices
 from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
+from web.core.text.years import format_year
 from web.imports import flow, pages
 from web.imports.importer import ImportPage, TableImporter
 from web.imports.pages import reasons_workbook
@@ -131,7 +132,11 @@ class SheetImporter(TableImporter):
         bound, answers = self._read_answers(read, stored)
         review = imports.build_sheet_preview(read.session, stored, answers)
         if self._is_submitted and review.has_figures and fiscal_year(answers.as_of) < self.fiscal_year:
-            add_error(bound, "as_of", _("This date is before fiscal year %(year)s begins.", year=self.fiscal_year))
+            add_error(
+                bound,
+                "as_of",
+                _("This date is before fiscal year %(year)s begins.", year=format_year(self.fiscal_year)),
+            )
         return bound, review, self._is_submitted and bool(review.doubts) and answers.confirmed != review.fingerprint
 
     def accepts(self, read: Reading, stored: StoredImport) -> bool:

@@ -20,6 +20,7 @@ from web.core.record_forms.versions import digest
 from web.core.task_forms.numbers import BAHT, normalize_numbers, with_commas
 from web.core.task_forms.values import RawInputs
 from web.core.task_forms.widgets import WidgetState
+from web.core.text.years import reader_year
 from workflows.budget.monitoring.reports import form_input
 from workflows.budget.monitoring.reports.money_input import money_inputs
 from workflows.budget.monitoring.reports.queries import ProjectProgress, all_progress, projects_for_request
@@ -28,7 +29,6 @@ from workflows.budget.monitoring.signals.commands import ACT_ON_WARNING, WARNING
 from workflows.budget.monitoring.visits.models import Photo
 from workflows.budget.monitoring.visits.queries import report_photos
 from workflows.core.calendar.local_time import day_of
-from workflows.core.fiscal_years import buddhist_year
 from workflows.core.form_values import mapping, text
 from workflows.core.money import format_baht
 from workflows.core.short_names import short_names
@@ -163,7 +163,7 @@ class ReportWidget:
         end = None
         if status and self.can_repeat(row):
             end = status.finished_on or status.expected_end
-        inputs["expected_end"] = f"{end.day}/{end.month}/{buddhist_year(end)}" if end else ""
+        inputs["expected_end"] = f"{end.day}/{end.month}/{reader_year(end.year)}" if end else ""
         for field_name, (activity, name) in money_inputs(row.activities).items():
             satang = getattr(activity.figure, name, None)
             inputs[field_name] = format_baht(satang) if (satang or 0) >= 0 else ""

@@ -14,10 +14,10 @@ from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.labels import amount
 from web.core.text.formatting import number, short_date
+from web.core.text.years import reader_year
 from workflows.budget.monitoring.signals.models import Signal, SignalItem
 from workflows.budget.monitoring.signals.states import ACTIVE, UNIT, SignalState, WarningRule
 from workflows.budget.monitoring.signals.summary import signal_item_totals
-from workflows.core.fiscal_years import to_buddhist_year
 
 
 class RuleLabels(NamedTuple):
@@ -158,8 +158,8 @@ def evidence(item: SignalItem) -> Iterator[tuple[str, str]]:
     yield from ((label, number(facts[key])) for key, label in counts.items() if key in facts)
     if "actual" in facts:
         labels = {
-            "actual": _("Actual value in %(year)s", year=to_buddhist_year(facts["year"])),
-            "final": _("Target for %(year)s", year=to_buddhist_year(facts["final_year"])),
+            "actual": _("Actual value in %(year)s", year=reader_year(facts["year"])),
+            "final": _("Target for %(year)s", year=reader_year(facts["final_year"])),
             "achieved": _("Yearly change so far"),
             "needed": _("Yearly change needed"),
         }

@@ -12,8 +12,8 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text.formatting import month_name
 from web.core.text.imports.causes import notices
-from web.core.text.imports.spreadsheets import any_area_name, buddhist_period_label
-from workflows.core.fiscal_years import to_buddhist_year
+from web.core.text.imports.spreadsheets import any_area_name, numeric_period_label
+from web.core.text.years import reader_year
 from workflows.core.numbers import format_trimmed
 from workflows.data.imports.table import DataTable, Example
 from workflows.data.observations import Changes
@@ -33,10 +33,10 @@ COUNT_LABELS: Final = {
 
 def example_sentence(example: Example) -> str:
     """Return a value as a sentence that says what, where and when."""
-    period = buddhist_period_label(example.period)
+    period = numeric_period_label(example.period)
     number = format_trimmed(Decimal(example.value))
     if example.is_fiscal and example.period.isdecimal():
-        period = _("Fiscal year %(year)s", year=to_buddhist_year(int(example.period)))
+        period = _("Fiscal year %(year)s", year=reader_year(int(example.period)))
     elif re.fullmatch(r"\d{4}-\d\d", example.period):
         period = month_name(dt.date.fromisoformat(f"{example.period}-01"))
     placeholders = {

@@ -21,8 +21,8 @@ from web.core.text.imports.interpretation_labels import (
     VALUES,
 )
 from web.core.text.imports.interpretation_questions import NUMBERING_QUESTIONS, QUESTIONS
-from web.core.text.imports.spreadsheets import any_area_name, buddhist_year_label, import_field_label
-from workflows.core.fiscal_years import to_buddhist_year
+from web.core.text.imports.spreadsheets import any_area_name, import_field_label
+from web.core.text.years import format_years_in, reader_year, year_label
 from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.model import CheckKind, InterpretationQuestion
 from workflows.imports.readers.pipeline.validation import NONE
@@ -64,7 +64,7 @@ def value_label(aspect: Aspect, value: str, kind: str) -> str:
     if label := VALUES.get(aspect, {}).get(value) or COMMON_VALUES.get(value):
         return str(label)
     if aspect is Aspect.PERIOD and value[:4].isdecimal():
-        return f"{to_buddhist_year(int(value[:4]))}{value[4:]}"
+        return f"{reader_year(int(value[:4]))}{value[4:]}"
     if aspect is Aspect.MONEY_UNIT and value.isdecimal():
         return str(_("%(amount)s baht", amount=f"{int(value):,}"))
     return any_area_name(value) if aspect is Aspect.AREA else value
@@ -80,6 +80,8 @@ def question_text(question: InterpretationQuestion, kind: str) -> str:
         "value": value_label(choice.aspect, choice.value, kind),
         **question.facts,
     }
+    if question.reason in {"other_budget_year", "other_progress_year", "period_doubtful"}:
+        placeholders |= {name: format_years_in(str(fact)) for name, fact in question.facts.items()}
     if placeholders.get("check") == CheckKind.RUNNING_NUMBERS and question.reason in NUMBERING_QUESTIONS:
         return str(NUMBERING_QUESTIONS[question.reason]) % placeholders
     if question.reason in QUESTIONS:
@@ -89,7 +91,7 @@ def question_text(question: InterpretationQuestion, kind: str) -> str:
 
 def _column_label(field: str, kind: str) -> str:
     if field.startswith(YEAR_FIELD_PREFIX) and (year := field.removeprefix(YEAR_FIELD_PREFIX)).isdecimal():
-        return buddhist_year_label(int(year))
+        return year_label(int(year))
     if field.endswith("_tick"):
         return str(_("%(field)s (tick box)", field=_column_label(field.removesuffix("_tick"), kind)))
     return str(COLUMNS_BY_KIND.get(kind, {}).get(field) or COLUMNS.get(field) or import_field_label(field))

@@ -100,7 +100,7 @@ VALUES: Final[Mapping[Aspect, Labels]] = {
         "mean": _l("The mean of the year"),
         "last": _l("The last value of the year"),
     },
-    Aspect.SHORT_YEARS: {"buddhist": _l("Read 1970 as B.E. 2570"), "keep": _l("Keep the dates as they are")},
+    Aspect.SHORT_YEARS: {"buddhist": _l("Read 1970 as 2027 (B.E. 2570)"), "keep": _l("Keep the dates as they are")},
     Aspect.SWAPPED_DATES: {"swap": _l("Swap day and month"), "keep": _l("Keep the dates as they are")},
     Aspect.DATE_ORDER: {
         "dmy": _l("Day/month/year"),

@@ -16,7 +16,7 @@ from flask_babel import lazy_gettext as _l
 from web.core.text.areas import area_name
 from web.core.text.imports.missing_tables import MISSING_TABLES
 from web.core.text.imports.spending import spending_message
-from workflows.core.fiscal_years import to_buddhist_year
+from web.core.text.years import reader_year, with_era, year_label
 from workflows.core.money import format_baht
 from workflows.core.personal_data.numbers import PersonalNumberKind
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
@@ -158,7 +158,7 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.HIDDEN_ROWS: _l("Rows %(text)s are hidden, perhaps by a filter; they were read, too."),
     Code.HIDDEN_SHEET: _l("The sheet “%(sheet)s” is hidden and was left out; if it belongs to the list, unhide it."),
     Code.HIDDEN_TEXT: _l("Invisible text in %(text)s was skipped."),
-    Code.INCOMPLETE_YEAR: _l("These years are incomplete, so no sum or mean was imported for them: B.E. %(text)s."),
+    Code.INCOMPLETE_YEAR: _l("These years are incomplete, so no sum or mean was imported for them: %(text)s."),
     Code.JOINED: _l("This row was read as a part of the project in %(other)s."),
     Code.JUMP: _l("“%(field)s” is %(text)s, many times more or less than the years beside it; check its digits."),
     Code.MISSING: _l("“%(field)s” is missing."),
@@ -295,6 +295,8 @@ def describe_import_finding(finding: ReaderFinding) -> str:
         "text": any_area_name(finding.text) if names_area else finding.text,
         "numbers": str(_PERSONAL_DATA_KINDS.get(finding.kind or "", "")),
     }
+    if finding.code is Code.INCOMPLETE_YEAR:
+        placeholders["text"] = with_era(finding.text)
     template = (
         _PERSONAL_DATA_IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
     )
@@ -336,24 +338,19 @@ def any_area_name(code: str) -> str:
     return thai_area_name(code) if code.isdecimal() else area_name(code)
 
 
-def buddhist_year_label(year: int) -> str:
-    """Return a year as lists write it, in the Buddhist era."""
-    return str(_("B.E. %(year)s", year=to_buddhist_year(year)))
-
-
-def buddhist_period_label(period: str) -> str:
-    """Return a period such as `2022`, `2022-12` or `2022-Q4` in the Buddhist era."""
+def numeric_period_label(period: str) -> str:
+    """Return a period such as `2022`, `2022-12` or `2022-Q4` in the reader's era."""
     year, *parts = period.split("-")
     if year.isdecimal() and not parts:
-        return buddhist_year_label(int(year))
-    return "/".join([*reversed(parts), str(to_buddhist_year(int(year))) if year.isdecimal() else _("Year not stated")])
+        return year_label(int(year))
+    return "/".join([*reversed(parts), str(reader_year(int(year))) if year.isdecimal() else _("Year not stated")])
 
 
 def import_field_label(field: str) -> str:
     """Return the label of a column."""
     year = field.partition(".")[2]  # For example, 2028 in money.2028.
     label = FIELDS.get(field) or FIELDS_OF_PLANS.get(field) or FIELDS_OF_OPINIONS.get(field, field)
-    return buddhist_period_label(year) if year.isdecimal() or field.startswith("values.") else str(label)
+    return numeric_period_label(year) if year.isdecimal() or field.startswith("values.") else str(label)
 
 
 def describe_row_location(place: RowLocation) -> str:

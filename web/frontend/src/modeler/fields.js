@@ -53,6 +53,7 @@ function DateParts({ id, element, label, getValue, setValue, translate }) {
   const [year, month, day] = (getValue(element) || "--").split("-").map(Number);
   const name = `bio-properties-panel-${id}`;
   const months = new Intl.DateTimeFormat(document.documentElement.lang, { month: "long", timeZone: "UTC" });
+  const eraOffset = document.documentElement.lang === "th" ? BUDDHIST_ERA : 0;
   const [invalidParts, setInvalidParts] = useState(); // the input, while it is not a valid date
   const change = ({ target }) => {
     const texts = [...target.closest("fieldset").querySelectorAll("input, select")].map(({ value }) => value);
@@ -78,7 +79,7 @@ function DateParts({ id, element, label, getValue, setValue, translate }) {
         jsx("legend", { class: "bio-properties-panel-label", children: label }),
         part("day", "day", input("day", invalidParts?.[0] ?? (day || ""), 2)),
         part("month", "month", jsx("select", { id: `${name}-month`, class: "bio-properties-panel-input", value: invalidParts?.[1] ?? (month || 1), onChange: change, children: monthOptions })),
-        part("year", "year (B.E. or C.E.)", input("year", invalidParts?.[2] ?? (year ? year + BUDDHIST_ERA : ""), 4)),
+        part("year", "year (B.E. or C.E.)", input("year", invalidParts?.[2] ?? (year ? year + eraOffset : ""), 4)),
         invalidParts && renderFieldError(name, translate("This date does not exist. The previous one is used until you fix it.")),
       ],
     }),

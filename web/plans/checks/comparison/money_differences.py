@@ -7,7 +7,7 @@ from typing import Final, NamedTuple
 from flask_babel import gettext as _
 
 from web.core.text.formatting import number
-from web.core.text.imports.spreadsheets import buddhist_year_label
+from web.core.text.years import year_label
 from web.plans.checks.comparison.changes import OpenedEdition
 from web.plans.editions.object_descriptions import name_of
 from workflows.plans.content.diff.comparison import ObjectChange, has_changed_yearly_amounts, requested_satang
@@ -67,5 +67,5 @@ def _row(compared: ContentComparison, change: ObjectChange, new: OpenedEdition) 
 def by_year(compared: ContentComparison) -> list[BudgetChangeRow]:
     """Return one row for each year, or no rows if no year's budget changed."""
     old, new = compared.years
-    rows = [BudgetChangeRow(buddhist_year_label(year), old.get(year), new.get(year)) for year in sorted({*old, *new})]
+    rows = [BudgetChangeRow(year_label(year), old.get(year), new.get(year)) for year in sorted({*old, *new})]
     return rows if any(row.difference for row in rows) else []

@@ -14,8 +14,8 @@ from typing import NamedTuple
 from flask_babel import gettext as _
 
 from web.core.text.formatting import number
-from web.core.text.imports.spreadsheets import buddhist_year_label
 from web.core.text.plan_content import KINDS
+from web.core.text.years import year_label
 from web.plans.editions.block_labels import titled_differences
 from web.plans.editions.object_descriptions import describe_object, name_of, yearly_figures
 from workflows.core.numbers import without_exponent
@@ -172,7 +172,7 @@ def _figure_differences(
                 prefix = "+" if difference > 0 else ""
                 rows.append(
                     FigureDifference(
-                        buddhist_year_label(year),
+                        year_label(year),
                         old_text,
                         new_text,
                         f"{prefix}{number(difference)}" if difference else "",

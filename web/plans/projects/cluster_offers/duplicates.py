@@ -18,7 +18,7 @@ from sqlalchemy import ColumnElement, select
 from web.core.composition import Reading
 from web.core.permissions.visibility import sight
 from web.core.text.areas import area_name
-from web.core.text.imports.spreadsheets import buddhist_year_label
+from web.core.text.years import year_label
 from web.plans.editions.object_descriptions import describe_object, describe_provinces, name_of
 from web.plans.projects.search import sealed_project_url
 from web.plans.working_copy import Workspace
@@ -252,9 +252,7 @@ def _detailed_facts(content: Content, uid: str, offer: Offer | None = None) -> d
             (*summary.areas, *(offer.provinces.split() if offer else ()))
         ),
         _("Amounts that could not be read"): str(unread_amounts(content, uid) or ""),
-        _("Budget by year"): "\n".join(
-            f"{buddhist_year_label(year)}: {format_baht(satang)}" for year, satang in money.items()
-        ),
+        _("Budget by year"): "\n".join(f"{year_label(year)}: {format_baht(satang)}" for year, satang in money.items()),
         _("Main activity"): "\n".join(map(name_of, content.parts(uid, Activity))),
     }
     for title, text in describe_object(content, project, with_parts=False).facts:

@@ -15,7 +15,7 @@ from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
 from web.core.text.bulk_changes import CHANGES
-from web.core.text.imports.spreadsheets import buddhist_year_label
+from web.core.text.years import year_label
 from web.plans.projects.grid.cells import FieldError
 from web.plans.projects.grid.listing import NONE
 from workflows.core.thai import canonical
@@ -44,7 +44,7 @@ class BulkForm:
             }
         )
         self.options: dict[str, dict[str, str]] = {
-            "year": {"": _("Every year"), **{str(year): buddhist_year_label(year) for year in content.frame.years}},
+            "year": {"": _("Every year"), **{str(year): year_label(year) for year in content.frame.years}},
             # The rounding step for scaled amounts, in satang.
             "step": {"1": _("the nearest satang"), "100": _("the nearest baht"), "10000": _("the nearest 100 baht")},
             "to_issue": issues,

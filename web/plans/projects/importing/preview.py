@@ -26,7 +26,7 @@ from web.core.text.plan_content import (
     describe_unknown_names,
     format_cell_value,
 )
-from workflows.core.fiscal_years import to_buddhist_year
+from web.core.text.years import reader_year
 from workflows.core.money import format_baht
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.values.areas import thai_area_name
@@ -208,7 +208,7 @@ class ListReview:
         years = {cell.field for cell in self._yearly_amount_cells() if cell.new}
         if not is_action_key(frame.plan) or years != {f"{MONEY}.{frame.fiscal_year}"}:
             return str(_("The total for all years is %(baht)s baht.", baht=total))
-        year = to_buddhist_year(frame.fiscal_year)
+        year = reader_year(frame.fiscal_year)
         message = _("The total for fiscal year %(year)s only is %(baht)s baht.", year=year, baht=total)
         if self.totals_without_year() or any(finding.code is Code.NO_YEAR for finding in self.proposal.findings):
             return str(message)

@@ -21,9 +21,10 @@ from engine import GridColumn
 from web.core.task_forms.numbers import BAHT, normalize_numbers, unit_from_label, with_commas
 from web.core.task_forms.values import plain_digits
 from web.core.text.translated_names import translated
+from web.core.text.years import reader_year
 from web.processes.text.expressions.known_values import KnownValuesByName
 from web.processes.text.tables.ranges import parse_bounds
-from workflows.core.fiscal_years import from_either_era, to_buddhist_year, to_common_year
+from workflows.core.fiscal_years import from_either_era, to_common_year
 
 ChoiceLabels = Mapping[str, str]
 """The labels of the values that can be chosen, by value."""
@@ -117,7 +118,7 @@ def format_cell(text: str, kind: str, *, is_test: bool, labels: ChoiceLabels = N
         text = _format_range(*span.groups()) if span else text
         for symbol, operator in _OPERATOR_SYMBOLS:
             text = text.replace(operator, symbol)
-        return _FEEL_DATE.sub(lambda day: f"{int(day[3])}/{int(day[2])}/{to_buddhist_year(int(day[1]))}", text)
+        return _FEEL_DATE.sub(lambda day: f"{int(day[3])}/{int(day[2])}/{reader_year(int(day[1]))}", text)
     if kind == YES_NO and text in {"true", "false"}:
         return str(_("yes") if text == "true" else _("no"))
     return _format_string_literals(text, labels, is_test=is_test) if kind in {TEXT, YES_NO, *_VALUE_PATTERNS} else text

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from decimal import Decimal
 from typing import Final
 
@@ -26,9 +26,15 @@ _EARLIER_YEARS: Final = 4
 
 
 def build_trend_charts(
-    session: Session, indicators: Sequence[Indicator], catalogues: Collection[str]
+    session: Session,
+    indicators: Sequence[Indicator],
+    catalogues: Collection[str],
+    in_era: Callable[[int], int] = to_buddhist_year,
 ) -> list[Sparkline | None]:
-    """Return a chart for each indicator that has values for two years. Only `catalogues` supply earlier years."""
+    """Return a chart for each indicator that has values for two years. Only `catalogues` supply earlier years.
+
+    `in_era` converts a Common Era year to the year that labels its point.
+    """
     citations = [indicator.citation for indicator in indicators if indicator.citation] if catalogues else []
     yearly = [citation for citation in citations if citation.period_kind in YEARLY]
     published = {citation.series for citation in yearly if not citation.calculation}
@@ -36,10 +42,10 @@ def build_trend_charts(
     for calculated in calculated_values(session, set(filter(None, map(formula_of, yearly)))).values():
         values += calculated
     readable = [value for value in values if value.measure.catalogue in catalogues]
-    return [_trend(indicator, readable) for indicator in indicators]
+    return [_trend(indicator, readable, in_era) for indicator in indicators]
 
 
-def _trend(indicator: Indicator, values: Iterable[CatalogueValue]) -> Sparkline | None:
+def _trend(indicator: Indicator, values: Iterable[CatalogueValue], in_era: Callable[[int], int]) -> Sparkline | None:
     citation = indicator.citation
     measured = {value.year: value.actual for value in indicator.values if value.actual is not None}
     if citation and citation.period_kind in YEARLY:  # A month or quarter cannot be compared with yearly targets.
@@ -52,7 +58,7 @@ def _trend(indicator: Indicator, values: Iterable[CatalogueValue]) -> Sparkline 
     targets = {year: target for year, target in targets.items() if year > latest}
     if len(measured) + len(targets) <= 1:
         return None
-    return Sparkline(indicator.display_name, _points(measured), _points(targets))
+    return Sparkline(indicator.display_name, _points(measured, in_era), _points(targets, in_era))
 
 
 def _precedes(value: CatalogueValue, baseline: Citation) -> bool:
@@ -66,5 +72,5 @@ def _precedes(value: CatalogueValue, baseline: Citation) -> bool:
     return 0 < int(baseline.period) - int(earlier.period) <= _EARLIER_YEARS and not has_break
 
 
-def _points(values: Mapping[int, Decimal]) -> tuple[Point, ...]:
-    return tuple(Point(dt.date(year, 1, 1), str(to_buddhist_year(year)), values[year]) for year in sorted(values))
+def _points(values: Mapping[int, Decimal], in_era: Callable[[int], int]) -> tuple[Point, ...]:
+    return tuple(Point(dt.date(year, 1, 1), str(in_era(year)), values[year]) for year in sorted(values))
