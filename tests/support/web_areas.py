@@ -1,4 +1,4 @@
-"""The routes and places that the web areas declare, available without an application."""
+"""The routes and places that the web areas declare, available without a database."""
 
 from __future__ import annotations
 
@@ -6,12 +6,13 @@ from typing import Final
 
 from web import installed_areas
 from web.administration.access_table.views import sorted_by_heading
-from web.core.declarations.web_area import declared_navigation_pages, declared_routes
+from web.core.declarations.web_area import declared_navigation_pages
 from web.core.permissions import access_expectations
 from web.core.permissions.access_terms import Route
+from web.release.reference.routes import routing_app
 
 PLACES: Final = declared_navigation_pages(installed_areas())
-ROUTES: Final = sorted_by_heading(declared_routes(installed_areas()))
+ROUTES: Final = sorted_by_heading(list(access_expectations.described_routes(routing_app())))
 
 
 def routes_by_key() -> dict[tuple[str, str], Route]:

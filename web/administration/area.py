@@ -1,6 +1,6 @@
 """Declares the pages for audit, privacy and operations to the web application.
 
-The `access` entries are rows of the access table, which lists who may use each route. A navigation page's `key` is its
+A navigation page's `key` is its
 keyboard shortcut.
 """
 
@@ -11,25 +11,18 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.administration.access_table import blueprint as access_table_blueprint
-from web.administration.access_table.access import ROUTES as ACCESS_TABLE_ACCESS
 from web.administration.audit import blueprint as audit_blueprint
-from web.administration.audit.access import ROUTES as AUDIT_ACCESS
 from web.administration.first_steps import blueprint as first_steps_blueprint
-from web.administration.first_steps.access import ROUTES as FIRST_STEPS_ACCESS
 from web.administration.operations import blueprint as operations_blueprint
-from web.administration.operations.access import ROUTES as OPERATIONS_ACCESS
 from web.administration.operations.healthz import blueprint as healthz_blueprint
 from web.administration.operations.metrics import blueprint as metrics_blueprint
 from web.administration.privacy import blueprint as privacy_blueprint
-from web.administration.privacy.access import ROUTES as PRIVACY_ACCESS
 from web.administration.privacy.error_messages import MESSAGES as PRIVACY_MESSAGES
-from web.administration.service_accounts.access import ROUTES as SERVICE_ACCOUNTS_ACCESS
 from web.administration.service_accounts.error_messages import MESSAGES as SERVICE_ACCOUNTS_MESSAGES
 from web.administration.service_accounts.views import blueprint as service_accounts_blueprint
 from web.administration.subpages import SUBPAGES
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import AUDIT, INCIDENTS, PEOPLE, SETUP, NavigationPage
-from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(
@@ -41,14 +34,6 @@ AREA: Final = WebArea(
         first_steps_blueprint,
         service_accounts_blueprint,
         access_table_blueprint,
-    ),
-    access=(
-        Ordered(80, AUDIT_ACCESS),
-        Ordered(510, FIRST_STEPS_ACCESS),
-        Ordered(560, OPERATIONS_ACCESS),
-        Ordered(570, PRIVACY_ACCESS),
-        Ordered(590, ACCESS_TABLE_ACCESS),
-        Ordered(620, SERVICE_ACCOUNTS_ACCESS),
     ),
     search=SUBPAGES,
     navigation=(

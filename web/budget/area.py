@@ -12,62 +12,43 @@ from flask_babel import lazy_gettext as _l
 from web.budget.action_plans.error_messages import MESSAGES as ACTION_PLANS_MESSAGES
 from web.budget.action_plans.ministries import blueprint as ministries_blueprint
 from web.budget.action_plans.ministries import install_panels as install_ministries_panels
-from web.budget.action_plans.ministries.access import ROUTES as MINISTRIES_ACCESS
 from web.budget.action_plans.ministries.answers import blueprint as ministry_answers_blueprint
 from web.budget.action_plans.overview import blueprint as action_plan_overview_blueprint
 from web.budget.action_plans.overview import install_panels as install_action_plan_overview_panels
-from web.budget.action_plans.overview.access import ROUTES as ACTION_PLAN_OVERVIEW_ACCESS
 from web.budget.action_plans.proposals import blueprint as proposals_blueprint
 from web.budget.action_plans.proposals import install_panels as install_proposals_panels
-from web.budget.action_plans.proposals.access import ROUTES as PROPOSALS_ACCESS
 from web.budget.action_plans.ranking import blueprint as ranking_blueprint
 from web.budget.action_plans.ranking import install_panels as install_ranking_panels
-from web.budget.action_plans.ranking.access import ROUTES as RANKING_ACCESS
-from web.budget.action_plans.rules.access import ROUTES as ACTION_PLAN_RULES_ACCESS
 from web.budget.action_plans.rules.views import blueprint as action_plan_rules_blueprint
 from web.budget.action_plans.rules.views import install_panels as install_action_plan_rules_panels
 from web.budget.action_plans.screening import blueprint as screening_blueprint
 from web.budget.action_plans.screening import install_panels as install_screening_panels
-from web.budget.action_plans.screening.access import ROUTES as SCREENING_ACCESS
-from web.budget.evaluation.access import ROUTES as EVALUATION_ACCESS
 from web.budget.evaluation.error_messages import MESSAGES as EVALUATION_MESSAGES
 from web.budget.evaluation.next_plan import blueprint as next_plan_blueprint
 from web.budget.evaluation.task_page import install_panels as install_evaluation_panels
 from web.budget.evaluation.views import blueprint as evaluation_blueprint
-from web.budget.ledger.access import ROUTES as LEDGER_ACCESS
 from web.budget.ledger.error_messages import MESSAGES as LEDGER_MESSAGES
 from web.budget.ledger.views import blueprint as ledger_blueprint
 from web.budget.ledger.views import install_panels as install_ledger_panels
 from web.budget.monitoring.error_messages import MESSAGES as MONITORING_MESSAGES
-from web.budget.monitoring.indicators.access import ROUTES as INDICATORS_ACCESS
 from web.budget.monitoring.indicators.views import blueprint as indicators_blueprint
-from web.budget.monitoring.overview.access import ROUTES as MONITORING_OVERVIEW_ACCESS
 from web.budget.monitoring.overview.views import blueprint as monitoring_overview_blueprint
-from web.budget.monitoring.progress_sheet.access import ROUTES as PROGRESS_SHEET_ACCESS
 from web.budget.monitoring.progress_sheet.views import blueprint as progress_sheet_blueprint
-from web.budget.monitoring.releases.access import ROUTES as RELEASES_ACCESS
 from web.budget.monitoring.releases.views import blueprint as releases_blueprint
-from web.budget.monitoring.reports.access import ROUTES as PROGRESS_REPORTS_ACCESS
 from web.budget.monitoring.reports.views import blueprint as progress_reports_blueprint
 from web.budget.monitoring.reports.views import install_panels as install_progress_reports_panels
-from web.budget.monitoring.signals.access import ROUTES as SIGNALS_ACCESS
 from web.budget.monitoring.signals.views import blueprint as signals_blueprint
 from web.budget.monitoring.signals.views import install_panels as install_signals_panels
-from web.budget.monitoring.spending.access import ROUTES as SPENDING_ACCESS
 from web.budget.monitoring.spending.views import blueprint as spending_blueprint
 from web.budget.monitoring.submissions import describe_submissions
-from web.budget.monitoring.visits.access import ROUTES as VISITS_ACCESS
 from web.budget.monitoring.visits.views import blueprint as visits_blueprint
 from web.budget.monitoring.visits.views import install_panels as install_visits_panels
-from web.budget.monitoring.year_end.access import ROUTES as YEAR_END_ACCESS
 from web.budget.monitoring.year_end.views import blueprint as year_end_blueprint
 from web.budget.monitoring.year_end.views import install_panels as install_year_end_panels
 from web.budget.project_changes import blueprint as project_changes_blueprint
 from web.budget.project_changes import install_panels as install_project_changes_panels
-from web.budget.project_changes.access import ROUTES as PROJECT_CHANGES_ACCESS
 from web.budget.project_changes.error_messages import MESSAGES as PROJECT_CHANGES_MESSAGES
 from web.budget.search import SOURCES as SEARCH_SOURCES
-from web.budget.statements.access import ROUTES as STATEMENTS_ACCESS
 from web.budget.statements.views import blueprint as statements_blueprint
 from web.budget.subpages import SUBPAGES
 from web.core.declarations.web_area import WebArea
@@ -97,27 +78,6 @@ AREA: Final = WebArea(
         releases_blueprint,
         evaluation_blueprint,
         next_plan_blueprint,
-    ),
-    access=(
-        Ordered(180, LEDGER_ACCESS),
-        Ordered(190, PROGRESS_SHEET_ACCESS),
-        Ordered(200, SPENDING_ACCESS),
-        Ordered(210, INDICATORS_ACCESS),
-        Ordered(220, RELEASES_ACCESS),
-        Ordered(230, STATEMENTS_ACCESS),
-        Ordered(240, MONITORING_OVERVIEW_ACCESS),
-        Ordered(250, PROGRESS_REPORTS_ACCESS),
-        Ordered(260, SIGNALS_ACCESS),
-        Ordered(270, VISITS_ACCESS),
-        Ordered(280, YEAR_END_ACCESS),
-        Ordered(300, ACTION_PLAN_RULES_ACCESS),
-        Ordered(350, PROJECT_CHANGES_ACCESS),
-        Ordered(380, EVALUATION_ACCESS),
-        Ordered(440, SCREENING_ACCESS),
-        Ordered(450, MINISTRIES_ACCESS),
-        Ordered(470, ACTION_PLAN_OVERVIEW_ACCESS),
-        Ordered(480, RANKING_ACCESS),
-        Ordered(490, PROPOSALS_ACCESS),
     ),
     navigation=(
         NavigationPage(

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.access import ROUTES as CORE_ACCESS
 from web.core.declarations.web_area import WebArea
 from web.core.display.signers import register as install_signers
 from web.core.form_redisplay import register as install_form_redisplay
@@ -16,16 +15,13 @@ from web.core.forms.confirm_effects import register as install_confirm_effects
 from web.core.forms.confirm_questions import register as install_confirm_questions
 from web.core.forms.people_picker import blueprint as people_picker_blueprint
 from web.core.help import blueprint as help_blueprint
-from web.core.help.access import ROUTES as HELP_ACCESS
 from web.core.http.preferences import install_preferences
 from web.core.navigation import blueprint as navigation_blueprint
 from web.core.search.pages import SOURCES as SEARCH_SOURCES
 from web.core.search.views import blueprint as search_blueprint
-from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(navigation_blueprint, people_picker_blueprint, help_blueprint, search_blueprint),
-    access=(Ordered(10, CORE_ACCESS), Ordered(310, HELP_ACCESS)),
     set_up=(
         install_preferences,
         install_changes,

@@ -8,21 +8,15 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import DATA, NavigationPage
-from web.data.editing.access import ROUTES as EDITING_ACCESS
 from web.data.editing.views import blueprint as editing_blueprint
 from web.data.error_messages import MESSAGES as DATA_MESSAGES
 from web.data.imports import blueprint as imports_blueprint
-from web.data.imports.access import ROUTES as IMPORTS_ACCESS
 from web.data.pages import blueprint as pages_blueprint
-from web.data.pages.access import ROUTES as PAGES_ACCESS
-from web.data.releases.access import ROUTES as RELEASES_ACCESS
 from web.data.releases.bulk import blueprint as bulk_releases_blueprint
 from web.data.releases.views import blueprint as releases_blueprint
 from web.data.search import SOURCES as SEARCH_SOURCES
 from web.data.subpages import SUBPAGES
-from web.data.subscriptions.access import ROUTES as SUBSCRIPTIONS_ACCESS
 from web.data.subscriptions.views import blueprint as subscriptions_blueprint
-from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(
@@ -32,13 +26,6 @@ AREA: Final = WebArea(
         releases_blueprint,
         bulk_releases_blueprint,
         subscriptions_blueprint,
-    ),
-    access=(
-        Ordered(120, PAGES_ACCESS),
-        Ordered(140, EDITING_ACCESS),
-        Ordered(150, IMPORTS_ACCESS),
-        Ordered(160, RELEASES_ACCESS),
-        Ordered(170, SUBSCRIPTIONS_ACCESS),
     ),
     navigation=(
         NavigationPage(

@@ -13,18 +13,12 @@ from flask_babel import lazy_gettext as _l
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import DEADLINES, NavigationPage
 from web.deadlines.analytics import blueprint as analytics_blueprint
-from web.deadlines.analytics.access import ROUTES as ANALYTICS_ACCESS
 from web.deadlines.due_dates import blueprint as due_dates_blueprint
-from web.deadlines.due_dates.access import ROUTES as DUE_DATES_ACCESS
 from web.deadlines.error_messages import MESSAGES as DEADLINES_MESSAGES
 from web.deadlines.escalation import blueprint as escalation_blueprint
-from web.deadlines.escalation.access import ROUTES as ESCALATION_ACCESS
 from web.deadlines.holidays import blueprint as holidays_blueprint
-from web.deadlines.holidays.access import ROUTES as HOLIDAYS_ACCESS
 from web.deadlines.overview import blueprint as deadlines_blueprint
-from web.deadlines.overview.access import ROUTES as DEADLINES_ACCESS
 from web.deadlines.subpages import SUBPAGES
-from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(
@@ -33,13 +27,6 @@ AREA: Final = WebArea(
         escalation_blueprint,
         holidays_blueprint,
         analytics_blueprint,
-    ),
-    access=(
-        Ordered(90, DUE_DATES_ACCESS),
-        Ordered(100, DEADLINES_ACCESS),
-        Ordered(520, HOLIDAYS_ACCESS),
-        Ordered(540, ESCALATION_ACCESS),
-        Ordered(630, ANALYTICS_ACCESS),
     ),
     search=SUBPAGES,
     navigation=(

@@ -6,11 +6,14 @@ from contextlib import suppress
 from dataclasses import replace
 
 from flask import Blueprint, abort, flash, redirect, request
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import reading, transact
 from web.core.error_pages.field_errors import specific_error_message
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.imports.flow import ReadingRefused, open_import, read_again, save_draft, save_reading
 from web.imports.importer import Importer, TableImporter, current_user_office
@@ -25,10 +28,12 @@ from workflows.imports.store import require_preview
 from workflows.organization.approvals.undo import undo_command
 
 blueprint = Blueprint("imports", __name__, url_prefix="/imports")
+set_access_heading(blueprint, "plans")
 
 
 @blueprint.get("/<int:import_id>")
 @signed_in
+@describe_route(_l("Preview a list import"), expect.NO_SAMPLE_RECORD)
 def show(import_id: int) -> str:
     """Show the preview or the result of an import."""
     return import_page(_importer(import_id), import_id)
@@ -36,6 +41,7 @@ def show(import_id: int) -> str:
 
 @blueprint.get("/<int:import_id>/rejected")
 @signed_in
+@describe_route(_l("Rows to fix, with reasons (Excel)"), expect.NO_SAMPLE_RECORD)
 def rejected(import_id: int) -> Response:
     """Send the rejected rows with their reasons."""
     return rejected_rows(_importer(import_id), import_id)
@@ -43,6 +49,7 @@ def rejected(import_id: int) -> Response:
 
 @blueprint.post("/<int:import_id>/choices")
 @signed_in
+@describe_route(_l("Correct how a file is read"), expect.NO_SAMPLE_RECORD)
 def correct(import_id: int) -> Response | tuple[str, int]:
     """Read the file again with the user's choices, or from the start as the `kind` of table that the form names.
 
@@ -66,6 +73,7 @@ def correct(import_id: int) -> Response | tuple[str, int]:
 
 @blueprint.get("/<int:import_id>/undo")
 @signed_in
+@describe_route(_l("Preview the undo of an import"), expect.NO_SAMPLE_RECORD)
 def confirm_undo(import_id: int) -> str:
     """Show what undoing an import would change."""
     with reading() as read:
@@ -75,6 +83,7 @@ def confirm_undo(import_id: int) -> str:
 
 @blueprint.post("/<int:import_id>/undo")
 @signed_in
+@describe_route(_l("Undo this import"), expect.NO_SAMPLE_RECORD)
 def undo(import_id: int) -> Response | tuple[str, int]:
     """Undo an import, or ask for the approval to do so."""
     with reading() as read:

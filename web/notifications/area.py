@@ -8,7 +8,6 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import INCIDENTS, SETUP, NavigationPage
-from web.notifications.access import ROUTES as NOTIFICATIONS_ACCESS
 from web.notifications.calendar_feeds import blueprint as feeds_blueprint
 from web.notifications.channel_settings import blueprint as addresses_blueprint
 from web.notifications.delivery_log import blueprint as deliveries_blueprint
@@ -17,7 +16,6 @@ from web.notifications.preferences import blueprint as settings_blueprint
 from web.notifications.subpages import SUBPAGES
 from web.notifications.template_editor import blueprint as message_texts_blueprint
 from web.notifications.views import blueprint as notifications_blueprint
-from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(
@@ -28,7 +26,6 @@ AREA: Final = WebArea(
         deliveries_blueprint,
         message_texts_blueprint,
     ),
-    access=(Ordered(550, NOTIFICATIONS_ACCESS),),
     search=SUBPAGES,
     navigation=(
         NavigationPage(

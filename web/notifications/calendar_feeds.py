@@ -11,11 +11,14 @@ from typing import TYPE_CHECKING, Final
 from flask import Blueprint, Response, abort, request, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from engine import SYSTEM, Actor, Task, TaskFilter, UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.http.downloads import download
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public
 from web.core.text.formatting import bangkok_date, clock_time, weekday_date
 from web.core.text.template_texts import language
@@ -40,6 +43,7 @@ _PAGE: Final = 200
 _UID_NAMESPACE: Final = uuid.UUID("b2c4bb0c-5a35-4f0f-8d5c-1f8f1b0a8d10")  # An arbitrary namespace for event UIDs.
 _USAGE_UPDATE_INTERVAL: Final = dt.timedelta(hours=1)
 blueprint = Blueprint("feeds", __name__)
+set_access_heading(blueprint, "everybody")
 
 
 def lookup_hash(secret: str) -> str:
@@ -49,6 +53,11 @@ def lookup_hash(secret: str) -> str:
 
 @blueprint.get("/feeds/<secret>.ics")
 @public
+@describe_route(
+    _l("Calendar feed, accessed by its private URL"),
+    expect.PUBLIC_RECORD,
+    trace=_l("The last access time is recorded."),
+)
 def feed(secret: str) -> Response:
     """Return the calendar of the person who owns this URL. A revoked URL gives 404."""
     with reading() as read:

@@ -17,6 +17,7 @@ from typing import Any, Final
 
 from flask import Blueprint, Response, abort, flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import delete
 from werkzeug.wrappers import Response as AnyResponse
@@ -26,6 +27,8 @@ from web.core.composition import composition, reading, transact
 from web.core.encryption import current_cipher
 from web.core.http.extensions import csrf
 from web.core.outbound.http_client import AddressForbidden, check_url
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public, signed_in
 from web.notifications.calendar_feeds import FEED, lookup_hash
 from web.notifications.delivery.http_transports import new_webhook_secret
@@ -46,10 +49,12 @@ MAX_KEY_LENGTH: Final = 200
 MAX_EVENTS: Final = 100
 MAX_EVENTS_BYTES: Final = 256 * 1024
 blueprint = Blueprint("own_addresses", __name__)
+set_access_heading(blueprint, "account")
 
 
 @blueprint.post("/notifications/settings/feed")
 @signed_in
+@describe_route(_l("Create your private calendar URL"), expect.ANY_USER)
 def new_feed() -> str | tuple[str, int]:
     """Create a new secret URL for the person's calendar feed, and revoke the previous one."""
     secret = secrets.token_urlsafe(32)
@@ -66,6 +71,7 @@ def new_feed() -> str | tuple[str, int]:
 
 @blueprint.post("/notifications/settings/webhook")
 @signed_in
+@describe_route(_l("Forward your notifications to another system"), expect.ANY_USER.checked)
 def new_webhook() -> str | tuple[str, int]:
     """Set the webhook that receives the person's notifications, replacing any previous one."""
     url = request.form.get("url", "").strip()
@@ -95,6 +101,7 @@ def new_webhook() -> str | tuple[str, int]:
 
 @blueprint.post("/notifications/settings/line")
 @signed_in
+@describe_route(_l("Connect your LINE account, if configured"), expect.ANY_USER)
 def new_line_code() -> str | tuple[str, int] | AnyResponse:
     """Issue a code that the person sends to the installation's LINE account to link their own account."""
     if not composition().settings.line_token:
@@ -118,6 +125,7 @@ def new_line_code() -> str | tuple[str, int] | AnyResponse:
 
 @blueprint.post("/notifications/settings/push")
 @signed_in
+@describe_route(_l("Enable browser notifications, if configured"), expect.ANY_USER)
 def new_browser() -> AnyResponse:
     """Register this browser for web push, with the endpoint and keys of its subscription."""
     form = request.form
@@ -154,6 +162,7 @@ def new_browser() -> AnyResponse:
 
 @blueprint.post("/notifications/settings/remove")
 @signed_in
+@describe_route(_l("Remove one of your addresses"), expect.ANY_USER)
 def remove() -> AnyResponse:
     """Remove one of the person's addresses."""
     raw_id = request.form.get("address", "")
@@ -166,6 +175,7 @@ def remove() -> AnyResponse:
 
 @blueprint.get("/push-worker.js")
 @public
+@describe_route(_l("Browser notification script"), expect.ANYONE, heading="everybody")
 def push_worker() -> Response:
     """Serve the service worker that shows notifications while no page is open. It must be at the site's root."""
     script = (files("web.notifications") / "push_worker.js").read_text("utf-8")
@@ -175,6 +185,7 @@ def push_worker() -> Response:
 @blueprint.post("/line/events")
 @csrf.exempt  # type: ignore[untyped-decorator]  # Flask-WTF has no types
 @public
+@describe_route(_l("Signed LINE webhook, if configured"), expect.NO_PUBLIC_SAMPLE_RECORD, heading="everybody")
 def line_events() -> Response:
     """Receive LINE's signed webhook events for users who sent a code or unfollowed the account."""
     settings = composition().settings

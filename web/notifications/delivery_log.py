@@ -10,6 +10,7 @@ from typing import Any, Final
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
@@ -19,6 +20,8 @@ from web.core.forms.page_forms import UNTIL_TODAY, date_field, page_form, schema
 from web.core.forms.people_picker import whole_register
 from web.core.http.preferences import select_locale
 from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm, Hits
 from web.core.task_forms.schema import FormSchema
@@ -48,6 +51,7 @@ PAGE_SIZE: Final = 25
 OVERDUE_AFTER: Final = dt.timedelta(minutes=5)
 MAX_NAME_LENGTH: Final = 100
 blueprint = Blueprint("deliveries", __name__, url_prefix="/deliveries")
+set_access_heading(blueprint, "administration")
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,6 +84,7 @@ class LogCriteria:
 
 @blueprint.get("")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Message delivery log"), expect.ADMINS)
 def index() -> str:
     """List deliveries, the newest first."""
     with reading() as read:
@@ -89,6 +94,7 @@ def index() -> str:
 
 @blueprint.post("/find")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Find the messages to a person"), expect.ADMINS)
 def find() -> Response | str:
     """Find a person by name. The query is posted so that names do not appear in URLs."""
     name = request.form.get("name", "").strip()[:MAX_NAME_LENGTH]
@@ -104,6 +110,7 @@ def find() -> Response | str:
 
 @blueprint.post("/again")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Resend messages"), expect.ADMINS)
 def again() -> Response:
     """Resend the selected deliveries, skipping those that are still queued."""
     selected_ids = [int(text) for text in request.form.getlist("delivery") if text.isascii() and text.isdecimal()]

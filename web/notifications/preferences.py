@@ -17,6 +17,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
 from web.core.display.qr_codes import qr_code_svg
 from web.core.http.preferences import set_session_language
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.text.notifications import MESSAGE_KINDS
 from web.notifications.delivery.channels import configured_channels
@@ -47,6 +49,7 @@ LINE_CODE: Final = "line_code"
 
 LINE_CODE_LIFETIME: Final = dt.timedelta(minutes=30)
 blueprint = Blueprint("notification_settings", __name__, url_prefix="/notifications/settings")
+set_access_heading(blueprint, "account")
 HOURS: Final = tuple(dt.time(hour) for hour in range(24))
 MUTE_DAYS: Final = (7, 14, 30, 90)
 MAX_KEY_LENGTH: Final = 200
@@ -96,6 +99,7 @@ class MuteInput:
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("View your notification settings"), expect.ANY_USER)
 def show() -> str:
     """Show the person's notification settings."""
     with reading() as read:
@@ -104,6 +108,7 @@ def show() -> str:
 
 @blueprint.post("")
 @signed_in
+@describe_route(_l("Change your notification settings"), expect.ANY_USER)
 def save() -> Response:
     """Save the preferences. Settings that the page does not offer stay unchanged."""
     person = current_user.person_id
@@ -145,6 +150,7 @@ def save() -> Response:
 
 @blueprint.post("/mute")
 @signed_in
+@describe_route(_l("Mute a plan temporarily"), expect.ANY_USER.checked)
 def add_mute() -> Response | tuple[str, int]:
     """Mute a plan or cycle for a while."""
     person = current_user.person_id
@@ -172,6 +178,7 @@ def add_mute() -> Response | tuple[str, int]:
 
 @blueprint.post("/unmute")
 @signed_in
+@describe_route(_l("Unmute a plan"), expect.ANY_USER)
 def end_mute() -> Response:
     """Unmute a plan or cycle."""
     key = request.form.get("about", "")[:MAX_KEY_LENGTH]

@@ -16,6 +16,7 @@ from typing import Final
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -23,6 +24,8 @@ from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
 from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import register_change_command, register_value_kind
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Saved
 from web.core.task_panels.registry import TaskSubject
@@ -69,6 +72,7 @@ _GLOBAL_ONLY_KINDS: Final = (
 )  # These concern no process's tasks.
 SHARED_TEMPLATES: Final = (MESSAGE, DIGEST, NEW_TASKS)
 blueprint = Blueprint("message_texts", __name__, url_prefix="/message-texts")
+set_access_heading(blueprint, "administration")
 
 register_change_command(ChangeMessageText, subject=lambda _read, command: str(MESSAGE_TEXTS[command.name]))
 register_value_kind("template_part", lambda _read, part: _("Subject") if part == "subject" else _("Text"))
@@ -103,6 +107,7 @@ class TemplateSelection:
 
 @blueprint.get("")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("List message templates"), expect.ADMINS)
 def index() -> str:
     """List the templates with their current versions."""
     with reading() as read:
@@ -121,6 +126,7 @@ def index() -> str:
 
 @blueprint.get("/edit")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("View a message template"), expect.ADMINS)
 def edit() -> str:
     """Show the form for editing a template, with a preview."""
     with reading() as read:
@@ -131,6 +137,7 @@ def edit() -> str:
 
 @blueprint.post("/edit")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Edit a message template"), expect.ADMINS.checked)
 def save() -> Response | str | tuple[str, int]:
     """Preview or save a template, or restore the default. A draft is approved as a whole, later."""
     with reading() as read:

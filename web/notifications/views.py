@@ -14,6 +14,7 @@ from typing import Any
 
 from flask import Blueprint, Response, abort, flash, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
@@ -21,6 +22,8 @@ from werkzeug.wrappers import Response as AnyResponse
 from engine import TaskList
 from web.core.composition import Reading, composition, reading, unit_of_work
 from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import background, signed_in
 from web.core.permissions.visibility import may_open_task
 from web.core.task_panels.registry import TaskSubject
@@ -51,11 +54,13 @@ from workflows.plans.queries.acting_steps import last_task_done_in_capacity
 from workflows.plans.tracking.decision_notifications import NextAction
 
 blueprint = Blueprint("notifications", __name__, url_prefix="/notifications")
+set_access_heading(blueprint, "account")
 PAGE_SIZE = 30
 
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Your notifications"), expect.ANY_USER)
 def index() -> str:
     """List the person's notifications, the newest first."""
     before = int_cursor("before")
@@ -90,6 +95,7 @@ def index() -> str:
 @blueprint.get("/bell")
 @signed_in
 @background
+@describe_route(_l("How many messages are unread"), expect.ANY_USER)
 def bell() -> Response:
     """Return the bell's markup if the unread count differs from the page's, and otherwise 204."""
     if request.args.get("seen", "") == str(current_user.unread):
@@ -99,6 +105,9 @@ def bell() -> Response:
 
 @blueprint.get("/<int:message_id>")
 @signed_in
+@describe_route(
+    _l("Go to what a message is about"), expect.RECORD_OWNER, trace=_l("The message counts as read from then on.")
+)
 def follow(message_id: int) -> AnyResponse:
     """Mark a message as read, and redirect to its subject or to all new tasks of its group."""
     with unit_of_work() as uow:
@@ -116,6 +125,7 @@ def follow(message_id: int) -> AnyResponse:
 
 @blueprint.post("/<int:message_id>/read")
 @signed_in
+@describe_route(_l("Mark a message as read"), expect.FOREIGN_RECORD_IGNORED)
 def read_one(message_id: int) -> AnyResponse:
     """Mark one message as read."""
     with unit_of_work() as uow:
@@ -125,6 +135,7 @@ def read_one(message_id: int) -> AnyResponse:
 
 @blueprint.post("/read")
 @signed_in
+@describe_route(_l("Mark all messages as read"), expect.ANY_USER)
 def read_all() -> AnyResponse:
     """Mark everything as read, up to the newest message that the page showed."""
     with unit_of_work() as uow:

@@ -10,27 +10,16 @@ from web.core.declarations.web_area import WebArea
 from web.core.navigation import PEOPLE, NavigationPage
 from web.organization.accounts import BLUEPRINTS as ACCOUNTS_BLUEPRINTS
 from web.organization.accounts import install_accounts
-from web.organization.accounts.access import ROUTES as ACCOUNTS_ACCESS
 from web.organization.approvals import blueprint as approvals_blueprint
-from web.organization.approvals.access import ROUTES as APPROVALS_ACCESS
 from web.organization.approvals.error_messages import MESSAGES as APPROVALS_MESSAGES
 from web.organization.error_messages import MESSAGES as ORGANIZATION_MESSAGES
 from web.organization.search import SOURCES as SEARCH_SOURCES
 from web.organization.staffing import blueprint as staffing_blueprint
-from web.organization.staffing.access import ROUTES as STAFFING_ACCESS
 from web.organization.subpages import SUBPAGES
 from web.organization.substitutes import blueprint as substitutes_blueprint
-from web.organization.substitutes.access import ROUTES as SUBSTITUTES_ACCESS
-from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(*ACCOUNTS_BLUEPRINTS, staffing_blueprint, substitutes_blueprint, approvals_blueprint),
-    access=(
-        Ordered(20, ACCOUNTS_ACCESS),
-        Ordered(110, APPROVALS_ACCESS),
-        Ordered(600, STAFFING_ACCESS),
-        Ordered(610, SUBSTITUTES_ACCESS),
-    ),
     navigation=(
         NavigationPage(
             endpoint="staffing.offices",

@@ -13,30 +13,23 @@ from web.core.declarations.web_area import WebArea
 from web.core.navigation import PLANS, SETUP, NavigationPage
 from web.core.task_panels.registry import Panels
 from web.data.uses import CITING_USES, MEASURE_USES
-from web.plans.access import ROUTES as PLANS_ACCESS
 from web.plans.attachments.agency_files import agency_files_panel
 from web.plans.checks import install_panels as install_checks_panels
-from web.plans.checks.access import ROUTES as CHECKS_ACCESS
 from web.plans.checks.blueprint import blueprint as checks_blueprint
 from web.plans.checks.error_messages import MESSAGES as CHECKS_MESSAGES
 from web.plans.cycles import blueprint as cycles_blueprint
-from web.plans.cycles.access import ROUTES as CYCLES_ACCESS
 from web.plans.cycles.error_messages import MESSAGES as CYCLES_MESSAGES
-from web.plans.data_requests.access import ROUTES as DATA_REQUESTS_ACCESS
 from web.plans.data_requests.error_messages import MESSAGES as DATA_REQUESTS_MESSAGES
 from web.plans.data_requests.task_page import install_panels as install_data_requests_panels
 from web.plans.data_requests.views import blueprint as data_requests_blueprint
 from web.plans.documents import blueprint as documents_blueprint
 from web.plans.documents import install_panels as install_documents_panels
-from web.plans.documents.access import ROUTES as DOCUMENTS_ACCESS
 from web.plans.documents.error_messages import MESSAGES as DOCUMENTS_MESSAGES
 from web.plans.editions.measure_uses import citing_uses, measure_uses
 from web.plans.error_messages import MESSAGES as PLANS_MESSAGES
-from web.plans.exchange.access import ROUTES as EXCHANGE_ACCESS
 from web.plans.exchange.error_messages import MESSAGES as EXCHANGE_MESSAGES
 from web.plans.exchange.task_panel import exchange_slots
 from web.plans.exchange.views import blueprint as exchange_blueprint
-from web.plans.needs.access import ROUTES as NEEDS_ACCESS
 from web.plans.needs.views import blueprint as needs_blueprint
 from web.plans.panels.agendas import register as register_agendas
 from web.plans.panels.circulars import circular_slots
@@ -48,29 +41,22 @@ from web.plans.panels.task_panels import register as register_task_panels
 from web.plans.panels.texts_for_partners import register as register_texts_for_partners
 from web.plans.paper_records import blueprint as paper_records_blueprint
 from web.plans.paper_records import install_panels as install_paper_records_panels
-from web.plans.paper_records.access import ROUTES as PAPER_RECORDS_ACCESS
 from web.plans.paper_records.error_messages import MESSAGES as PAPER_RECORDS_MESSAGES
 from web.plans.projects import install_panels as install_projects_panels
-from web.plans.projects.access import ROUTES as PROJECTS_ACCESS
 from web.plans.projects.blueprint import blueprint as projects_blueprint
 from web.plans.projects.blueprint import sealed as sealed_projects_blueprint
 from web.plans.projects.error_messages import MESSAGES as PROJECTS_MESSAGES
 from web.plans.references import blueprint as references_blueprint
-from web.plans.references.access import ROUTES as REFERENCES_ACCESS
 from web.plans.registration import blueprint as registration_blueprint
-from web.plans.registration.access import ROUTES as REGISTRATION_ACCESS
 from web.plans.registration.error_messages import MESSAGES as REGISTRATION_MESSAGES
 from web.plans.required_files import blueprint as required_files_blueprint
-from web.plans.required_files.access import ROUTES as REQUIRED_FILES_ACCESS
 from web.plans.routes import blueprint as plans_blueprint
-from web.plans.seals.access import ROUTES as SEALS_ACCESS
 from web.plans.seals.error_messages import MESSAGES as SEALS_MESSAGES
 from web.plans.seals.views import blueprint as seals_blueprint
 from web.plans.search import SOURCES as SEARCH_SOURCES
 from web.plans.subpages import SUBPAGES
 from web.plans.writing import blueprint as writing_blueprint
 from web.plans.writing import install_panels as install_writing_panels
-from web.plans.writing.access import ROUTES as WRITING_ACCESS
 from web.plans.writing.error_messages import MESSAGES as WRITING_MESSAGES
 from workflows.core.ordering import Ordered
 
@@ -108,22 +94,6 @@ AREA: Final = WebArea(
         registration_blueprint,
         paper_records_blueprint,
         exchange_blueprint,
-    ),
-    access=(
-        Ordered(40, PLANS_ACCESS),
-        Ordered(50, WRITING_ACCESS),
-        Ordered(55, NEEDS_ACCESS),
-        Ordered(60, CYCLES_ACCESS),
-        Ordered(130, DATA_REQUESTS_ACCESS),
-        Ordered(290, CHECKS_ACCESS),
-        Ordered(320, PAPER_RECORDS_ACCESS),
-        Ordered(323, EXCHANGE_ACCESS),
-        Ordered(340, DOCUMENTS_ACCESS),
-        Ordered(343, SEALS_ACCESS),
-        Ordered(420, PROJECTS_ACCESS),
-        Ordered(460, REGISTRATION_ACCESS),
-        Ordered(500, REQUIRED_FILES_ACCESS),
-        Ordered(580, REFERENCES_ACCESS),
     ),
     navigation=(
         NavigationPage(

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import reading
 from web.core.display.due_date_explanations import find_task_deadline, render_due_date_explanation
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.plan_page.page import visible_document
 from web.plans.views import blueprint
@@ -14,6 +17,7 @@ from workflows.plans.schedule.cycles import plan_key
 
 @blueprint.get("/<cycle>/<unit>/due/<task_id>")
 @signed_in
+@describe_route(_l("How a plan step's due date is calculated"), expect.RUNNING_PLAN_VIEWERS)
 def due_sum(cycle: str, unit: str, task_id: str) -> str:
     """Show how a step's due date was calculated."""
     with reading() as read:

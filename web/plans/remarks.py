@@ -7,12 +7,15 @@ from __future__ import annotations
 
 from flask import Blueprint, flash, make_response, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.http.uploads import UploadProblem
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.core.text.typed_text import validate_text_length
@@ -30,6 +33,7 @@ MAX_PROOF_LENGTH = 5_000
 
 @remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/close")
 @signed_in
+@describe_route(_l("Close a remark with evidence"), expect.REMARK_EDITORS)
 def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     """Close a remark."""
     key = plan_key(cycle, unit)
@@ -66,6 +70,7 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
 
 @remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/carry")
 @signed_in
+@describe_route(_l("Carry a remark over with a reason"), expect.REMARK_EDITORS)
 def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     """Carry a remark forward to the next edition."""
     key = plan_key(cycle, unit)

@@ -7,12 +7,15 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from flask import Blueprint, Response, make_response, redirect, render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import Reading, current_or_new_reading, directory, reading
 from web.core.display.skipped_step_labels import skipped_step_labels_by_plan
 from web.core.pagination import Page, page_number
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.partner_masking import hidden_office_label, is_partner
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
@@ -53,6 +56,7 @@ LATENESS = (LATE, ARRIVED_OVERDUE)
 STATES = (*LATENESS, *DocumentState, *SKIPPED_STATES)
 
 blueprint = Blueprint("plans", __name__, url_prefix="/plans")
+set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(Fact)
 blueprint.add_app_template_global(Concern)
 blueprint.add_app_template_global(Severity)
@@ -209,6 +213,7 @@ def development_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("List the plans you can access"), expect.ANY_USER)
 def index() -> str:
     """List the plans that the user may see."""
     with reading() as read:
@@ -222,6 +227,7 @@ def index() -> str:
 
 @blueprint.get("/<cycle>/<unit>")
 @signed_in
+@describe_route(_l("The page of a plan"), expect.PLAN_VIEWERS)
 def plan(cycle: str, unit: str) -> str | AnyResponse:
     """Show a plan's status and the part of its page that the URL names."""
     with reading() as read:
@@ -243,6 +249,7 @@ def plan(cycle: str, unit: str) -> str | AnyResponse:
 
 @blueprint.get("/<cycle>/<unit>/diagram.bpmn")
 @signed_in
+@describe_route(_l("The diagram of a plan's process"), expect.PLAN_VIEWERS)
 def diagram(cycle: str, unit: str) -> Response:
     """Return the BPMN diagram of one of the plan's process instances."""
     with reading() as read:

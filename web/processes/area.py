@@ -14,7 +14,6 @@ from web.core.declarations.web_area import WebArea
 from web.core.navigation import PEOPLE, PROCESSES, WORK, NavigationPage
 from web.core.task_panels.registry import Panels
 from web.organization.approvals.refusals import MARK_REFUSAL
-from web.processes.access import ROUTES as PROCESSES_ACCESS
 from web.processes.error_messages import MESSAGES as PROCESSES_MESSAGES
 from web.processes.instances.case_status import case_status_slots
 from web.processes.instances.earlier_answers import earlier_answers_panel
@@ -23,7 +22,6 @@ from web.processes.search import SOURCES as SEARCH_SOURCES
 from web.processes.start import find_case_subjects
 from web.processes.subpages import SUBPAGES
 from web.processes.tasks import blueprint as tasks_blueprint
-from web.processes.tasks.access import ROUTES as TASKS_ACCESS
 from web.processes.tasks.completion.error_display import attach_error_to_form
 from workflows.core.ordering import Ordered
 
@@ -37,7 +35,6 @@ def _install_processes_panels(panels: Panels) -> None:
 
 AREA: Final = WebArea(
     blueprints=(tasks_blueprint, processes_blueprint),
-    access=(Ordered(30, TASKS_ACCESS), Ordered(70, PROCESSES_ACCESS)),
     navigation=(
         NavigationPage(
             endpoint="tasks.inbox",

@@ -18,6 +18,8 @@ from werkzeug.wrappers import Response
 
 from engine import DraftState, Process, UnitOfWork
 from web.core.composition import Reading, directory, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Choice, EditForm, Form, LegacyRevision, LongText, Text
 from web.core.text.escalation import current_role_names, lane_display_name, role_display_name
@@ -137,6 +139,7 @@ class RenameRoleForm(RoleFields, EditForm[Mapping[str, str]]):
 
 @blueprint.get("/processes/roles")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Role names"), expect.ADMINS)
 def roles() -> str:
     """List the roles with their current names."""
     return _list_page(NewRoleForm())
@@ -144,6 +147,7 @@ def roles() -> str:
 
 @blueprint.post("/processes/roles")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Add a role"), expect.ADMINS)
 def create_role() -> Response | tuple[str, int]:
     """Add a role."""
     form = NewRoleForm()
@@ -158,6 +162,7 @@ def create_role() -> Response | tuple[str, int]:
 
 @blueprint.get("/processes/roles/<role>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Rename roles and see where they are used"), expect.RECORD_ADMINS)
 def role(role: str) -> str | Response:
     """Show a role's uses and the form that renames it. With `unit`, open its position in that unit."""
     with reading() as read:
@@ -169,6 +174,7 @@ def role(role: str) -> str | Response:
 
 @blueprint.post("/processes/roles/<role>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Rename the role"), expect.RECORD_ADMINS)
 def name_role(role: str) -> Response | tuple[str, int]:
     """Give a role another name."""
     with reading() as read:

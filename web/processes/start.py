@@ -11,6 +11,7 @@ from dataclasses import dataclass
 
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -18,6 +19,8 @@ from engine import Process, ProcessDefinition, TaskFilter, UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, reading, transact
 from web.core.forms.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.http.double_submit import submission_key
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm, TaskForm
@@ -50,6 +53,7 @@ class StartableProcess:
 
 @blueprint.get("/start")
 @signed_in
+@describe_route(_l("Start a new case"), expect.ANY_USER)
 def new_matter() -> str:
     """List the processes that the user may start or, given a process and an area, ask for the subject."""
     with reading() as read:
@@ -67,6 +71,7 @@ def new_matter() -> str:
 
 @blueprint.post("/start")
 @signed_in
+@describe_route(_l("Start this case"), expect.ANY_USER.checked)
 def start() -> Response | tuple[str, int]:
     """Start a case, and open its first task if that task is for the user."""
     with reading() as read:

@@ -9,12 +9,15 @@ from typing import Any, Final
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.pagination import CursorPage, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms.bound_form import FormError
 from web.core.text.translated_names import translated
@@ -42,6 +45,7 @@ class TranslationRow:
 
 @blueprint.get("/processes/translations")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Translations"), expect.ADMINS)
 def translations() -> str:
     """List the texts of a draft, of a version or of all processes. Without a search, only untranslated ones."""
     with reading() as read:
@@ -57,6 +61,7 @@ def translations() -> str:
 
 @blueprint.post("/processes/translations")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Save translations"), expect.ADMINS)
 def save_translations() -> Response | tuple[str, int]:
     """Save the translations that were changed on the page."""
     with reading() as read:

@@ -6,11 +6,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from flask import Response, abort, render_template
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import Reading, reading
 from web.core.http.downloads import download
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.core.text.plan_content import KINDS
 from web.plans.attachments.images import send_image
@@ -49,6 +52,7 @@ def approved_plan(session: Session, plan: PublicPlan | None) -> ApprovedPlan | N
 
 @blueprint.get(f"{PLAN_PATH}/read")
 @public
+@describe_route(_l("Read what the plan says"), expect.PUBLIC_PLAN.not_found)
 def read_plan(unit: str, cycle: str) -> Response:
     """Show the table of contents, a topic, one item or the results of a search."""
     with reading() as read:
@@ -69,6 +73,7 @@ def read_plan(unit: str, cycle: str) -> Response:
 
 @blueprint.get(f"{PLAN_PATH}/images/<sha256>")
 @public
+@describe_route(_l("An image in a chapter"), expect.PUBLIC_PLAN.not_found)
 def plan_image(unit: str, cycle: str, sha256: str) -> AnyResponse:
     """Serve an image of the approved edition."""
     with reading() as read:
@@ -80,6 +85,7 @@ def plan_image(unit: str, cycle: str, sha256: str) -> AnyResponse:
 
 @blueprint.get(f"{PLAN_PATH}/book.pdf")
 @public
+@describe_route(_l("Public copy of the plan book"), expect.PUBLIC_PLAN.not_found)
 def generated_book(unit: str, cycle: str) -> Response:
     """Serve the book that the worker printed from masked content."""
     with reading() as read:

@@ -10,6 +10,7 @@ from flask import Blueprint, Response, abort, make_response, request, url_for
 
 from web.core.composition import composition
 from web.core.http.public_site import PREFIX
+from web.core.permissions.access_expectations import set_access_heading
 from web.public.output_masking import OTHER_PUBLIC_PAGES, mask_response, masked, masked_markup, public_on_purpose
 
 PLAN_PATH: Final = "/<unit>/<cycle>"
@@ -17,6 +18,7 @@ ROUND_PATH: Final = f"{PLAN_PATH}/<int:number>"
 CACHE_SECONDS: Final = 60
 
 blueprint = Blueprint("public", __name__, url_prefix=PREFIX)
+set_access_heading(blueprint, "everybody")
 blueprint.after_request(mask_response)
 blueprint.add_app_template_filter(public_on_purpose)
 blueprint.add_app_template_filter(masked)

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from flask import abort
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.core.stored_files import open_stored, send_bytes
 from web.plans.attachments.files import respond_to_damaged_file
@@ -16,6 +19,7 @@ from workflows.participation.opinions import public_queries
 
 @blueprint.get(f"{PLAN_PATH}/book/<int:file_id>")
 @public
+@describe_route(_l("Download the whole book"), expect.PUBLIC_ONCE_APPROVED)
 def book(unit: str, cycle: str, file_id: int) -> Response:
     """Serve the book under the plan's title, because the office's own file name is not public."""
     with reading() as read:

@@ -7,9 +7,12 @@ plan that was uploaded as a file. Templates get the consultation round as `heard
 from __future__ import annotations
 
 from flask import Response, abort, render_template, request
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.core.text.plan_content import KINDS
 from web.plans.attachments.images import send_image
@@ -24,6 +27,7 @@ from workflows.plans.content.objects.issue_numbers import item_label
 
 @blueprint.get(f"{ROUND_PATH}/draft")
 @public
+@describe_route(_l("Read the draft of the plan"), expect.PUBLIC_PLAN)
 def draft(unit: str, cycle: str, number: int) -> Response:
     """Show a draft's list of topics, one topic, one object or the results of a search."""
     with reading() as read:
@@ -45,6 +49,7 @@ def draft(unit: str, cycle: str, number: int) -> Response:
 
 @blueprint.get(f"{ROUND_PATH}/images/<sha256>")
 @public
+@describe_route(_l("An image in a chapter"), expect.PUBLIC_PLAN.not_found)
 def image(unit: str, cycle: str, number: int, sha256: str) -> AnyResponse:
     """Serve an image of the edition under consultation."""
     with reading() as read:
@@ -56,6 +61,7 @@ def image(unit: str, cycle: str, number: int, sha256: str) -> AnyResponse:
 
 @blueprint.get(f"{ROUND_PATH}/opinions")
 @public
+@describe_route(_l("Read what others have said"), expect.PUBLIC_PLAN)
 def opinions(unit: str, cycle: str, number: int) -> Response:
     """Show the numbers of opinions and the released texts, optionally only those about one object."""
     with reading() as read:

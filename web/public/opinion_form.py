@@ -13,6 +13,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Final
 
 from flask import abort, jsonify, redirect, render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 from werkzeug import Response
@@ -20,6 +21,8 @@ from werkzeug import Response
 from engine import SYSTEM
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.extensions import csrf
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.organization.accounts.credentials.lockout import network_of
 from web.organization.accounts.invites.link_emails import has_mail
@@ -50,6 +53,7 @@ _MAX_SUBJECT_LENGTH: Final = 200
 
 @blueprint.get(f"{ROUND_PATH}/say")
 @public
+@describe_route(_l("Have your say on the draft"), expect.PUBLIC_PLAN)
 def say(unit: str, cycle: str, number: int) -> Response:
     """Show the form for an opinion on the draft, on one of its objects or on a paragraph."""
     with reading() as read:
@@ -65,6 +69,7 @@ def say(unit: str, cycle: str, number: int) -> Response:
 @blueprint.post(f"{ROUND_PATH}/say")
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # nobody is signed in; what comes without our ticket is held
+@describe_route(_l("Send my opinion"), expect.PUBLIC_PLAN)
 def send(unit: str, cycle: str, number: int) -> Response:
     """Store an opinion and redirect to its receipt, or show the form again if it is invalid or late."""
     form = Form()
@@ -89,6 +94,7 @@ def send(unit: str, cycle: str, number: int) -> Response:
 
 @blueprint.get("/privacy")
 @public
+@describe_route(_l("How we use your data"), expect.ANYONE)
 def privacy() -> Response:
     """Explain which data about a sender is stored, why and for how long."""
     settings = composition().settings

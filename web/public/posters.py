@@ -13,10 +13,13 @@ from typing import Final
 import structlog
 from flask import Response, abort, current_app, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from engine import Cache
 from web.core.composition import Reading, reading
 from web.core.display.provenance import public_provenance
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.core.runtime.cpu_slots import heavy_computation
 from web.public import labels
@@ -60,6 +63,7 @@ class _NoticeCache:
 
 @blueprint.get("/<unit>/share/<any('poster.pdf', 'summary.pdf', 'preview.png'):sheet>")
 @public
+@describe_route(_l("Link and poster"), expect.PUBLIC_PLAN)
 def notice(unit: str, sheet: str) -> Response:
     """Serve the poster, summary or preview of the current plan, or of the plan that `?year=` selects."""
     kind = NoticeKind(sheet)

@@ -8,9 +8,12 @@ from typing import Final, NamedTuple
 
 from flask import Response, abort, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.public.blueprint import PLAN_PATH, blueprint, cacheable_response
 from web.public.labels import format_public_amount
@@ -37,6 +40,7 @@ class District(NamedTuple):
 
 @blueprint.get(f"{PLAN_PATH}/projects")
 @public
+@describe_route(_l("Projects of the plan"), expect.PUBLIC_PLAN)
 def projects(unit: str, cycle: str) -> Response:
     """List the plan's projects. Before the plan is approved, the page says that there are none yet."""
     with reading() as read:

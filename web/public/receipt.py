@@ -8,11 +8,14 @@ from typing import TYPE_CHECKING, Final
 
 from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from engine import SYSTEM
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.extensions import csrf
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.organization.accounts.invites.link_emails import has_mail
 from web.public.blueprint import blueprint, private_response
@@ -40,6 +43,7 @@ _MAX_INPUT_LENGTH: Final = 500
 
 @blueprint.get("/receipt")
 @public
+@describe_route(_l("Look up your answer with your receipt code"), expect.ANYONE)
 def find_receipt() -> Response:
     """Show the form for entering a receipt code."""
     return private_response(render_template("public/find_receipt.html", errors={}))
@@ -48,6 +52,7 @@ def find_receipt() -> Response:
 @blueprint.post("/receipt")
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # it changes nothing
+@describe_route(_l("Open the receipt"), expect.ANYONE.checked)
 def open_receipt() -> Response:
     """Redirect to the receipt whose code was typed, or whose link was pasted."""
     code = format_code(request.form.get("code", "")[-_MAX_INPUT_LENGTH:].rpartition("/receipt/")[2].partition("?")[0])
@@ -59,6 +64,7 @@ def open_receipt() -> Response:
 
 @blueprint.get("/receipt/<code>")
 @public
+@describe_route(_l("Receipt for your opinion"), expect.PUBLIC_RECORD)
 def receipt(code: str) -> Response:
     """Show an opinion to its sender, with its status and answer."""
     with reading() as read:
@@ -70,6 +76,7 @@ def receipt(code: str) -> Response:
 @blueprint.post("/receipt/<code>/<any(correct, withdraw, tell, forget):act>")
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # the code is the token: no other site knows it
+@describe_route(_l("Correct or withdraw an opinion by its receipt"), expect.PUBLIC_RECORD)
 def change(code: str, act: str) -> Response:
     """Correct or withdraw an opinion, or add ("tell") or remove ("forget") an email address.
 

@@ -9,8 +9,11 @@ from __future__ import annotations
 from collections import Counter
 
 from flask import Response, abort, make_response, render_template, request
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
 from web.public.blueprint import ROUND_PATH, blueprint, cacheable_response
@@ -27,6 +30,7 @@ from workflows.plans.models import OpinionGroup
 
 @blueprint.get(f"{ROUND_PATH}/report")
 @public
+@describe_route(_l("What you said, what we did"), expect.PUBLIC_PLAN)
 def report(unit: str, cycle: str, number: int) -> Response:
     """Show all answers, or the answers with one disposition. Before publication, say that they are to come."""
     with reading() as read:
@@ -59,6 +63,7 @@ def report(unit: str, cycle: str, number: int) -> Response:
 
 @blueprint.get(f"{ROUND_PATH}/report/<int:group_id>")
 @public
+@describe_route(_l("One answer, once it is published"), expect.PUBLIC_PLAN.not_found)
 def answer(unit: str, cycle: str, number: int, group_id: int) -> Response:
     """Show one answer, with the changes that it caused and the released texts of its opinions."""
     with reading() as read:
@@ -76,6 +81,7 @@ def answer(unit: str, cycle: str, number: int, group_id: int) -> Response:
 
 @blueprint.get(f"{ROUND_PATH}/{REPORT_FILE_RULE}")
 @public
+@describe_route(_l("The report as a file, once it is published"), expect.PUBLIC_PLAN.not_found)
 def report_file(unit: str, cycle: str, number: int, suffix: str) -> Response:
     """Download the table as a file, or show a waiting page while the file is being generated."""
     with reading() as read:

@@ -7,10 +7,13 @@ meeting.
 from __future__ import annotations
 
 from flask import Response, redirect, render_template, url_for
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import reading
 from web.core.help.guide import pages
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import public
 from web.public import labels
@@ -31,6 +34,7 @@ from workflows.plans.states import is_action_key
 
 @blueprint.get("/", strict_slashes=False)
 @public
+@describe_route(_l("Choose your province"), expect.ANYONE)
 def index() -> AnyResponse:
     """List all provinces and clusters, starting with those that are open for opinions.
 
@@ -46,6 +50,7 @@ def index() -> AnyResponse:
 
 @blueprint.get("/help")
 @public
+@describe_route(_l("User guide"), expect.ANYONE)
 def guide() -> Response:
     """Show the user guide's page for citizens here too, where it sets no cookie."""
     return cacheable_response(render_template("public/help.html", page=pages("th")["role-citizen"]))
@@ -53,6 +58,7 @@ def guide() -> Response:
 
 @blueprint.get("/<unit>", strict_slashes=False)
 @public
+@describe_route(_l("How far the plan has come"), expect.PUBLIC_PLAN)
 def status(unit: str) -> Response:
     """Show the status of the plan that is open for opinions, or else of the newest plan."""
     return _status_page(unit, None)
@@ -60,6 +66,7 @@ def status(unit: str) -> Response:
 
 @blueprint.get(PLAN_PATH, strict_slashes=False)
 @public
+@describe_route(_l("Other rounds and years"), expect.PUBLIC_PLAN)
 def year(unit: str, cycle: str) -> Response:
     """Show the status of one year's plan, or an announced action plan."""
     return action_plan_page(unit, cycle) if is_action_key(cycle) else _status_page(unit, cycle)
@@ -67,6 +74,7 @@ def year(unit: str, cycle: str) -> Response:
 
 @blueprint.get(ROUND_PATH, strict_slashes=False)
 @public
+@describe_route(_l("Public consultation"), expect.PUBLIC_PLAN)
 def hearing(unit: str, cycle: str, number: int) -> Response:
     """Show the overview of one round, with links to its pages."""
     with reading() as read:
@@ -80,6 +88,7 @@ def hearing(unit: str, cycle: str, number: int) -> Response:
 
 @blueprint.get(f"{ROUND_PATH}/forum")
 @public
+@describe_route(_l("The forum"), expect.PUBLIC_PLAN)
 def forum(unit: str, cycle: str, number: int) -> Response:
     """Show when and where the forum meets, and how to take part."""
     with reading() as read:

@@ -11,6 +11,7 @@ from itertools import groupby
 
 from flask import Blueprint, current_app, render_template, request
 from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.administration.access_table.labels import (
@@ -21,7 +22,8 @@ from web.administration.access_table.labels import (
     user_category_labels,
 )
 from web.core.pagination import offset_page
-from web.core.permissions.access_expectations import expected_routes
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, expected_routes, set_access_heading
 from web.core.permissions.access_terms import ANONYMOUS, EVERYBODY, AccessLine, ExpectedResponse, Route
 from web.core.permissions.route_guards import requires_admin_or_auditor
 from workflows.organization.authority import may_perform
@@ -30,6 +32,7 @@ METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
 ROUTES_PER_PAGE = 25
 
 blueprint = Blueprint("rights", __name__)
+set_access_heading(blueprint, "administration")
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,6 +131,7 @@ def _response_views(rule: AccessLine, role: str) -> list[ResponseView]:
 
 @blueprint.get("/rights")
 @requires_admin_or_auditor
+@describe_route(_l("This page"), expect.ADMINS_AND_AUDITORS)
 def index() -> str:
     """Show one page of the table, for all roles or for the one that the query names."""
     categories = user_category_labels()

@@ -15,6 +15,7 @@ from functools import partial
 from typing import Final
 
 from flask import render_template
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import case, func, select
 
@@ -41,6 +42,8 @@ from web.administration.audit.signatures import (
 from web.administration.audit.verification_status import load_verification_status
 from web.administration.audit.views import blueprint
 from web.core.composition import Reading, directory, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.plans.plan_page.edition_panel import (
     committee_skipped,
@@ -92,6 +95,7 @@ def _remarks(page: PlanPage, decision: DecisionView) -> list[tuple[str, Observat
 
 @blueprint.get("/plans/<cycle>/<unit>")
 @requires_role(AUDITOR)
+@describe_route(_l("Audit report of the plan"), expect.PLAN_AUDITORS)
 def report(cycle: str, unit: str) -> str:
     """Show the printable audit report of a plan."""
     with reading() as read:

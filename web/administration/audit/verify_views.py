@@ -13,6 +13,7 @@ from typing import IO, Final
 
 from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.administration.audit import verification
@@ -22,6 +23,8 @@ from web.administration.audit.verification_status import load_verification_statu
 from web.administration.audit.views import blueprint
 from web.core.composition import composition, reading, transact
 from web.core.http.downloads import download
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, requires_role
 from web.core.text.formatting import bangkok_date
 from workflows.organization.authority import AUDITOR
@@ -31,6 +34,7 @@ WAIT_SECONDS: Final = 2.0  # A verification that finishes within this time needs
 
 @blueprint.post("/check")
 @requires_role(AUDITOR)
+@describe_route(_l("Verify chains and anchors"), expect.AUDITORS_ONLY)
 def check() -> Response:
     """Start verifying all chains and anchors, unless a verification is already running."""
     services = composition()
@@ -45,6 +49,7 @@ def check() -> Response:
 @blueprint.get("/check")
 @requires_role(AUDITOR)
 @background
+@describe_route(_l("Verification progress"), expect.AUDITORS_ONLY)
 def progress() -> str:
     """Render the progress of the verification."""
     with reading() as read:
@@ -53,6 +58,7 @@ def progress() -> str:
 
 @blueprint.post("/export")
 @requires_role(AUDITOR)
+@describe_route(_l("Export the whole history"), expect.AUDITORS_ONLY)
 def export() -> Response:
     """Download the output of `saanphaen audit export --history` as a ZIP file, and record who requested it."""
     today = bangkok_date(transact(lambda uow: verification.record_audit_run(uow, verification.EXPORT).started_at))

@@ -11,6 +11,7 @@ from urllib.parse import urlencode
 from flask import Blueprint, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from web.administration.audit.access_logs import ACCOUNT_ACTIVITY_LOG, FILE_ACCESS_LOG
 from web.administration.audit.authority_changes import AUTHORITY_LOG
@@ -25,6 +26,8 @@ from web.core.composition import Reading, reading
 from web.core.forms.page_forms import add_error
 from web.core.http.downloads import download_sheet
 from web.core.pagination import cursor_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role
 from web.core.text.formatting import bangkok_date, clock_time
 from web.core.text.years import export_years
@@ -47,10 +50,12 @@ SEARCHABLE_LOGS: Final = (
     BUDGET_LEDGER_LOG,
 )
 blueprint = Blueprint("audit", __name__, url_prefix="/audit")
+set_access_heading(blueprint, "administration")
 
 
 @blueprint.get("")
 @requires_role(AUDITOR)
+@describe_route(_l("Search all histories"), expect.AUDITORS_ONLY)
 def index() -> ResponseReturnValue:
     """Search the histories of all process instances."""
     return _search(PROCESS_HISTORY_LOG)
@@ -58,6 +63,7 @@ def index() -> ResponseReturnValue:
 
 @blueprint.get("/files")
 @requires_role(AUDITOR)
+@describe_route(_l("File access log"), expect.AUDITORS_ONLY)
 def files() -> ResponseReturnValue:
     """Search who read which file."""
     return _search(FILE_ACCESS_LOG)
@@ -65,6 +71,7 @@ def files() -> ResponseReturnValue:
 
 @blueprint.get("/accounts")
 @requires_role(AUDITOR)
+@describe_route(_l("Account activity"), expect.AUDITORS_ONLY)
 def accounts() -> ResponseReturnValue:
     """Search what was done with accounts."""
     return _search(ACCOUNT_ACTIVITY_LOG)
@@ -72,6 +79,7 @@ def accounts() -> ResponseReturnValue:
 
 @blueprint.get("/budget")
 @requires_role(AUDITOR)
+@describe_route(_l("Budget"), expect.AUDITORS_ONLY)
 def budget() -> ResponseReturnValue:
     """Search who changed the budget ledgers."""
     return _search(BUDGET_LEDGER_LOG)
@@ -79,6 +87,7 @@ def budget() -> ResponseReturnValue:
 
 @blueprint.get("/data")
 @requires_role(AUDITOR)
+@describe_route(_l("Data catalogue"), expect.AUDITORS_ONLY)
 def data() -> ResponseReturnValue:
     """Search who changed the data catalogues."""
     return _search(DATA_CHANGES)
@@ -86,6 +95,7 @@ def data() -> ResponseReturnValue:
 
 @blueprint.get("/open-data")
 @requires_role(AUDITOR)
+@describe_route(_l("Open data"), expect.AUDITORS_ONLY)
 def open_data() -> ResponseReturnValue:
     """Search who released or withdrew open data."""
     return _search(OPEN_DATA_LOG)
@@ -93,6 +103,7 @@ def open_data() -> ResponseReturnValue:
 
 @blueprint.get("/authority")
 @requires_role(AUDITOR)
+@describe_route(_l("Appointments and orders"), expect.AUDITORS_ONLY)
 def authority() -> ResponseReturnValue:
     """Search who changed appointments, acting orders and other authority."""
     return _search(AUTHORITY_LOG)
@@ -100,6 +111,7 @@ def authority() -> ResponseReturnValue:
 
 @blueprint.post("/search")
 @requires_role(AUDITOR)
+@describe_route(_l("Search by plan, person, action and date"), expect.AUDITORS_ONLY)
 def search() -> ResponseReturnValue:
     """Receive the search form and redirect to the results. It uses POST to keep typed names out of URLs."""
     matching = (log for log in SEARCHABLE_LOGS if log.endpoint == request.form.get("register"))

@@ -23,6 +23,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
 from web.core.forms.change_commands import register_change_command, submit_change
 from web.core.outbound.host_resolution import is_local_only_url
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import own_unit, served_area_choices
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import (
@@ -55,6 +57,7 @@ from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
 from workflows.plans.states import DocumentState
 
 blueprint = Blueprint("first_steps", __name__)
+set_access_heading(blueprint, "administration")
 _IN_FORCE = (DocumentState.APPROVED, DocumentState.ANNOUNCED)
 
 
@@ -158,6 +161,7 @@ class SetupProgress:
 
 @blueprint.get("/first-steps")
 @requires_role("system_admin")
+@describe_route(_l("Initial set-up"), expect.ADMINS)
 def index() -> str | Response:
     """Show the set-up steps and their progress. If a province was chosen, redirect to its staff list."""
     province = request.args.get("province", "")
@@ -169,6 +173,7 @@ def index() -> str | Response:
 @blueprint.post("/first-steps")
 @requires_role("system_admin")
 @requires_reauthentication
+@describe_route(_l("Invite the first colleague"), expect.ADMINS)
 def colleague() -> str | tuple[str, int] | Response:
     """Give the first colleague an account, and show the invitation slip."""
     with reading() as read:

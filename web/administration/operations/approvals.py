@@ -17,6 +17,7 @@ from typing import Any, Final, NamedTuple
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
@@ -37,6 +38,8 @@ from web.core.forms.change_commands import (
 )
 from web.core.forms.repair_fields import reason_problem
 from web.core.pagination import Page, cursor_page, int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.approvals import may_approve_repair, waiting_proposals, waiting_repairs
 from web.core.permissions.route_guards import opens, requires_admin_or_auditor, requires_role
 from workflows.core.errors import DomainError
@@ -139,6 +142,7 @@ def why_outdated(command: ChangeCommand[Any] | None, error: DomainError | Engine
 
 @blueprint.get("/approvals")
 @requires_admin_or_auditor
+@describe_route(_l("List pending approvals"), expect.ADMINS_AND_AUDITORS)
 def asked_acts() -> str:
     """List the change requests, newest first."""
     return _render_list(request.args, "")
@@ -146,6 +150,7 @@ def asked_acts() -> str:
 
 @blueprint.post("/approvals")
 @requires_admin_or_auditor
+@describe_route(_l("Search approval requests"), expect.ADMINS_AND_AUDITORS)
 def found_acts() -> str:
     """Search the change requests by text. This uses POST to keep people's names out of URLs."""
     return _render_list(request.form, tidy(request.form.get("text", ""))[:MAX_QUERY_LENGTH])
@@ -153,6 +158,7 @@ def found_acts() -> str:
 
 @blueprint.get("/approvals/<int:number>")
 @requires_admin_or_auditor
+@describe_route(_l("View an approval request"), expect.RECORD_ADMINS_AND_AUDITORS)
 def asked_act(number: int) -> str:
     """Show one change request."""
     return _render_request(number)
@@ -160,6 +166,7 @@ def asked_act(number: int) -> str:
 
 @blueprint.post("/approvals/<int:number>/<any(approved, refused, withdrawn):answer>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Approve, reject or withdraw a request"), expect.RECORD_ADMINS)
 def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     """Approve a change request, reject it with a reason, or withdraw it."""
     state = RequestState(answer)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from flask import render_template
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.administration.backups.nightly_folder import last_intact_backup_at
@@ -11,6 +12,8 @@ from web.administration.operations.views import blueprint
 from web.administration.operations.worker_status import read_system_health, silent_since
 from web.core.composition import composition, reading
 from web.core.config.nightly_timer import next_backup
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, requires_role, requires_role_in_any_position
 from workflows.organization.authority import administers
 from workflows.organization.roles import ADMINISTRATOR
@@ -18,6 +21,7 @@ from workflows.organization.roles import ADMINISTRATOR
 
 @blueprint.get("/operations/health")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Workers and their queues"), expect.ADMINS)
 def health() -> str:
     """Show the workers, their backlogs, the abandoned work, and the last and next backups."""
     with reading() as read:
@@ -39,6 +43,7 @@ def health() -> str:
 @blueprint.get("/operations/watch")
 @requires_role_in_any_position(ADMINISTRATOR)
 @background
+@describe_route(_l("Worker status"), expect.ADMINS)
 def watch() -> str:
     """Render the banner that warns that no worker is running, or nothing if one is. Pages poll this URL."""
     # The user may currently be working in another of their positions (capacities).

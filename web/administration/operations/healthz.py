@@ -6,6 +6,7 @@ from http import HTTPStatus
 from typing import Final
 
 from flask import Blueprint, Response, jsonify, request
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.exc import DBAPIError
 
 from engine import DatabaseUnavailable
@@ -13,14 +14,18 @@ from web.administration.operations.worker_monitor import monitored_workers
 from web.core.composition import reading
 from web.core.config.databases import is_read_only
 from web.core.error_pages.error_handlers import RETRY_AFTER
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public
 
 blueprint = Blueprint("health", __name__)
+set_access_heading(blueprint, "everybody")
 _SILENT: Final = "worker_silent"
 
 
 @blueprint.get("/healthz")
 @public
+@describe_route(_l("System health check"), expect.ANYONE)
 def healthz() -> Response:
     """Return 200 while the database is readable, or else 503 with the reason. No personal data is included.
 

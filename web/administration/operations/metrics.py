@@ -6,21 +6,26 @@ import hmac
 from typing import TYPE_CHECKING, Final
 
 from flask import Blueprint, Response, abort, request
+from flask_babel import lazy_gettext as _l
 
 from web.administration.operations.worker_status import SystemHealth, read_system_health
 from web.core.composition import composition, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public
 
 if TYPE_CHECKING:
     from prometheus_client import CollectorRegistry
 
 blueprint = Blueprint("metrics", __name__)
+set_access_heading(blueprint, "everybody")
 LOOPBACK: Final = frozenset({"127.0.0.1", "::1", "::ffff:127.0.0.1"})
 _PROXY_HEADERS: Final = ("X-Forwarded-For", "Forwarded", "X-Real-IP", "Via")
 
 
 @blueprint.get("/metrics")
 @public
+@describe_route(_l("System metrics (with a token, or from this machine only)"), expect.ANYONE)
 def show() -> Response:
     """Return the metrics to clients with the token, or to local clients if no token is set. Others get 404."""
     if not _may_read():

@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import Instance, UnitOfWork
@@ -13,6 +14,8 @@ from web.administration.operations.views import blueprint
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.forms.people_picker import Positions, anybody
 from web.core.forms.repair_fields import reason_problem
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms.record_search import Lookup, look_up
 from web.organization.accounts.unattended_tasks import UnattendedTask, unattended_in
@@ -49,6 +52,7 @@ class ReassignmentPage:
 
 @blueprint.get("/operations/runs/<instance_id>/give")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Choose an assignee for an unassigned task"), expect.RECORD_ADMINS)
 def choose_doer(instance_id: str) -> str:
     """Show the form for choosing a new assignee and giving a reason."""
     with reading() as read:
@@ -57,6 +61,7 @@ def choose_doer(instance_id: str) -> str:
 
 @blueprint.post("/operations/runs/<instance_id>/give")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Assign an unassigned task"), expect.RECORD_ADMINS)
 def give(instance_id: str) -> tuple[str, int] | Response:
     """Reassign the task to the chosen position or person."""
     with reading() as read:

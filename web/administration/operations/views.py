@@ -12,6 +12,7 @@ from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -38,6 +39,8 @@ from web.core.display.instance_labels import element_names, stuck_elements
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.repair_fields import MAX_NAME_LENGTH, TypedRepair
 from web.core.pagination import int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.approvals import request_repair_approval
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms.versions import digest
@@ -54,6 +57,7 @@ from workflows.processes.repairs.task_reassignment import offer_unassignable_tas
 
 _LOOKUP_LIMIT: Final = 50
 blueprint = Blueprint("operations", __name__)
+set_access_heading(blueprint, "administration")
 
 
 class ValuesChanged(Exception):
@@ -62,6 +66,7 @@ class ValuesChanged(Exception):
 
 @blueprint.get("/operations")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("List incidents"), expect.ADMINS)
 def index() -> str:
     """List the open incidents, and show the state of the workers."""
     with reading() as read:
@@ -71,6 +76,7 @@ def index() -> str:
 
 @blueprint.get("/operations/<int:incident_id>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("View an incident"), expect.RECORD_ADMINS)
 def show(incident_id: int) -> str:
     """Show one incident with its cause, its step, the instance's data and the repair form."""
     with reading() as read:
@@ -79,6 +85,7 @@ def show(incident_id: int) -> str:
 
 @blueprint.post("/operations/<int:incident_id>/retry")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Retry a failed step"), expect.RECORD_ADMINS)
 def retry(incident_id: int) -> Response:
     """Retry the failed step. If that needs two-person approval, redirect to the form that asks for a reason."""
     with reading() as read:
@@ -90,6 +97,7 @@ def retry(incident_id: int) -> Response:
 
 @blueprint.post("/operations/<int:incident_id>/resolve")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Close an incident"), expect.RECORD_ADMINS)
 def resolve(incident_id: int) -> Response:
     """Close an incident without retrying its step."""
     try:
@@ -102,6 +110,7 @@ def resolve(incident_id: int) -> Response:
 
 @blueprint.post("/operations/<int:incident_id>/repair")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Repair the data of a case"), expect.RECORD_ADMINS)
 def repair(incident_id: int) -> str | tuple[str, int] | Response:
     """Set a variable of the plan, with a reason, and try again if that was asked for."""
     form = TypedRepair()

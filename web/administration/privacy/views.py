@@ -7,6 +7,7 @@ from typing import Final
 
 from flask import Blueprint, Response, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import select
 from werkzeug.wrappers import Response as AnyResponse
@@ -26,6 +27,8 @@ from web.core.forms.confirm_effects import sent_again
 from web.core.forms.confirm_questions import GO_BACK
 from web.core.forms.people_picker import whole_register
 from web.core.http.downloads import download
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.task_forms import Hits, Option
 from web.core.text.formatting import long_date
@@ -37,6 +40,7 @@ MAX_REASON_LENGTH: Final = 1_000
 MAX_NAMES_LENGTH: Final = 2_000
 MAX_RESULTS: Final = 50
 blueprint = Blueprint("privacy", __name__)
+set_access_heading(blueprint, "administration")
 
 
 @dataclass(slots=True)
@@ -58,6 +62,7 @@ class PrivacyForm:
 
 @blueprint.get("/my-data")
 @signed_in
+@describe_route(_l("View your personal data"), expect.ANY_USER, heading="account")
 def mine() -> str:
     """Show which data is stored about the current user, why and for how long."""
     with reading() as read:
@@ -74,6 +79,7 @@ def mine() -> str:
 
 @blueprint.post("/my-data/file")
 @signed_in
+@describe_route(_l("Export your personal data"), expect.ANY_USER, heading="account")
 def my_file() -> Response:
     """Download all data that is stored about the current user."""
 
@@ -87,6 +93,7 @@ def my_file() -> Response:
 
 @blueprint.get("/privacy")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("People whose data is stored"), expect.ADMINS)
 def index() -> str:
     """Show the search for people, and list those who have left."""
     return _render_search("")
@@ -94,6 +101,7 @@ def index() -> str:
 
 @blueprint.post("/privacy")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Find a person by name"), expect.ADMINS)
 def find() -> str:
     """Find a person by name. This uses POST to keep names out of URLs."""
     return _render_search(request.form.get("name", "").strip()[:100])
@@ -128,6 +136,7 @@ def _former_staff(read: Reading) -> Hits:
 
 @blueprint.get("/privacy/<person_id>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("View a person's data"), expect.RECORD_ADMINS)
 def person(person_id: str) -> str:
     """Show a person's stored data, which of it anonymisation would remove, and which the law requires keeping."""
     with reading() as read:
@@ -136,6 +145,7 @@ def person(person_id: str) -> str:
 
 @blueprint.post("/privacy/<person_id>/file")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Export a person's data"), expect.RECORD_ADMINS)
 def file(person_id: str) -> Response | tuple[str, int]:
     """Download all data that is stored about a person. A reason is required and logged."""
     form = PrivacyForm(reason=request.form.get("reason", "").strip())
@@ -154,6 +164,7 @@ def file(person_id: str) -> Response | tuple[str, int]:
 
 @blueprint.post("/privacy/<person_id>/anonymise")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Anonymise a person"), expect.RECORD_ADMINS.checked)
 def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
     """Anonymise a person, after asking for confirmation."""
     form = PrivacyForm(

@@ -21,6 +21,8 @@ from web.core.composition import Reading, composition, reading, transact
 from web.core.forms.change_commands import register_change_command, register_value_kind
 from web.core.forms.page_forms import OFFICES, limit_years_from_today
 from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.record_forms import (
     Checklist,
@@ -48,6 +50,7 @@ from workflows.organization.structure.installation_scope import served_unit_code
 
 PAGE_SIZE: Final = 25
 blueprint = Blueprint("service_accounts", __name__, url_prefix="/service-accounts")
+set_access_heading(blueprint, "administration")
 
 # Register how the approval page shows a request for an account and its values.
 register_change_command(commands.AddServiceAccount, subject=lambda _read, command: command.name)
@@ -109,6 +112,7 @@ class AccountForm(Form):
 
 @blueprint.get("")
 @requires_admin_or_auditor
+@describe_route(_l("Service accounts"), expect.ADMINS_AND_AUDITORS)
 def index() -> str:
     """List the accounts, newest first."""
     settings = composition().settings
@@ -132,6 +136,7 @@ def index() -> str:
 
 @blueprint.get("/new")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Form for a new service account"), expect.ADMINS)
 def new() -> str:
     """Show the form for a new account."""
     with reading() as read:
@@ -140,6 +145,7 @@ def new() -> str:
 
 @blueprint.post("/new")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Add a service account"), expect.ADMINS)
 def add() -> ResponseReturnValue:
     """Ask a second administrator to approve a new account."""
     with reading() as read:
@@ -151,6 +157,7 @@ def add() -> ResponseReturnValue:
 
 @blueprint.post("/<int:service_id>/token")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Create the token"), expect.RECORD_ADMINS)
 def token(service_id: int) -> ResponseReturnValue:
     """Create an approved account's token and show it."""
     try:
@@ -164,6 +171,7 @@ def token(service_id: int) -> ResponseReturnValue:
 
 @blueprint.post("/<int:service_id>/revoke")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Revoke a service account"), expect.RECORD_ADMINS)
 def revoke(service_id: int) -> ResponseReturnValue:
     """Revoke an account immediately."""
     transact(lambda uow: commands.revoke(uow, service_id))

@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.budget.evaluation import labels
@@ -14,6 +15,8 @@ from web.budget.evaluation.carried_projects import choose_projects
 from web.budget.evaluation.page import load_evaluation, scope_url
 from web.core.composition import Reading, current_access, current_or_new_reading, reading, unit_of_work
 from web.core.pagination import int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.evaluation.carried_results import previous_results
 from workflows.budget.evaluation.figures import ProjectResult
@@ -31,11 +34,13 @@ from workflows.plans.models import Document
 from workflows.plans.states import FINAL_STATES
 
 blueprint = Blueprint("previous_plan", __name__, url_prefix="/plans/<cycle>/<unit>/previous")
+set_access_heading(blueprint, "budget")
 blueprint.context_processor(lambda: {"evaluation_words": labels, "scope_url": scope_url})
 
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Previous results and lessons"), expect.OWN_PROVINCE_STAFF)
 def show(cycle: str, unit: str) -> str:
     """Show the lessons, and the results of the previous plan."""
     with reading() as read:
@@ -56,6 +61,9 @@ def show(cycle: str, unit: str) -> str:
 
 @blueprint.route("/projects", methods=["GET", "POST"])
 @signed_in
+@describe_route(
+    _l("Projects of the previous plan"), expect.OWN_PROVINCE_DRAFTERS, post_label=_l("Add the ticked projects")
+)
 def projects(cycle: str, unit: str) -> ResponseReturnValue:
     """Offer the previous plan's projects with their results, and copy the chosen ones."""
     with reading() as read:
@@ -65,6 +73,7 @@ def projects(cycle: str, unit: str) -> ResponseReturnValue:
 
 @blueprint.post("/lessons")
 @signed_in
+@describe_route(_l("Use this lesson"), expect.OWN_PROVINCE_DRAFTERS.conflict)
 def answer(cycle: str, unit: str) -> Response:
     """Use or decline a lesson."""
     form = request.form
@@ -86,6 +95,7 @@ def answer(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/chapter")
 @signed_in
+@describe_route(_l("Write the results into the plan"), expect.OWN_PROVINCE_DRAFTERS)
 def chapter(cycle: str, unit: str) -> Response:
     """Write the results into the plan's chapter, and open it."""
     with unit_of_work() as uow:

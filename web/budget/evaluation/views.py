@@ -11,6 +11,7 @@ import secrets
 from flask import Blueprint, flash, redirect, render_template, request
 from flask_babel import force_locale
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.budget.evaluation import labels
@@ -20,6 +21,8 @@ from web.budget.evaluation.report import evaluation_report
 from web.budget.layout import YearFrame, load_readable_year
 from web.core.composition import Reading, current_access, directory, reading, unit_of_work
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.plans.documents.reports import download_report
 from workflows.budget.evaluation import commands
@@ -30,11 +33,13 @@ from workflows.budget.ledger.years import find_year
 from workflows.core.calendar import day_of
 
 blueprint = Blueprint("evaluation", __name__)
+set_access_heading(blueprint, "budget")
 blueprint.context_processor(lambda: {"evaluation_words": labels, "scope_url": scope_url})
 
 
 @blueprint.get("/budget/<int:year_id>/evaluation")
 @signed_in
+@describe_route(_l("Evaluation"), expect.UNIT_READERS)
 def year(year_id: int) -> str:
     """Show the evaluation of a budget year."""
     with reading() as read:
@@ -46,6 +51,7 @@ def year(year_id: int) -> str:
 
 @blueprint.get("/evaluations/<scope>")
 @signed_in
+@describe_route(_l("Evaluation"), expect.UNIT_READERS)
 def show(scope: str) -> str:
     """Show an evaluation. `judge` or `lesson` opens one form, so that saving never discards another form's text."""
     with reading() as read:
@@ -54,6 +60,7 @@ def show(scope: str) -> str:
 
 @blueprint.get("/evaluations/<scope>/projects")
 @signed_in
+@describe_route(_l("Projects by result"), expect.UNIT_READERS)
 def projects(scope: str) -> str:
     """List the projects with their results."""
     with reading() as read:
@@ -69,6 +76,7 @@ def projects(scope: str) -> str:
 
 @blueprint.get("/evaluations/<scope>/report")
 @signed_in
+@describe_route(_l("Evaluation report"), expect.UNIT_READERS)
 def report(scope: str) -> Response:
     """Print the report."""
     with reading() as read, force_locale("th"):
@@ -78,6 +86,7 @@ def report(scope: str) -> Response:
 
 @blueprint.post("/evaluations/<scope>")
 @signed_in
+@describe_route(_l("Write the judgement"), expect.UNIT_PLANNERS.checked)
 def save(scope: str) -> Response | tuple[str, int]:
     """Save a judgement or a lesson."""
     is_lesson = "lesson" in request.form
@@ -95,6 +104,7 @@ def save(scope: str) -> Response | tuple[str, int]:
 
 @blueprint.post("/evaluations/<scope>/conclusion")
 @signed_in
+@describe_route(_l("Conclude the evaluation"), expect.UNIT_PLANNERS)
 def conclude(scope: str) -> Response:
     """Conclude or reopen an evaluation."""
     with unit_of_work() as uow:

@@ -5,12 +5,15 @@ from __future__ import annotations
 from itertools import pairwise
 
 from flask import Response, render_template
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import Select, select
 from sqlalchemy.orm import undefer
 
 from web.budget.layout import YearFrame, load_readable_year
 from web.core.composition import reading
 from web.core.http.downloads import download
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.documents.copy_sheet import build_copy_entries, copy_workbook
 from workflows.budget.ledger.models import YearProject
@@ -20,6 +23,7 @@ from workflows.core.files.kinds import XLSX
 
 
 @signed_in
+@describe_route(_l("Copy to e-Budgeting and eMENSCR"), expect.UNIT_READERS)
 def copy_fields(year_id: int, project_id: int) -> str:
     """Show a project's fields, each with a copy button."""
     with reading() as read:
@@ -34,6 +38,7 @@ def copy_fields(year_id: int, project_id: int) -> str:
 
 
 @signed_in
+@describe_route(_l("Copy to e-Budgeting and eMENSCR"), expect.UNIT_READERS)
 def copy_sheet(year_id: int) -> Response:
     """Download the same fields for all active projects that the user may read."""
     with reading() as read:

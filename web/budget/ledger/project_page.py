@@ -10,6 +10,7 @@ from collections.abc import Collection, Sequence
 
 from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import Row, select
 from werkzeug.wrappers import Response
 
@@ -17,6 +18,8 @@ from web.budget.layout import YearFrame, load_readable_year, load_writable_year,
 from web.budget.ledger.project_form import ProjectForm
 from web.budget.ledger.project_timeline import build_project_timeline
 from web.core.composition import Reading, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import SCHEMES
 from workflows.budget.ledger.balances import YearPosition
@@ -34,6 +37,7 @@ from workflows.imports.readers.values.areas import thai_area_name
 
 
 @signed_in
+@describe_route(_l("Project"), expect.UNIT_READERS)
 def project(year_id: int, project_id: int) -> str:
     """Show a project."""
     with reading() as read:
@@ -45,6 +49,7 @@ def project(year_id: int, project_id: int) -> str:
 
 
 @signed_in
+@describe_route(_l("Correct the details"), expect.UNIT_PLANNERS.conflict)
 def correct(year_id: int, project_id: int) -> Response | tuple[str, int]:
     """Save a project's owner, issue, district and external codes."""
     with reading() as read:

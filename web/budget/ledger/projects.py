@@ -7,6 +7,7 @@ from typing import Final
 
 from flask import Blueprint, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.budget.labels import PARTS, STATUSES
@@ -17,6 +18,8 @@ from web.budget.ledger.project_page import correct, project
 from web.core.composition import Reading, reading
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import SCHEMES
 from workflows.budget.ledger.balances import BudgetPosition, YearPosition
@@ -64,6 +67,7 @@ class ProjectTable:
 
 
 @signed_in
+@describe_route(_l("Projects"), expect.UNIT_READERS)
 def projects(year_id: int) -> str:
     """Show each project's status and money, with the projects in trouble first."""
     with reading() as read:
@@ -90,6 +94,7 @@ def projects(year_id: int) -> str:
 
 
 @signed_in
+@describe_route(_l("Projects"), expect.UNIT_READERS)
 def export(year_id: int, kind: str) -> Response:
     """Download the same table in order of rank, with all amounts in baht."""
     with reading() as read:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
@@ -15,6 +16,8 @@ from web.budget.layout import load_readable_year, load_writable_year
 from web.budget.ledger.entry_form import EntryForm
 from web.core.composition import directory, reading, unit_of_work
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.errors import BudgetChanged
@@ -35,6 +38,7 @@ def add_routes(blueprint: Blueprint) -> None:
 
 
 @signed_in
+@describe_route(_l("Budget statements"), expect.UNIT_READERS)
 def statements(year_id: int) -> Response:
     """Redirect to the tab that lists the statements."""
     with reading() as read:
@@ -43,6 +47,7 @@ def statements(year_id: int) -> Response:
 
 
 @signed_in
+@describe_route(_l("Budget statements"), expect.UNIT_READERS)
 def statement(year_id: int, statement_id: int) -> str:
     """Show a statement's lines with their shares and remainders."""
     with reading() as read:
@@ -67,6 +72,7 @@ def statement(year_id: int, statement_id: int) -> str:
 
 
 @signed_in
+@describe_route(_l("Type a statement"), expect.UNIT_PLANNERS)
 def entry(year_id: int) -> str:
     """Show the form for typing or correcting a statement."""
     with reading() as read:
@@ -75,6 +81,7 @@ def entry(year_id: int) -> str:
 
 
 @signed_in
+@describe_route(_l("Type a statement"), expect.UNIT_PLANNERS.checked)
 def record(year_id: int) -> Response | tuple[str, int]:
     """Record a manually entered statement, unless the statement that it builds on has changed."""
     with reading() as read:
@@ -97,6 +104,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
 
 
 @signed_in
+@describe_route(_l("Withdraw this statement"), expect.UNIT_PLANNERS.checked)
 def withdraw(year_id: int, statement_id: int) -> Response:
     """Withdraw a statement that was recorded in error."""
     with unit_of_work() as uow:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from flask import Blueprint, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
@@ -11,9 +12,11 @@ from engine import Task
 from web.budget import labels as money_labels
 from web.budget.layout import load_readable_year
 from web.budget.ledger import labels, projects, statements
-from web.budget.ledger.access import READER_ROLES
+from web.budget.ledger.reader_roles import READER_ROLES
 from web.core.composition import Reading, current_access, directory, reading
 from web.core.pagination import cursor_page, int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
@@ -29,6 +32,7 @@ from workflows.core.fiscal_years import fiscal_year
 from workflows.plans.models import Document
 
 blueprint = Blueprint("budget", __name__, url_prefix="/budget")
+set_access_heading(blueprint, "budget")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(budget_words=labels, budget_unit=area_label))
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(money_labels=money_labels))
 projects.add_routes(blueprint)
@@ -37,6 +41,7 @@ statements.add_routes(blueprint)
 
 @blueprint.get("")
 @requires_role(*READER_ROLES)
+@describe_route(_l("Budget"), expect.STAFF_AND_PROJECT_OWNERS)
 def index() -> Response | str:
     """List the units' budgets of one fiscal year. Someone who sees only one unit goes straight to its current year."""
     access = current_access(BudgetAccess)
@@ -69,6 +74,7 @@ def index() -> Response | str:
 
 @blueprint.get("/<int:year_id>")
 @signed_in
+@describe_route(_l("Overview"), expect.UNIT_READERS)
 def overview(year_id: int) -> str:
     """Show a year's money from the request to the allotments, and all its statements."""
     with reading() as read:
@@ -99,6 +105,7 @@ def overview(year_id: int) -> str:
 
 @blueprint.get("/<int:year_id>/history")
 @signed_in
+@describe_route(_l("History"), expect.UNIT_READERS)
 def history(year_id: int) -> str:
     """List who changed a year's records, newest first."""
     with reading() as read:

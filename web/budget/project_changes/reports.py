@@ -11,11 +11,14 @@ from typing import Final
 
 from flask import Response, abort, request
 from flask_babel import force_locale
+from flask_babel import lazy_gettext as _l
 
 from web.budget.layout import YearFrame, load_readable_year
 from web.budget.project_changes.labels import CASES, FIELDS, OUTCOMES, STATES, STEPS
 from web.budget.project_changes.page import ChangePage
 from web.core.composition import Reading, current_access, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.documents.reports import download_report
 from workflows.budget.ledger.models import BudgetYear
@@ -56,6 +59,7 @@ _QUARTERS: Final = {"": 0, "1": 1, "2": 2, "3": 3, "4": 4}
 
 
 @signed_in
+@describe_route(_l("Print the request"), expect.UNIT_READERS)
 def print_request(change_id: int) -> Response:
     """Download a request with the projects that the user may read, its funding and its decisions."""
     with reading() as read:
@@ -73,6 +77,7 @@ def request_report(read: Reading, change_id: int, access: BudgetAccess) -> Print
 
 
 @signed_in
+@describe_route(_l("Change reports"), expect.UNIT_READERS)
 def print_changes(year_id: int) -> Response:
     """Download the changes of a year, or of the quarter that the query names."""
     with reading() as read:

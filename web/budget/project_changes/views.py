@@ -9,6 +9,7 @@ from __future__ import annotations
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from engine import TaskFilter
@@ -21,6 +22,8 @@ from web.core.composition import Reading, reading, transact
 from web.core.forms.confirm_effects import sent_again
 from web.core.http.request_limits import takes_files, takes_long_form
 from web.core.pagination import PAGE_SIZE, cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.organization.approvals.forms import send_for_confirmation
 from workflows.budget.ledger.balances import load_year_position
@@ -39,6 +42,7 @@ from workflows.organization.approvals.queries import waiting_request_about
 from workflows.plans.paper_records.recording import task_request_subject
 
 blueprint = Blueprint("project_changes", __name__)
+set_access_heading(blueprint, "budget")
 blueprint.add_app_template_global(lambda: labels, "project_change_words")
 blueprint.add_app_template_global(queries.readable_projects, "changed_projects")
 blueprint.add_app_template_global(thai_area_name, "area_full_name")
@@ -48,6 +52,7 @@ blueprint.get("/budget/<int:year_id>/changes/report")(print_changes)
 
 @blueprint.get("/budget/<int:year_id>/changes")
 @signed_in
+@describe_route(_l("Project changes"), expect.UNIT_READERS)
 def index(year_id: int) -> str:
     """List the changes of a year."""
     with reading() as read:
@@ -72,6 +77,7 @@ def index(year_id: int) -> str:
 @blueprint.route("/budget/<int:year_id>/changes/new", methods=["GET", "POST"])
 @signed_in
 @takes_long_form
+@describe_route(_l("Request a project change"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def new(year_id: int) -> ResponseReturnValue:
     """Show the form, then a preview of the route and funds, and submit the request once it is confirmed."""
     with reading() as read:
@@ -117,6 +123,7 @@ def new(year_id: int) -> ResponseReturnValue:
 
 @blueprint.get("/project-changes/<int:change_id>")
 @signed_in
+@describe_route(_l("Change request"), expect.UNIT_READERS)
 def show(change_id: int) -> str:
     """Show a change with its route and decisions."""
     with reading() as read:
@@ -125,6 +132,7 @@ def show(change_id: int) -> str:
 
 @blueprint.post("/project-changes/<int:change_id>/withdraw")
 @signed_in
+@describe_route(_l("Withdraw the request"), expect.UNIT_PLANNERS.checked)
 def withdraw(change_id: int) -> ResponseReturnValue:
     """Withdraw a pending change."""
     transact(lambda uow: commands.withdraw_change(uow, change_id, request.form.get("reason", "")))
@@ -135,6 +143,7 @@ def withdraw(change_id: int) -> ResponseReturnValue:
 @blueprint.route("/project-changes/<int:change_id>/from-paper", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(_l("Record the resolution from paper"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def record(change_id: int) -> ResponseReturnValue:
     """Record from paper the resolution that a change waits for."""
     with reading() as read:

@@ -11,6 +11,7 @@ from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.budget.layout import load_readable_year, load_writable_year
@@ -21,6 +22,8 @@ from web.budget.statements.matching_page import MATCHED_KINDS, matching_page, se
 from web.core.composition import Reading, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.pagination import int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.imports import flow, pages
 from workflows.budget.ledger.command_support import MAX_TEXT
@@ -39,6 +42,7 @@ from workflows.imports.readers.vocabulary.budget_names import folded
 _MAX_OTHER_ACTIVITIES: Final = 30
 
 blueprint: Final = Blueprint("budget_statements", __name__, url_prefix="/budget/<int:year_id>")
+set_access_heading(blueprint, "budget")
 
 
 class SplitForm:
@@ -120,6 +124,7 @@ def _parse_share(text: str, line_amount: int) -> int | None:
 
 @blueprint.get("/import")
 @signed_in
+@describe_route(_l("Import a budget file"), expect.UNIT_PLANNERS)
 def upload(year_id: int) -> str:
     """Ask for a budget file."""
     return pages.upload_page(_importer(year_id))
@@ -128,6 +133,7 @@ def upload(year_id: int) -> str:
 @blueprint.post("/import")
 @signed_in
 @takes_files
+@describe_route(_l("Preview file"), expect.UNIT_PLANNERS.checked)
 def read_file(year_id: int) -> Response | tuple[str, int]:
     """Read an uploaded file."""
     return flow.upload(_importer(year_id))
@@ -135,6 +141,7 @@ def read_file(year_id: int) -> Response | tuple[str, int]:
 
 @blueprint.post("/import/<int:import_id>")
 @signed_in
+@describe_route(_l("Import the budget lines"), expect.UNIT_PLANNERS.checked)
 def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
     """Record a previewed file in the ledger, and redirect to its unmatched lines."""
     importer = _importer(year_id)
@@ -156,6 +163,7 @@ def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
 
 @blueprint.get("/comparison")
 @signed_in
+@describe_route(_l("Compare budgets"), expect.UNIT_READERS)
 def comparison(year_id: int) -> str:
     """Compare two statements, by default the last two."""
     with reading() as read:
@@ -186,6 +194,7 @@ def comparison(year_id: int) -> str:
 
 @blueprint.get("/matching")
 @signed_in
+@describe_route(_l("Match lines"), expect.UNIT_READERS)
 def matching(year_id: int) -> str:
     """List a statement's lines with their activities, unmatched ones first."""
     return matching_page(year_id)
@@ -193,6 +202,7 @@ def matching(year_id: int) -> str:
 
 @blueprint.post("/matching")
 @signed_in
+@describe_route(_l("Confirm the selected matches"), expect.UNIT_PLANNERS)
 def confirm(year_id: int) -> Response | tuple[str, int]:
     """Confirm the selected suggestions."""
     with reading() as read:
@@ -209,6 +219,7 @@ def confirm(year_id: int) -> Response | tuple[str, int]:
 
 @blueprint.get("/lines/<int:line_id>")
 @signed_in
+@describe_route(_l("Choose activities"), expect.UNIT_PLANNERS)
 def split(year_id: int, line_id: int) -> str:
     """Ask which activities a line pays for."""
     return _split_page(year_id, line_id, None)
@@ -216,6 +227,7 @@ def split(year_id: int, line_id: int) -> str:
 
 @blueprint.post("/lines/<int:line_id>")
 @signed_in
+@describe_route(_l("Save the shares"), expect.UNIT_PLANNERS)
 def save_split(year_id: int, line_id: int) -> Response | str | tuple[str, int]:
     """Save a line's shares. Searching and recalculating keep the typed amounts and store nothing."""
     if request.form.get("action") != "save":
@@ -236,6 +248,7 @@ def save_split(year_id: int, line_id: int) -> Response | str | tuple[str, int]:
 
 @blueprint.post("/lines/<int:line_id>/project")
 @signed_in
+@describe_route(_l("Add as a project"), expect.UNIT_PLANNERS.conflict)
 def add_project(year_id: int, line_id: int) -> Response:
     """Create a project for a budget line that the action plan does not have."""
     with reading() as read:

@@ -12,7 +12,7 @@ from flask import Flask
 from engine import ProcessEngine
 from web.core.composition import compose
 from web.core.config.settings import Settings
-from web.core.declarations.web_area import WebArea, declared_navigation_pages, declared_routes, declared_task_panels
+from web.core.declarations.web_area import WebArea, declared_navigation_pages, declared_task_panels
 from web.core.display.charts import install_charts
 from web.core.error_pages.error_handlers import install_errors
 from web.core.error_pages.other_positions import fitting_positions, refused_page
@@ -72,7 +72,6 @@ def _install_template_globals(app: Flask, settings: Settings) -> None:
 
 
 def _install_areas(app: Flask, areas: Sequence[WebArea], panels: Panels) -> None:
-    install_access_expectations(app, declared_routes(areas))
     install_navigation(app, declared_navigation_pages(areas))
     install_search(app, (source for area in areas for source in area.search))
     for install_panels in declared_task_panels(areas):
@@ -85,3 +84,4 @@ def _install_areas(app: Flask, areas: Sequence[WebArea], panels: Panels) -> None
     for area in areas:
         for set_up in area.set_up:
             set_up(app)
+    install_access_expectations(app)

@@ -13,7 +13,6 @@ from flask import Blueprint, Flask
 from flask_babel import LazyString
 
 from web.core.navigation import NavigationPage
-from web.core.permissions.access_terms import Route
 from web.core.search.sources import SearchSource
 from web.core.task_panels.registry import Panels
 from workflows.core.hooks import Provider
@@ -29,7 +28,6 @@ class WebArea:
 
     Attributes:
         blueprints: The pages.
-        access: The `ROUTES` of each feature's `access.py`. The order is that of the rows under a heading of /rights.
         navigation: The pages that the navigation offers, each in its section.
         task_panels: Functions that add to the task page. The order decides between contributions that have the same
             order in `Panels.contribute`, and between those that have none.
@@ -41,19 +39,12 @@ class WebArea:
     """
 
     blueprints: Sequence[Blueprint] = ()
-    access: Sequence[Ordered[Sequence[Route]]] = ()
     navigation: Sequence[NavigationPage] = ()
     task_panels: Sequence[Ordered[Callable[[Panels], None]]] = ()
     search: Sequence[SearchSource[Any]] = ()
     error_messages: Sequence[Mapping[str, LazyString]] = ()
     provides: Sequence[Provider[Any]] = ()
     set_up: Sequence[Callable[[Flask], None]] = ()
-
-
-def declared_routes(areas: Iterable[WebArea]) -> list[Route]:
-    """Return the access expectations of these areas in their order."""
-    features = in_order(entry for area in areas for entry in area.access)
-    return [route for routes in features for route in routes]
 
 
 def declared_navigation_pages(areas: Iterable[WebArea]) -> list[NavigationPage]:

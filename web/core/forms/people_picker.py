@@ -15,11 +15,14 @@ from typing import Any, Final
 
 from flask import Blueprint, abort, jsonify, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, reading
 from web.core.encryption import SealBroken, current_cipher
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import Hits, Option, Records
 from web.core.task_forms.record_search import LONGEST, describe_hits
@@ -39,6 +42,7 @@ from workflows.organization.positions.substitutes import held_until
 
 _POLICY: Final = Authority(Directory())
 blueprint = Blueprint("picking", __name__)
+set_access_heading(blueprint, "account")
 
 
 @dataclass(frozen=True, slots=True)
@@ -236,6 +240,7 @@ def holders_of(read: Reading, positions: Collection[str], *, without: Collection
 
 @blueprint.post("/people/search")
 @signed_in
+@describe_route(_l("Search people for a field; the page says who can be chosen"), expect.ANY_USER.checked)
 def search() -> Response:
     """Return the matches for a picker's script. It uses POST to keep names out of URLs."""
     try:

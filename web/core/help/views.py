@@ -5,18 +5,23 @@ from __future__ import annotations
 from typing import Final
 
 from flask import Blueprint, abort, render_template, request
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import present_user
 from web.core.help.guide import SECTIONS, pages, search
 from web.core.http.preferences import select_locale
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public
 
 blueprint = Blueprint("help", __name__)
+set_access_heading(blueprint, "everybody")
 MAX_QUERY_LENGTH: Final = 100
 
 
 @blueprint.get("/help")
 @public
+@describe_route(_l("User guide"), expect.ANYONE)
 def index() -> str:
     """List the search results, or else all pages, with those of the user's own roles first."""
     language = select_locale()
@@ -30,6 +35,7 @@ def index() -> str:
 
 @blueprint.get("/help/<slug>")
 @public
+@describe_route(_l("A page of the user guide"), expect.PUBLIC_RECORD)
 def show(slug: str) -> str:
     """Show one page in the user's language."""
     return render_template("help/page.html", page=pages(select_locale()).get(slug) or abort(404))

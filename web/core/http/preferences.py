@@ -8,6 +8,7 @@ from urllib.parse import unquote, urlsplit
 
 from babel import Locale
 from flask import Blueprint, Flask, current_app, redirect, request, session, url_for
+from flask_babel import lazy_gettext as _l
 from flask_wtf.csrf import generate_csrf
 from werkzeug.exceptions import HTTPException
 from werkzeug.routing import RequestRedirect
@@ -15,12 +16,15 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import present_user, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import MAX_RETURN_URL, public, signed_in
 from workflows.notifications.preference_commands import chosen_language, save_language
 
 LANGUAGES = ("th", "en")
 JUST_CHOSEN: Final = "language_chosen"  # set if the language was chosen before signing in
 blueprint = Blueprint("preferences", __name__, url_prefix="/preferences")
+set_access_heading(blueprint, "account")
 
 
 def select_locale() -> str:
@@ -99,6 +103,7 @@ def safe_page_url(text: str | None, fallback: str) -> str:
 
 @blueprint.post("/language")
 @public
+@describe_route(_l("Choose the language"), expect.ANYONE, heading="everybody")
 def language() -> Response:
     """Switch the language. It is saved to the account, so notifications and other devices use it too."""
     chosen = request.form.get("language", "")
@@ -115,6 +120,7 @@ def language() -> Response:
 
 @blueprint.get("/token")
 @signed_in
+@describe_route(_l("A fresh form token for a page that stayed open"), expect.ANY_USER)
 def token() -> dict[str, str]:
     """Return a fresh CSRF token for a page that stayed open while its session was replaced."""
     return {"token": generate_csrf()}
@@ -122,6 +128,7 @@ def token() -> dict[str, str]:
 
 @blueprint.post("/shortcuts")
 @signed_in
+@describe_route(_l("Switch keyboard shortcuts on or off"), expect.ANY_USER)
 def shortcuts() -> Response:
     """Switch single-key shortcuts on or off."""
     session["shortcuts"] = "off" if request.form.get("shortcuts") == "off" else "on"

@@ -1,4 +1,4 @@
-"""Defines the vocabulary of the access table, and builds the expectations that many routes share.
+"""Defines the vocabulary of the access table.
 
 The access table states who may use each route. Tests check the application against it, and a page shows it. A "line" of
 the table gives the response that each kind of user should get for one kind of object.
@@ -6,8 +6,8 @@ the table gives the response that each kind of user should get for one kind of o
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
-from dataclasses import dataclass, replace
+from collections.abc import Mapping
+from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
@@ -92,8 +92,8 @@ OVERSEERS: Final = ADMINISTRATORS | AUDITORS
 CYCLE_DESK: Final = frozenset({"nesdc"})
 PLANNERS: Final = frozenset({"province_strategy"})
 CLUSTER_PLANNERS: Final = frozenset({"cluster_office"})
-READERS: Final = frozenset({"province_strategy", "province_office_head", "governor", "system_admin", "auditor"})
-"""The roles that may see who has read a plan's files: its planners and heads, administrators and auditors."""
+DEADLINE_MANAGERS: Final = CYCLE_DESK | ADMINISTRATORS
+"""The roles that may open cycles and move the due date of any task."""
 NOBODY: Final[frozenset[str]] = frozenset()
 
 VISIBLE_TO: Final[Mapping[AccessTarget, frozenset[str]]] = {
@@ -136,134 +136,3 @@ class Route:
     lines: tuple[AccessLine, ...]
     trace: LazyString | None = None
     heading: str = ""
-
-
-PLANS: Final = (
-    AccessTarget.OWN_PLAN,
-    AccessTarget.CLUSTERS_PLAN,
-    AccessTarget.NEIGHBOURS_PLAN,
-    AccessTarget.PLAN_IN_REGION,
-    AccessTarget.FAR_PLAN,
-    AccessTarget.FINISHED_PLAN,
-)
-
-
-def line(
-    target: AccessTarget,
-    who: Collection[str],
-    otherwise: ExpectedResponse,
-    *,
-    answer: ExpectedResponse = ExpectedResponse.YES,
-) -> AccessLine:
-    """Return a line in which the users in `who` get `answer`, and other signed-in users get `otherwise`."""
-    return AccessLine(target, {answer: frozenset(who)}, otherwise)
-
-
-def page_lines(who: Collection[str], *, answer: ExpectedResponse = ExpectedResponse.YES) -> tuple[AccessLine, ...]:
-    """Return the line for a page that is not about a specific object."""
-    return (line(AccessTarget.NOTHING, who, ExpectedResponse.FORBIDDEN, answer=answer),)
-
-
-def managed_lines(
-    *, who: Collection[str] = ADMINISTRATORS, answer: ExpectedResponse = ExpectedResponse.YES
-) -> tuple[AccessLine, ...]:
-    """Return the lines for an object that only the users in `who` may open, by default administrators."""
-    unknown = AccessLine(AccessTarget.UNKNOWN, {ExpectedResponse.UNKNOWN: frozenset(who)}, ExpectedResponse.FORBIDDEN)
-    return (line(AccessTarget.KNOWN, who, ExpectedResponse.FORBIDDEN, answer=answer), unknown)
-
-
-def task_lines(
-    *,
-    own: ExpectedResponse,
-    open_: ExpectedResponse,
-    colleague: ExpectedResponse,
-    next_step: ExpectedResponse,
-    # The response for each visible task. `open_` is one that nobody has claimed.
-    finished: ExpectedResponse,
-    repair: Mapping[AccessTarget, ExpectedResponse] | None = None,
-) -> tuple[AccessLine, ...]:
-    """Return the lines for an action on a task. `repair` overrides the responses for administrators."""
-    answers = {
-        AccessTarget.OWN_TASK: own,
-        AccessTarget.OPEN_TASK: open_,
-        AccessTarget.COLLEAGUES_TASK: colleague,
-        AccessTarget.NEXT_STEP: next_step,
-        AccessTarget.FINISHED_TASK: finished,
-    }
-    special = repair or {}
-    lines = []
-    for target, answer in answers.items():
-        if target in special:
-            roles_by_answer = {special[target]: ADMINISTRATORS, answer: IN_OFFICE - ADMINISTRATORS}
-        else:
-            roles_by_answer = {answer: IN_OFFICE}
-        lines.append(AccessLine(target, roles_by_answer, ExpectedResponse.UNKNOWN))
-    hidden = (AccessTarget.OTHER_OFFICES_TASK, AccessTarget.FAR_TASK, AccessTarget.UNKNOWN)
-    return (*lines, *(line(target, NOBODY, ExpectedResponse.UNKNOWN) for target in hidden))
-
-
-def viewer_lines(*targets: AccessTarget) -> tuple[AccessLine, ...]:
-    """Return the lines for a page that is open to everybody who can see the plan or cycle."""
-    return tuple(
-        line(target, VISIBLE_TO.get(target, NOBODY), ExpectedResponse.UNKNOWN)
-        for target in (*targets, AccessTarget.UNKNOWN)
-    )
-
-
-def audited_lines(*targets: AccessTarget) -> tuple[AccessLine, ...]:
-    """Return the lines for a page about a plan that only auditors may read."""
-    unknown = line(AccessTarget.UNKNOWN, AUDITORS, ExpectedResponse.FORBIDDEN, answer=ExpectedResponse.UNKNOWN)
-    return (*(line(target, AUDITORS, ExpectedResponse.FORBIDDEN) for target in targets), unknown)
-
-
-def plan_action_lines(
-    may: Mapping[AccessTarget, Collection[str]], *targets: AccessTarget, ends: ExpectedResponse = ExpectedResponse.YES
-) -> tuple[AccessLine, ...]:
-    """Return the lines for an action on a plan that only the roles in `may` can do.
-
-    Others who can see the plan get 403. `ends` is the response for a finished plan.
-    """
-    lines = []
-    for target in targets:
-        allowed_roles = frozenset(may.get(target, NOBODY))
-        viewer_roles = VISIBLE_TO[target]
-        answer = ends if target is AccessTarget.FINISHED_PLAN else ExpectedResponse.YES
-        lines.append(
-            AccessLine(
-                target,
-                {answer: allowed_roles, ExpectedResponse.FORBIDDEN: viewer_roles - allowed_roles},
-                ExpectedResponse.UNKNOWN,
-            )
-        )
-    return tuple(lines)
-
-
-def under_heading(heading: str, *routes: Route) -> tuple[Route, ...]:
-    """Assign routes to a heading on the access table's page."""
-    return tuple(replace(route, heading=heading) for route in routes)
-
-
-DEADLINE_MANAGERS: Final = CYCLE_DESK | ADMINISTRATORS
-"""The roles that may open cycles and move the due date of any task."""
-# For task routes that respond with 409 to every visible task in the table.
-TASK_CONFLICT_ROWS: Final = task_lines(
-    own=ExpectedResponse.CONFLICT,
-    open_=ExpectedResponse.CONFLICT,
-    colleague=ExpectedResponse.CONFLICT,
-    next_step=ExpectedResponse.CONFLICT,
-    finished=ExpectedResponse.CONFLICT,
-)
-PASSED_OVER_LINES: Final = tuple(
-    line(target, SIGNED_IN, ExpectedResponse.UNKNOWN)
-    for target in (AccessTarget.OWN_RECORD, AccessTarget.FOREIGN_RECORD, AccessTarget.UNKNOWN)
-)
-"""For routes that ignore other users' records and unknown ones, with the same response as for one's own."""
-CHECKED_LINES: Final = page_lines(SIGNED_IN, answer=ExpectedResponse.CHECKED)
-WORKING_COPY_LINES: Final = (
-    *plan_action_lines(
-        {AccessTarget.OWN_PLAN: PROVINCE, AccessTarget.FINISHED_PLAN: PROVINCE, AccessTarget.CLUSTERS_PLAN: CLUSTER},
-        *PLANS,
-    ),
-    line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
-)
-"""For a page that shows a plan's working copy, which only the plan's own unit may read."""

@@ -5,9 +5,12 @@ from __future__ import annotations
 from typing import Final
 
 from flask import Blueprint, render_template, request
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.search.excerpts import Highlighter
 from web.core.search.results import describe_matches, find_groups
@@ -17,6 +20,7 @@ from workflows.core.search.queries import MAX_RESULTS, has_backlog
 from workflows.core.search.terms import MAX_LENGTH, correct_typing
 
 blueprint = Blueprint("search", __name__)
+set_access_heading(blueprint, "account")
 
 _RESULTS_PER_GROUP: Final = 3  # results of each group in the overview
 _OVERVIEW_RESULTS: Final = 10  # Divided among the groups when there are only a few.
@@ -28,6 +32,7 @@ _PARTS: Final = {"dialog": "search/_dialog.html", "results": "search/_results.ht
 
 @blueprint.get("/search")
 @signed_in
+@describe_route(_l("Search everything"), expect.ANY_USER)
 def index() -> str:
     """Show the best results of every group, or one page of a single group."""
     query = request.args.get("q", "").strip()

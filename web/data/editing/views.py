@@ -12,6 +12,7 @@ from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
@@ -19,10 +20,11 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, current_access, directory, reading, unit_of_work
 from web.core.pagination import int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.text.typed_text import validate_text_length
 from web.data.catalogues import current_catalogue, visible_measure
-from web.data.editing.access import MANAGERS
 from web.data.editing.measure_form import EditMeasureForm, NewMeasureForm, change_log
 from web.data.editing.value_form import ValueForm, require_confirmation
 from workflows.core.calendar import day_of
@@ -51,11 +53,14 @@ _CHOICE_FIELD: Final = re.compile(r"choice:(\d{1,18}):([\dQ-]{4,10})", re.ASCII)
 _CHOICE_VALUE: Final = re.compile(r"(\d{1,9}):(\d{1,9})", re.ASCII)
 
 blueprint = Blueprint("data_editing", __name__, url_prefix="/data/measures")
+set_access_heading(blueprint, "data")
+_PLANNING_ROLES = ("province_strategy", "cluster_office")
 _MAX_NOTE_LENGTH: Final = 1000
 
 
 @blueprint.get("/new")
-@requires_role(*MANAGERS)
+@requires_role(*_PLANNING_ROLES)
+@describe_route(_l("Add a measure"), expect.PLANNING_OFFICES)
 def new() -> str:
     """Show the form for a new measure."""
     with reading() as read:
@@ -65,7 +70,8 @@ def new() -> str:
 
 
 @blueprint.post("/new")
-@requires_role(*MANAGERS)
+@requires_role(*_PLANNING_ROLES)
+@describe_route(_l("Add a measure"), expect.PLANNING_OFFICES.checked)
 def add() -> Response | tuple[str, int]:
     """Add a measure, and redirect to the form for its first value."""
     with reading() as read:
@@ -83,6 +89,7 @@ def add() -> Response | tuple[str, int]:
 
 @blueprint.get("/<int:measure_id>/edit")
 @signed_in
+@describe_route(_l("Edit the measure"), expect.MEASURE_OWNERS)
 def edit(measure_id: int) -> str:
     """Show a measure's description and recent changes."""
     with reading() as read:
@@ -92,6 +99,7 @@ def edit(measure_id: int) -> str:
 
 @blueprint.post("/<int:measure_id>/edit")
 @signed_in
+@describe_route(_l("Edit the measure"), expect.MEASURE_OWNERS.checked)
 def save(measure_id: int) -> Response | tuple[str, int]:
     """Save a measure's description."""
     with reading() as read:
@@ -109,6 +117,7 @@ def save(measure_id: int) -> Response | tuple[str, int]:
 
 @blueprint.post("/<int:measure_id>/archive")
 @signed_in
+@describe_route(_l("Archive the measure"), expect.MEASURE_OWNERS)
 def archive(measure_id: int) -> Response:
     """Archive or restore a measure."""
     archived = "restore" not in request.form
@@ -120,6 +129,7 @@ def archive(measure_id: int) -> Response:
 
 @blueprint.get("/<int:measure_id>/value")
 @signed_in
+@describe_route(_l("Enter a value"), expect.MEASURE_OWNERS)
 def value(measure_id: int) -> str:
     """Show the form for one value."""
     with reading() as read:
@@ -129,6 +139,7 @@ def value(measure_id: int) -> str:
 
 @blueprint.post("/<int:measure_id>/value")
 @signed_in
+@describe_route(_l("Enter a value"), expect.MEASURE_OWNERS.checked)
 def save_value(measure_id: int) -> Response | tuple[str, int]:
     """Record one value, after asking about anything implausible."""
     with reading() as read:
@@ -152,6 +163,7 @@ def save_value(measure_id: int) -> Response | tuple[str, int]:
 
 @blueprint.get("/<int:measure_id>/sources")
 @signed_in
+@describe_route(_l("Choose between sources"), expect.MEASURE_OWNERS)
 def sources(measure_id: int) -> str:
     """List the periods for which sources disagree."""
     with reading() as read:
@@ -162,6 +174,7 @@ def sources(measure_id: int) -> str:
 
 @blueprint.post("/<int:measure_id>/sources")
 @signed_in
+@describe_route(_l("Choose between sources"), expect.MEASURE_OWNERS)
 def choose_sources(measure_id: int) -> Response:
     """Record the chosen sources, and stay on the page while other periods are open."""
     note = validate_text_length(request.form.get("note", ""), _MAX_NOTE_LENGTH)
@@ -176,6 +189,7 @@ def choose_sources(measure_id: int) -> Response:
 
 @blueprint.post("/<int:measure_id>/series/withdraw")
 @signed_in
+@describe_route(_l("Withdraw this series"), expect.MEASURE_OWNERS)
 def withdraw(measure_id: int) -> Response:
     """Withdraw the series that the URL names."""
     note = validate_text_length(request.form.get("note", ""), _MAX_NOTE_LENGTH)

@@ -11,16 +11,18 @@ from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, transact
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import background, requires_role, signed_in
 from web.core.text.imports.data_imports import COUNT_LABELS
 from web.core.text.imports.interpretation import question_text
 from web.data.catalogues import current_catalogue
-from web.data.imports.access import IMPORTING_ROLES
 from web.data.imports.importer import MAX_FILES, DataImporter
 from web.data.imports.review import DataImportReview, review_import
 from web.imports import flow, pages
@@ -35,21 +37,25 @@ from workflows.imports.models import StoredImport
 from workflows.imports.store import choices_of, interpretation_of, options_of, require_preview
 
 blueprint = Blueprint("data_imports", __name__, url_prefix="/data/import")
+set_access_heading(blueprint, "data")
+_IMPORTING_ROLES = ("province_strategy", "cluster_office", "agency", "district_office", "local_government")
 
 _OPTION_BY_FORM_FIELD: Final = {"source": "source", "measure": "measure", "value_unit": "unit"}
 """Maps the preview's fields to import options. `unit` already names the catalogue, hence `value_unit`."""
 
 
 @blueprint.get("")
-@requires_role(*IMPORTING_ROLES)
+@requires_role(*_IMPORTING_ROLES)
+@describe_route(_l("Import data"), expect.DATA_IMPORTERS)
 def form() -> str:
     """Show the upload form."""
     return pages.upload_page(_importer())
 
 
 @blueprint.post("")
-@requires_role(*IMPORTING_ROLES)
+@requires_role(*_IMPORTING_ROLES)
 @takes_files
+@describe_route(_l("Preview file"), expect.DATA_IMPORTERS.checked)
 def upload() -> Response | tuple[str, int]:
     """Preview one file, or list several. An unreadable file does not stop the others."""
     importer = _importer()
@@ -71,7 +77,8 @@ def upload() -> Response | tuple[str, int]:
 
 
 @blueprint.get("/files")
-@requires_role(*IMPORTING_ROLES)
+@requires_role(*_IMPORTING_ROLES)
+@describe_route(_l("Uploaded files"), expect.DATA_IMPORTERS)
 def files() -> str | Response:
     """Summarise several files."""
     importer = _importer()
@@ -79,7 +86,8 @@ def files() -> str | Response:
 
 
 @blueprint.post("/files")
-@requires_role(*IMPORTING_ROLES)
+@requires_role(*_IMPORTING_ROLES)
+@describe_route(_l("Import the selected files"), expect.DATA_IMPORTERS)
 def apply_files() -> Response:
     """Import the selected files. A file that would now change a stored value remains a preview."""
     importer = _importer()
@@ -101,6 +109,7 @@ def apply_files() -> Response:
 
 @blueprint.post("/<int:import_id>")
 @signed_in
+@describe_route(_l("Import the values"), expect.NO_SAMPLE_RECORD)
 def apply(import_id: int) -> Response | tuple[str, int]:
     """Import a file. If the user has changed its source or typed a correction, preview it again instead."""
     importer = _importer_of(import_id)
@@ -120,6 +129,7 @@ def apply(import_id: int) -> Response | tuple[str, int]:
 @blueprint.get("/<int:import_id>/progress")
 @signed_in
 @background
+@describe_route(_l("The values are being imported"), expect.NO_SAMPLE_RECORD)
 def progress(import_id: int) -> str | Response:
     """Show the progress of a large import, or reload the page when it has ended."""
     importer = _importer_of(import_id)

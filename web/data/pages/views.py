@@ -10,11 +10,14 @@ from typing import Final
 
 from flask import Blueprint, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.data import labels
 from web.data.catalogues import READER_ROLES, current_catalogue, visible_measure
@@ -37,6 +40,7 @@ from workflows.organization.models import Unit
 from workflows.organization.name_order import name_order
 
 blueprint = Blueprint("data", __name__, url_prefix="/data")
+set_access_heading(blueprint, "data")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(data_words=labels))
 blueprint.context_processor(lambda: {"sentences": sentences, "is_expired": is_expired})
 
@@ -47,6 +51,7 @@ _MAX_SEARCH_LENGTH: Final = 100
 
 @blueprint.get("")
 @requires_role(*READER_ROLES)
+@describe_route(_l("Data catalogue"), expect.CATALOGUE_READERS)
 def index() -> str:
     """List the measures of a catalogue with their latest values."""
     with reading() as read:
@@ -83,6 +88,7 @@ def index() -> str:
 
 @blueprint.get("/profile")
 @requires_role(*READER_ROLES)
+@describe_route(_l("Province profile"), expect.CATALOGUE_READERS)
 def profile() -> str:
     """Show the latest value of every measure on a printable page, grouped by owner or source."""
     with reading() as read:
@@ -103,6 +109,7 @@ def profile() -> str:
 
 @blueprint.get("/measures/<int:measure_id>", endpoint="measure")
 @signed_in
+@describe_route(_l("A measure's values and sources"), expect.MEASURE_READERS)
 def show_measure(measure_id: int) -> str:
     """Show one value of a measure, by default the latest total."""
     with reading() as read:
@@ -125,6 +132,7 @@ def show_measure(measure_id: int) -> str:
 
 @blueprint.get("/measures/<int:measure_id>/map", endpoint="map")
 @signed_in
+@describe_route(_l("A measure's map"), expect.MEASURE_READERS)
 def show_map(measure_id: int) -> str:
     """Map one period by province, or with `by=district` by the districts of the series' province."""
     with reading() as read:
@@ -154,6 +162,7 @@ def show_map(measure_id: int) -> str:
 
 @blueprint.get("/measures/<int:measure_id>/export")
 @signed_in
+@describe_route(_l("Download a measure's values"), expect.MEASURE_READERS)
 def export(measure_id: int) -> Response:
     """Download the values of one series, or without `series` of the whole measure."""
     with reading() as read:

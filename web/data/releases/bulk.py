@@ -13,9 +13,12 @@ from typing import Final
 from flask import Blueprint, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from web.core.composition import Reading, current_access, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm
 from web.data.catalogues import READER_ROLES
@@ -27,6 +30,7 @@ from workflows.data.releases.preview import default_terms, was_released
 from workflows.data.releases.queries import find_release
 
 blueprint = Blueprint("bulk_releases", __name__, url_prefix="/data/releases")
+set_access_heading(blueprint, "data")
 
 MAX_MEASURES: Final = 40
 _MAX_LISTED: Final = 200
@@ -40,6 +44,7 @@ def bulk_release_url(measures: Iterable[Measure]) -> str:
 
 @blueprint.get("")
 @requires_role(*READER_ROLES)
+@describe_route(_l("Release the data together"), expect.CATALOGUE_READERS)
 def show() -> str:
     """Show the form for the measures in the URL whose current data has not been released."""
     with reading() as read:
@@ -51,6 +56,7 @@ def show() -> str:
 
 @blueprint.post("")
 @requires_role(*READER_ROLES)
+@describe_route(_l("Release the data together"), expect.CATALOGUE_READERS)
 def release() -> ResponseReturnValue:
     """Preview the selected measures, or release them if the form confirms the preview."""
     with reading() as read:

@@ -7,9 +7,12 @@ from typing import Final
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from web.core.composition import Reading, current_access, current_or_new_reading, directory, reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.core.text.typed_text import validate_text_length
@@ -25,6 +28,7 @@ from workflows.data.releases.preview import default_terms
 from workflows.data.releases.queries import find_release
 
 blueprint = Blueprint("data_releases", __name__, url_prefix="/data/measures/<int:measure_id>")
+set_access_heading(blueprint, "data")
 
 _HISTORY_LENGTH: Final = 10
 
@@ -38,6 +42,7 @@ def current_release(measure: Measure) -> Release | None:
 
 @blueprint.get("/release")
 @signed_in
+@describe_route(_l("Open data"), expect.MEASURE_OWNERS)
 def show(measure_id: int) -> str:
     """Show whether a measure is public, and the prefilled form."""
     with reading() as read:
@@ -47,6 +52,7 @@ def show(measure_id: int) -> str:
 
 @blueprint.post("/release")
 @signed_in
+@describe_route(_l("Release to the public"), expect.MEASURE_OWNERS.checked)
 def release(measure_id: int) -> ResponseReturnValue:
     """Preview the release, or publish the preview whose hash the form confirms."""
     with reading() as read:
@@ -68,6 +74,7 @@ def release(measure_id: int) -> ResponseReturnValue:
 
 @blueprint.post("/withdraw")
 @signed_in
+@describe_route(_l("Withdraw the data"), expect.MEASURE_OWNERS)
 def withdraw(measure_id: int) -> ResponseReturnValue:
     """Remove a measure from the public site."""
     reason = validate_text_length(clean_text(request.form.get("reason", "")), MAX_LINE_LENGTH)

@@ -11,16 +11,18 @@ from typing import Any, Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, composition, current_access, current_or_new_reading, reading, transact
 from web.core.http.post_redirect_get import keep_page
 from web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page, page_number
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import background, requires_role, signed_in
 from web.data.catalogues import current_catalogue
 from web.data.imports.importer import MAX_FILES
 from web.data.subscriptions import labels
-from web.data.subscriptions.access import MANAGERS
 from web.data.subscriptions.forms import ScheduleForm
 from web.data.subscriptions.transport import CheckedTransport
 from workflows.data.permissions import DataAccess
@@ -36,18 +38,22 @@ _SEARCH_SECONDS: Final = 20.0
 _TABLE_ACTIONS: Final = {"decline": commands.decline, "ignore": commands.ignore_table, "again": commands.offer_again}
 
 blueprint = Blueprint("data_subscriptions", __name__, url_prefix="/data/subscriptions")
+set_access_heading(blueprint, "data")
+_PLANNING_ROLES = ("province_strategy", "cluster_office")
 
 
 @blueprint.get("")
-@requires_role(*MANAGERS)
+@requires_role(*_PLANNING_ROLES)
+@describe_route(_l("Subscriptions"), expect.PLANNING_OFFICES)
 def index() -> str:
     """List the subscriptions, with the form that finds more datasets."""
     return _list_page("data/subscriptions/index.html")
 
 
 @blueprint.get("/progress")
-@requires_role(*MANAGERS)
+@requires_role(*_PLANNING_ROLES)
 @background
+@describe_route(_l("The progress of checking subscriptions"), expect.PLANNING_OFFICES)
 def progress() -> str:
     """Update the list, or the tables of one `subscription`, during a refresh."""
     if subscription_id := int_cursor("subscription"):
@@ -56,7 +62,8 @@ def progress() -> str:
 
 
 @blueprint.post("")
-@requires_role(*MANAGERS)
+@requires_role(*_PLANNING_ROLES)
+@describe_route(_l("Subscribe to datasets"), expect.PLANNING_OFFICES.checked)
 def add() -> Response | tuple[str, int]:
     """Show the datasets at an address, or subscribe to the selected ones."""
     with reading() as read:
@@ -81,6 +88,7 @@ def add() -> Response | tuple[str, int]:
 
 @blueprint.get("/<int:subscription_id>")
 @signed_in
+@describe_route(_l("One subscription"), expect.PRIVATE_TO_PLANNERS)
 def show(subscription_id: int) -> str:
     """Show a subscription with its tables and its schedule."""
     return _subscription_page("data/subscriptions/show.html", subscription_id)
@@ -88,6 +96,7 @@ def show(subscription_id: int) -> str:
 
 @blueprint.post("/<int:subscription_id>")
 @signed_in
+@describe_route(_l("Check, change or end a subscription"), expect.PRIVATE_TO_PLANNERS)
 def change(subscription_id: int) -> Response | tuple[str, int]:
     """Unsubscribe, save the schedule or decide on a table. Without any of these, check for changes now."""
     form = request.form

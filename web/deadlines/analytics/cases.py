@@ -9,9 +9,12 @@ from functools import partial
 
 from flask import abort, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, composition, reading, update_analytics
 from web.core.pagination import PAGE_SIZE, offset_page, page_number
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import area_name
 from web.core.text.escalation import describe_timing
@@ -36,6 +39,9 @@ class SelectedFigure:
 
 @blueprint.get("/cases")
 @signed_in
+@describe_route(
+    _l("The cases behind a figure"), expect.ANY_USER, trace=_l("The figures derived from history are updated.")
+)
 def cases() -> str:
     """List the cases of a step, an escalation level or a path, or all cases."""
     update_analytics()

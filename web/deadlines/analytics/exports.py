@@ -7,9 +7,12 @@ from tempfile import TemporaryFile
 from typing import Final
 
 from flask import Response, abort, request
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading, update_analytics
 from web.core.http.downloads import download
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.runtime.cpu_slots import heavy_computation
 from web.core.text.escalation import diagram_for_reader
@@ -24,6 +27,7 @@ _MEDIA_TYPES: Final = {"xes": "application/xml", "csv": "text/csv"}
 
 @blueprint.get("/diagram.bpmn")
 @signed_in
+@describe_route(_l("The diagram of slow steps"), expect.ANY_USER)
 def diagram() -> Response:
     """Return the diagram of the selected version, or of the newest one."""
     with reading() as read:
@@ -33,6 +37,9 @@ def diagram() -> Response:
 
 @blueprint.get("/export")
 @signed_in
+@describe_route(
+    _l("Download the event log"), expect.ANY_USER, trace=_l("The figures derived from history are updated.")
+)
 def export() -> Response:
     """Return the event log of the selected cases. A temporary file keeps a slow download out of the transaction."""
     file_format = request.args.get("format", "xes")

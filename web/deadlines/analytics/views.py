@@ -9,10 +9,13 @@ from typing import Final
 
 from flask import Blueprint, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from engine import ElementKind, Process
 from web.core.composition import reading, update_analytics
 from web.core.display.stages import labelled_stages
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.text.escalation import describe_timing
 from web.core.text.translated_names import translated
@@ -32,6 +35,7 @@ from workflows.deadlines.analytics import (
 _COLOUR_LEVELS: Final = 4
 
 blueprint = Blueprint("analytics", __name__, url_prefix="/analytics")
+set_access_heading(blueprint, "deadlines")
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,6 +135,7 @@ def _badge(row: HeatmapRow) -> dict[str, str]:
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Slow steps"), expect.ANY_USER, trace=_l("The figures derived from history are updated."))
 def index() -> str:
     """Name the slowest step, and show the figures of the selected tab."""
     tab = request.args["tab"] if request.args.get("tab") in labels.TABS else "heatmap"

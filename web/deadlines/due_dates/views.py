@@ -6,6 +6,7 @@ from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -13,6 +14,8 @@ from engine import NotAuthorized, Task
 from web.core.composition import Reading, composition, directory, reading
 from web.core.display.due_date_explanations import due_date_context
 from web.core.display.skipped_tasks import skipped_tasks
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import may_open_task, readable_task
 from web.core.text.escalation import describe_timing
@@ -26,10 +29,12 @@ from workflows.organization.structure.calendar_areas import areas_of
 
 _POLICY: Final = Authority(Directory())
 blueprint = Blueprint("clocks", __name__, url_prefix="/clocks")
+set_access_heading(blueprint, "tasks")
 
 
 @blueprint.get("/<task_id>")
 @signed_in
+@describe_route(_l("A task's due date and its history"), expect.DUE_DATE_READERS)
 def show(task_id: str) -> str:
     """Show when and why a task is due, the history of that date, and the upcoming reminders."""
     with reading() as read:
@@ -40,6 +45,7 @@ def show(task_id: str) -> str:
 
 @blueprint.post("/<task_id>")
 @signed_in
+@describe_route(_l("Extend or pause a deadline by order"), expect.DUE_DATE_MANAGERS.checked)
 def order(task_id: str) -> str | tuple[str, int] | Response:
     """Record an order that extends, pauses or resumes a deadline."""
     with reading() as read:

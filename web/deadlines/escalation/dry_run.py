@@ -6,8 +6,11 @@ import datetime as dt
 from typing import Final
 
 from flask import render_template, request
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, composition, directory, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import requires_admin_or_auditor
 from web.core.text.escalation import describe_audience, describe_timing
@@ -25,6 +28,7 @@ _MAX_DAYS_AHEAD: Final = 366
 
 @blueprint.get("/ahead")
 @requires_admin_or_auditor
+@describe_route(_l("Preview recipients for a date"), expect.ADMINS_AND_AUDITORS)
 def ahead() -> str:
     """Show who would be notified on a day if nothing changed. The default is the next working day."""
     with reading() as read:

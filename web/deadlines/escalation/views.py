@@ -8,10 +8,13 @@ from __future__ import annotations
 
 from flask import Blueprint, abort, flash, redirect, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.forms.change_commands import register_change_command, register_value_kind
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.text.escalation import describe_levels, describe_timing
 from web.core.text.translated_names import translated
@@ -25,10 +28,12 @@ from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 
 blueprint = Blueprint("ladders", __name__, url_prefix="/ladders")
+set_access_heading(blueprint, "administration")
 
 
 @blueprint.get("")
 @requires_admin_or_auditor
+@describe_route(_l("List escalation policies"), expect.ADMINS_AND_AUDITORS)
 def index() -> str:
     """List the escalation policies with their levels and assignments."""
     with reading() as read:
@@ -37,6 +42,7 @@ def index() -> str:
 
 @blueprint.post("/uses")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Assign an escalation policy"), expect.ADMINS)
 def assign() -> str | tuple[str, int] | Response:
     """Assign a policy to a process, step or role, or remove such an assignment."""
     with reading() as read:
@@ -50,6 +56,7 @@ def assign() -> str | tuple[str, int] | Response:
 
 @blueprint.get("/<name>")
 @requires_admin_or_auditor
+@describe_route(_l("An escalation policy with its versions"), expect.RECORD_ADMINS_AND_AUDITORS)
 def show(name: str) -> str:
     """Show a policy's edit form and its versions. The name `new` shows an empty form."""
     with reading() as read:
@@ -59,6 +66,7 @@ def show(name: str) -> str:
 
 @blueprint.post("/<name>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Change an escalation policy"), expect.RECORD_ADMINS)
 def save(name: str) -> str | tuple[str, int] | Response:
     """Save a new policy or a new version of one. It applies to open tasks from now on."""
     with reading() as read:

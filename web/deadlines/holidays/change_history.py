@@ -6,11 +6,14 @@ import datetime as dt
 from collections.abc import Sequence
 
 from flask import abort, render_template
+from flask_babel import lazy_gettext as _l
 
 from engine import SYSTEM
 from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
 from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, opens, requires_role, signed_in
 from web.core.text.areas import area_name
 from web.deadlines.holidays.moved_due_dates import recalculate_briefly
@@ -32,6 +35,7 @@ DEADLINES_PER_PAGE = 50
 
 @blueprint.get("/changes")
 @signed_in
+@describe_route(_l("View holiday changes"), expect.ANY_USER, heading="cycles")
 def changes() -> str:
     """List the changes of the calendar, the newest first."""
     with reading() as read:
@@ -49,6 +53,7 @@ def changes() -> str:
 
 @blueprint.get("/changes/<int:revision>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("A holiday change and its effects"), expect.RECORD_ADMINS)
 def change(revision: int) -> str:
     """Show one change: what it added and withdrew, and each due date that it moved."""
     with reading() as read:
@@ -86,6 +91,7 @@ def change(revision: int) -> str:
 @blueprint.post("/changes/<int:revision>/go-on")
 @requires_role(ADMINISTRATOR)
 @background
+@describe_route(_l("Recalculate due dates after a holiday change"), expect.RECORD_ADMINS)
 def go_on(revision: int) -> str:
     """Recalculate more due dates and show the progress. The worker does the same in the background."""
     with reading() as read:

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import (
     Form,
@@ -27,6 +30,7 @@ from workflows.organization.roles import ADMINISTRATOR
 
 @blueprint.get("/new")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("The form for a holiday"), expect.ADMINS)
 def new() -> str:
     """Show the form for a new holiday."""
     return _render_edit_page(HolidayForm(name=request.args.get("name", "")))
@@ -34,6 +38,7 @@ def new() -> str:
 
 @blueprint.post("/new")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Add a holiday"), expect.ADMINS.checked)
 def add() -> str | tuple[str, int] | Response:
     """Preview the due dates that a new holiday would move, or add it once confirmed."""
     return _submit(None)
@@ -41,6 +46,7 @@ def add() -> str | tuple[str, int] | Response:
 
 @blueprint.get("/<int:holiday_id>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("The form for correcting a holiday"), expect.RECORD_ADMINS)
 def correct(holiday_id: int) -> str:
     """Show the form for correcting a holiday."""
     with reading() as read:
@@ -50,6 +56,7 @@ def correct(holiday_id: int) -> str:
 
 @blueprint.post("/<int:holiday_id>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Correct a holiday"), expect.RECORD_ADMINS.checked)
 def correct_submit(holiday_id: int) -> str | tuple[str, int] | Response:
     """Preview the due dates that a correction would move, or save it once confirmed."""
     try:
@@ -63,6 +70,7 @@ def correct_submit(holiday_id: int) -> str | tuple[str, int] | Response:
 
 @blueprint.get("/<int:holiday_id>/withdraw")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Preview removing a holiday"), expect.RECORD_ADMINS)
 def withdraw(holiday_id: int) -> str:
     """Preview the due dates that withdrawing a holiday would move, and ask for a reason."""
     with reading() as read:
@@ -74,6 +82,7 @@ def withdraw(holiday_id: int) -> str:
 
 @blueprint.post("/<int:holiday_id>/withdraw")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Remove a holiday"), expect.RECORD_ADMINS.checked)
 def withdraw_submit(holiday_id: int) -> str | tuple[str, int] | Response:
     """Withdraw a holiday."""
     change = CalendarChange(withdraw=[holiday_id])

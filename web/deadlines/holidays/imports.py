@@ -25,6 +25,8 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.http.post_redirect_get import keep_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import opens, requires_role
 from web.core.text.areas import area_name, find_area
@@ -274,6 +276,7 @@ class HolidayImporter(TableImporter):
 
 @blueprint.get("/import")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Holiday import form"), expect.ADMINS)
 def file_form() -> str:
     """Show the upload form."""
     return pages.upload_page(HolidayImporter())
@@ -281,6 +284,7 @@ def file_form() -> str:
 
 @blueprint.post("/import")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Import holidays from a file"), expect.ADMINS.checked)
 def file_submit() -> tuple[str, int] | Response:
     """Preview a file's holidays and the due dates that they would move, or import them."""
     importer = HolidayImporter()

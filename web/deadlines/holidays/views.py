@@ -8,9 +8,12 @@ from dataclasses import dataclass
 
 from flask import Blueprint, Response, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
 from web.core.http import downloads
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import own_unit, served_area_choices
 from web.core.permissions.route_guards import opens, signed_in
 from web.core.text.areas import area_name
@@ -25,6 +28,7 @@ from workflows.organization.geography import NATION, areas_or_nation, provinces_
 
 YEARS_AHEAD = 6
 blueprint = Blueprint("holidays", __name__, url_prefix="/holidays")
+set_access_heading(blueprint, "administration")
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +67,7 @@ class HolidayFilter:
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("View holidays"), expect.ANY_USER, heading="cycles")
 def index() -> str:
     """List the holidays of a year."""
     with reading() as read:
@@ -96,6 +101,7 @@ def index() -> str:
 
 @blueprint.get("/file")
 @signed_in
+@describe_route(_l("Export holidays"), expect.ANY_USER, heading="cycles")
 def download() -> Response:
     """Download the holidays of a year as a CSV or iCalendar file."""
     kind = "ics" if request.args.get("as") == "ics" else "csv"

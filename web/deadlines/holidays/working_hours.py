@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.http.preferences import select_locale
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import (
@@ -36,6 +39,7 @@ from workflows.organization.units import unit_names, units_below
 
 @blueprint.get("/hours")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("View working hours"), expect.ADMINS)
 def hours() -> str:
     """Show the working hours and the form that changes them."""
     with reading() as read:
@@ -44,6 +48,7 @@ def hours() -> str:
 
 @blueprint.post("/hours")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Set working hours"), expect.ADMINS.checked)
 def hours_submit() -> str | tuple[str, int] | Response:
     """Preview the due dates that new working hours would move, or save them once confirmed."""
     with reading() as read:
@@ -63,6 +68,7 @@ def hours_submit() -> str | tuple[str, int] | Response:
 
 @blueprint.get("/announced")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("View the announced holiday period"), expect.ADMINS)
 def announced() -> str:
     """Show the form for the date up to which all holidays are announced."""
     with reading() as read:
@@ -72,6 +78,7 @@ def announced() -> str:
 
 @blueprint.post("/announced")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Set the announced holiday period"), expect.ADMINS.checked)
 def announced_submit() -> str | tuple[str, int] | Response:
     """Set the date up to which all holidays are announced. Earlier due dates are then final."""
     with reading() as read:

@@ -7,10 +7,13 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from flask import render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import Reading, composition, reading
 from web.core.http.preferences import select_locale
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import hidden_office_label, hides_entry_author
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import bangkok_date
@@ -49,6 +52,7 @@ class CalendarGridDay:
 
 @blueprint.get("/calendar")
 @signed_in
+@describe_route(_l("The calendar of due dates"), expect.ANY_USER)
 def calendar() -> str:
     """Show a month with its holidays and the number of steps due each day, and list a selected day's steps."""
     filters = DeadlineFilters.from_query(request.args)

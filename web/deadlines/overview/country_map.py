@@ -10,8 +10,11 @@ from collections.abc import Mapping
 
 from flask import render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import cluster_name, region_name
 from web.core.text.formatting import describe_received_overdue
@@ -28,6 +31,7 @@ MONTH = 22
 
 @blueprint.get("/map")
 @signed_in
+@describe_route(_l("View the overdue map"), expect.ANY_USER)
 def country() -> str:
     """Show which provinces are late, and by how much."""
     filters = DeadlineFilters.from_query(request.args)

@@ -20,6 +20,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.display.due_date_explanations import render_due_date_explanation
 from web.core.http.preferences import safe_local_url
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import mask_for_partner_by_key
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import may_open_task
@@ -105,6 +107,7 @@ class RemarkForm(Form):
 
 @blueprint.get("/<int:clock_id>")
 @signed_in
+@describe_route(_l("A due date with its history"), expect.RUNNING_PLAN_VIEWERS)
 def show(clock_id: int) -> str:
     """Show one deadline with its owner, its history and the cause of its delay."""
     with reading() as read:
@@ -113,6 +116,7 @@ def show(clock_id: int) -> str:
 
 @blueprint.get("/<int:clock_id>/why")
 @signed_in
+@describe_route(_l("How a step's due date is calculated"), expect.RUNNING_PLAN_VIEWERS)
 def due_sum(clock_id: int) -> str:
     """Explain how a due date was calculated."""
     with reading() as read:
@@ -123,6 +127,7 @@ def due_sum(clock_id: int) -> str:
 
 @blueprint.post("/<int:clock_id>/remind")
 @signed_in
+@describe_route(_l("Remind the owner of a due date"), expect.RUNNING_PLAN_STAFF_AND_SUPERIORS)
 def remind_owner(clock_id: int) -> Response:
     """Remind the owner. A second attempt on the same day only shows a message."""
     try:
@@ -140,6 +145,7 @@ def remind_owner(clock_id: int) -> Response:
 
 @blueprint.post("/<int:clock_id>/cause")
 @signed_in
+@describe_route(_l("Record a cause of delay"), expect.RUNNING_PLAN_STAFF_AND_SUPERIORS.checked)
 def give_cause(clock_id: int) -> Response | tuple[str, int]:
     """Record the cause of a delay for the user's own office, or add a remark for another office."""
     with reading() as read:

@@ -7,9 +7,12 @@ from typing import Final
 
 from flask import Response, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, composition, reading
 from web.core.http.downloads import download_sheet
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.registry import TaskSubject
 from web.core.text import labels
@@ -43,6 +46,7 @@ from workflows.organization.roles import UnitKind
 
 @blueprint.get("/<any(late, calendar, map, rates, causes):part>.<any(csv, xlsx):kind>")
 @signed_in
+@describe_route(_l("Export deadlines"), expect.ANY_USER)
 def export(part: str, kind: str) -> Response:
     """Download one page as a file. Lists of steps have at most 5,000 rows, the earliest due first."""
     filters = DeadlineFilters.from_query(request.args)

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from flask import render_template, request
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
 from web.core.pagination import UncountedPage
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import cluster_name, region_name
 from web.core.text.labels import COUNTED_CAUSES
@@ -27,6 +30,7 @@ from workflows.deadlines.overview.on_time_rates import count_arrived_overdue
 
 @blueprint.get("/rates")
 @signed_in
+@describe_route(_l("On-time rates by unit and month"), expect.ANY_USER)
 def rates() -> str:
     """Show the share of each month's due dates that each unit met."""
     filters = DeadlineFilters.from_query(request.args)
@@ -59,6 +63,7 @@ def rates() -> str:
 
 @blueprint.get("/causes")
 @signed_in
+@describe_route(_l("The causes of delay"), expect.ANY_USER)
 def causes() -> str:
     """Count the late steps by cause, and list those with the selected cause."""
     filters = DeadlineFilters.from_query(request.args)

@@ -13,10 +13,13 @@ from typing import Any
 
 from flask import Blueprint, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
 from web.core.http.preferences import select_locale
 from web.core.pagination import UncountedPage
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import cluster_name, is_within, region_name
 from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, may_act, unit_holidays_lookup
@@ -34,6 +37,7 @@ from workflows.deadlines.overview import (
 from workflows.organization.roles import UnitKind
 
 blueprint = Blueprint("deadlines", __name__, url_prefix="/deadlines")
+set_access_heading(blueprint, "deadlines")
 MIN_UNITS_FOR_BOARD = 2
 """The number of units from which the board is more informative than the list alone."""
 
@@ -69,6 +73,7 @@ class BoardGroup:
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Overdue work in your area"), expect.ANY_USER)
 def index() -> str:
     """Show the board of units and stages, and list the steps, the most overdue first."""
     filters = DeadlineFilters.from_query(request.args)

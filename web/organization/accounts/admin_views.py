@@ -25,6 +25,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.forms.change_commands import submit_change
 from web.core.pagination import cursor_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role
 from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
 from web.organization.accounts import identities, service
@@ -80,6 +82,7 @@ _ADVICE_BY_DELIVERY_STATE: Final[dict[DeliveryState, LazyString]] = {
 
 PAGE_SIZE: Final = 50
 blueprint = Blueprint("users", __name__, url_prefix="/users")
+set_access_heading(blueprint, "administration")
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,6 +127,7 @@ def missing_email_advice(emails: Sequence[SentEmail]) -> LazyString:
 
 @blueprint.get("")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Account list"), expect.ADMINS)
 def index() -> str | Response:
     """List a page of accounts by name. With the `person` argument, redirect to that person's account."""
     if person := request.args.get("person", "")[:MAX_CODE_LENGTH]:
@@ -134,6 +138,7 @@ def index() -> str | Response:
 
 @blueprint.get("/<int:account_id>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("An account with its sessions"), expect.RECORD_ADMINS)
 def show(account_id: int) -> str:
     """Show an account with its owner, sessions, two-factor authentication and lockouts."""
     return _render_account(account_id)
@@ -142,6 +147,7 @@ def show(account_id: int) -> str:
 @blueprint.post("/<int:account_id>/sessions/end")
 @requires_role(ADMINISTRATOR)
 @requires_reauthentication
+@describe_route(_l("End the sessions of an account"), expect.RECORD_ADMINS)
 def end_sessions(account_id: int) -> Response:
     """End one session of an account, or all of them."""
     session_id = request.form.get("session", "")
@@ -170,6 +176,7 @@ def end_sessions(account_id: int) -> Response:
 @blueprint.post("/<int:account_id>/second-factor/reset")
 @requires_role(ADMINISTRATOR)
 @requires_reauthentication
+@describe_route(_l("Reset an account's two-factor authentication"), expect.RECORD_ADMINS)
 def reset_second_factor(account_id: int) -> str | Response | tuple[str, int]:
     """Reset two-factor authentication for a person who has lost their authenticator, and end all their sessions."""
     return _submit(ResetSecondFactor(account_id))
@@ -178,6 +185,7 @@ def reset_second_factor(account_id: int) -> str | Response | tuple[str, int]:
 @blueprint.post("/<int:account_id>/closed")
 @requires_role(ADMINISTRATOR)
 @requires_reauthentication
+@describe_route(_l("Close an account, or open it again"), expect.RECORD_ADMINS.checked)
 def set_closed(account_id: int) -> str | Response | tuple[str, int]:
     """Close or reopen an account with a reason. Closing ends all its sessions. Nobody can close their own."""
     return _submit(_close_command(account_id, request.form))
@@ -186,6 +194,7 @@ def set_closed(account_id: int) -> str | Response | tuple[str, int]:
 @blueprint.post("/<int:account_id>/office-accounts/take-off")
 @requires_role(ADMINISTRATOR)
 @requires_reauthentication
+@describe_route(_l("Unlink a user's work account"), expect.RECORD_ADMINS)
 def take_identity_off(account_id: int) -> str | Response | tuple[str, int]:
     """Unlink a work account from this account, and end all its sessions."""
     return _submit(_unlink_command(account_id, request.form))
@@ -194,6 +203,7 @@ def take_identity_off(account_id: int) -> str | Response | tuple[str, int]:
 @blueprint.post("/<int:account_id>/link")
 @requires_role(ADMINISTRATOR)
 @requires_reauthentication
+@describe_route(_l("Give a user a password reset link"), expect.RECORD_ADMINS)
 def send_link(account_id: int) -> str | Response | tuple[str, int]:
     """Give a person a link to set a password, by email or on paper. The old password works until it is used."""
     with reading() as read:
@@ -229,6 +239,7 @@ def send_link(account_id: int) -> str | Response | tuple[str, int]:
 
 @blueprint.post("/<int:account_id>/waiting/clear")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Unblock an account"), expect.RECORD_ADMINS)
 def clear_waiting(account_id: int) -> Response:
     """Unblock an account that is locked out after too many failed attempts."""
     transact(lambda uow: lockout.clear(uow.session, account_id=_account_or_404(uow, account_id).id))
@@ -239,6 +250,7 @@ def clear_waiting(account_id: int) -> Response:
 
 @blueprint.post("/waiting/clear")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Unblock an IP address"), expect.ADMINS)
 def clear_bucket() -> Response:
     """Unblock one IP address or sign-in name."""
     key = request.form.get("key", "")[:120]

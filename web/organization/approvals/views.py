@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -15,6 +16,8 @@ from engine import NotAuthorized
 from web.core.composition import Reading, directory, reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.pagination import CursorPage, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.organization.approvals.descriptions import HEADINGS, describe
@@ -29,12 +32,14 @@ from workflows.organization.approvals.models import ApprovalRequest, RequestStat
 from workflows.organization.safeguards.last_administrator import can_sign_in
 
 blueprint = Blueprint("confirmations", __name__, url_prefix="/confirmations")
+set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(HEADINGS.get, "command_heading")
 blueprint.add_app_template_test(queries.is_from_system, "from_system")
 
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Paper records awaiting confirmation"), expect.ANY_USER)
 def index() -> str:
     """List the requests that the signed-in person may read."""
     with reading() as read:
@@ -49,6 +54,7 @@ def index() -> str:
 
 @blueprint.get("/<int:number>")
 @signed_in
+@describe_route(_l("Read a paper record"), expect.REQUEST_READERS)
 def show(number: int) -> str:
     """Show everything that a request records."""
     return _page(number)
@@ -56,6 +62,7 @@ def show(number: int) -> str:
 
 @blueprint.get("/<int:number>/files/<int:file_id>")
 @signed_in
+@describe_route(_l("Open the scan of a record"), expect.REQUEST_READERS)
 def download(number: int, file_id: int) -> Response:
     """Send an attachment. With `show=1`, a PDF opens in the browser."""
     with reading() as read:
@@ -69,6 +76,7 @@ def download(number: int, file_id: int) -> Response:
 
 @blueprint.post("/<int:number>/confirm")
 @signed_in
+@describe_route(_l("Confirm the record"), expect.REQUEST_APPROVERS)
 def confirm(number: int) -> Response | tuple[str, int]:
     """Confirm a request, and go to its result."""
     with reading() as read:
@@ -96,6 +104,7 @@ def confirm(number: int) -> Response | tuple[str, int]:
 
 @blueprint.post("/<int:number>/refuse")
 @signed_in
+@describe_route(_l("Return it for correction"), expect.REQUEST_APPROVERS)
 def refuse(number: int) -> Response:
     """Refuse a request with a reason."""
     with reading() as read:
@@ -106,6 +115,7 @@ def refuse(number: int) -> Response:
 
 @blueprint.post("/<int:number>/withdraw")
 @signed_in
+@describe_route(_l("Withdraw another person's request"), expect.REQUESTER_ONLY)
 def withdraw(number: int) -> Response:
     """Withdraw a request that the signed-in user made."""
     with reading() as read:

@@ -26,6 +26,8 @@ from web.core.forms.page_forms import (
     limit_years_from_today,
 )
 from web.core.forms.people_picker import People, holders_of
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import (
     Day,
@@ -142,6 +144,7 @@ class AbsenceForm(Form):
 
 @blueprint.get("/away")
 @signed_in
+@describe_route(_l("Your absences and substitutes"), expect.ANY_USER, heading="account")
 def away() -> str:
     """Show the user's absences and substitutes, with the form for a new absence."""
     with reading() as read:
@@ -158,6 +161,7 @@ def away() -> str:
 
 @blueprint.post("/away")
 @signed_in
+@describe_route(_l("Name a substitute for an absence"), expect.ANY_USER.checked, heading="account")
 def go() -> str | tuple[str, int] | Response:
     """Record an absence, and hand the user's work to the substitute for its period."""
     with reading() as read:
@@ -215,6 +219,7 @@ def go() -> str | tuple[str, int] | Response:
 
 @blueprint.post("/away/<int:absence_id>/end")
 @signed_in
+@describe_route(_l("Come back earlier"), expect.NO_FOREIGN_RECORD, heading="account")
 def back(absence_id: int) -> Response:
     """End an absence early, or cancel it."""
 

@@ -6,6 +6,7 @@ from functools import partial
 
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from flask_login import current_user
 from werkzeug.wrappers import Response
@@ -15,6 +16,8 @@ from web.core.composition import Reading, reading, transact
 from web.core.forms.change_commands import WaitsForAnother, submit_change, submit_change_in, would_need_approval
 from web.core.forms.confirm_effects import Question, transact_shown
 from web.core.forms.people_picker import heads_country
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.text import labels
@@ -37,6 +40,7 @@ from workflows.plans.process.action_preview import closed_office_effects
 
 @blueprint.get("/offices")
 @signed_in
+@describe_route(_l("The office you head"), expect.ANY_USER)
 def offices() -> Response:
     """Redirect heads to their own or the selected office, and other users to the list of positions."""
     unit = request.args.get("unit") or (current_user.capacity.unit if current_user.capacity else "")
@@ -49,6 +53,7 @@ def offices() -> Response:
 
 @blueprint.get("/offices/<unit>")
 @signed_in
+@describe_route(_l("An office with its people"), expect.OFFICE_HEADS)
 def office(unit: str) -> str:
     """Show an office with its people and the offices in it."""
     with reading() as read:
@@ -57,6 +62,7 @@ def office(unit: str) -> str:
 
 @blueprint.post("/offices/<unit>")
 @signed_in
+@describe_route(_l("Correct an office, or close it"), expect.OFFICE_HEADS)
 def change_office(unit: str) -> str | tuple[str, int] | Response:
     """Correct an office, close it or open it again, or add the districts of a province."""
     with reading() as read:
@@ -73,6 +79,7 @@ def change_office(unit: str) -> str | tuple[str, int] | Response:
 
 @blueprint.get("/offices/<unit>/new")
 @signed_in
+@describe_route(_l("The form for a new office"), expect.OFFICE_HEADS)
 def new_office(unit: str) -> str:
     """Show the form that adds an office to a province."""
     with reading() as read:
@@ -81,6 +88,7 @@ def new_office(unit: str) -> str:
 
 @blueprint.post("/offices/<unit>/new")
 @signed_in
+@describe_route(_l("Add an office"), expect.OFFICE_HEADS)
 def create_office(unit: str) -> str | tuple[str, int] | Response:
     """Add an office to a province. Its code is generated automatically."""
     with reading() as read:

@@ -8,6 +8,7 @@ from typing import Final
 
 from flask import abort, flash, redirect, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -15,6 +16,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, transact
 from web.core.http.preferences import safe_page_url
 from web.core.http.submitted_forms import form_source_url
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import opens, signed_in
 from web.organization.staffing.views import ID_DIGIT_LIMIT, blueprint
 from workflows.organization.approvals.change_queries import find_changes, get_change
@@ -65,6 +68,7 @@ def _subjects(read: Reading, request: ChangeRequest) -> Collection[str]:
 
 @blueprint.post("/offices/requests/<int:number>/withdrawn")
 @signed_in
+@describe_route(_l("Withdraw the request"), expect.NO_FOREIGN_RECORD, heading="account")
 def withdraw(number: int) -> Response:
     """Withdraw one of the user's own requests. Other people's requests give 404."""
 

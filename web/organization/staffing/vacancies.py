@@ -7,11 +7,14 @@ from typing import Final
 
 from flask import render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import Reading, directory, reading
 from web.core.forms.people_picker import heads_country
 from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import bangkok_date, long_date
@@ -30,6 +33,7 @@ MONTHS_AHEAD: Final = 12
 
 @blueprint.get("/offices/<unit>/vacancies")
 @signed_in
+@describe_route(_l("The vacant positions"), expect.VACANCY_READERS)
 def vacant(unit: str) -> str:
     """Show the vacancies in a unit and its sub-units on a day. Users who open cycles can see those of every unit."""
     with reading() as read:

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from flask import Blueprint, abort, redirect, render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import func, or_, select
 from werkzeug.wrappers import Response
@@ -22,6 +23,8 @@ from web.core.display.acting_orders import substitution_notes
 from web.core.forms.people_picker import heads_country
 from web.core.http.preferences import select_locale
 from web.core.pagination import PAGE_SIZE, Page, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.registry import TaskSubject
@@ -50,6 +53,7 @@ MAX_HOLDERS_SHOWN: Final = 5
 """The maximum number of current holders that the list names for each position."""
 ID_DIGIT_LIMIT: Final = 19
 blueprint = Blueprint("staffing", __name__)
+set_access_heading(blueprint, "administration")
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,6 +139,7 @@ def _preselected_person(read: Reading) -> str | None:
 
 @blueprint.get("/positions")
 @signed_in
+@describe_route(_l("The positions of your office"), expect.ANY_USER, heading="account")
 def index() -> str:
     """Show the positions of an office with their holders. Administrators can choose any office."""
     with reading() as read:
@@ -177,6 +182,7 @@ def index() -> str:
 
 @blueprint.get("/positions/<position>")
 @signed_in
+@describe_route(_l("Who holds a position and acts in it"), expect.OFFICE_READERS)
 def show(position: str) -> str:
     """Show the current, future and past holders and substitutes of a position, with the forms to change them."""
     with reading() as read:
@@ -186,6 +192,7 @@ def show(position: str) -> str:
 
 @blueprint.post("/positions/<position>")
 @signed_in
+@describe_route(_l("Appoint somebody, or let somebody act by order"), expect.OFFICE_HEADS)
 def change(position: str) -> str | tuple[str, int] | Response:
     """Add an appointment or an acting order, or end one."""
     action = _read_action(request.form)

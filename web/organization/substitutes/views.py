@@ -20,6 +20,8 @@ from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import register_change_command, register_value_kind
 from web.core.forms.page_forms import limit_years_from_today
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.record_forms import Choice, Day, EditForm, LegacyRevision, LongText
 from web.core.text.escalation import current_role_names, role_display_name
@@ -43,6 +45,7 @@ from workflows.organization.staffing.substitutes import ChangeSubstitutes
 
 MAX_RULES: Final = 50
 blueprint = Blueprint("substitutes", __name__, url_prefix="/substitutes")
+set_access_heading(blueprint, "administration")
 _FIELDS: Final = {
     "office": _l("People of the office who may act, besides other holders"),
     "above": _l("People who may act where the office has nobody else"),
@@ -151,6 +154,7 @@ class RuleForm(EditForm[SubstitutionRuleView]):
 
 @blueprint.get("")
 @requires_admin_or_auditor
+@describe_route(_l("Who may act for whom"), expect.ADMINS_AND_AUDITORS)
 def index() -> str:
     """Show who may act for whom, both now and after upcoming changes."""
     with reading() as read:
@@ -166,6 +170,7 @@ def index() -> str:
 
 @blueprint.get("/<role>")
 @requires_admin_or_auditor
+@describe_route(_l("Who may act for a role"), expect.RECORD_ADMINS_AND_AUDITORS)
 def show(role: str) -> str:
     """Show the form for a role's rule, together with its earlier rules."""
     _require_known_role(role)
@@ -175,6 +180,7 @@ def show(role: str) -> str:
 
 @blueprint.post("/<role>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Change who may act for a role"), expect.RECORD_ADMINS)
 def change(role: str) -> Response | tuple[str, int]:
     """Save who may act for a role from a given day."""
     _require_known_role(role)

@@ -8,11 +8,14 @@ from __future__ import annotations
 
 from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.budget.evaluation.page import scope_url
 from web.core.composition import Reading, current_access, directory, present_user, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.translated_names import translated
 from web.participation.committees import forms
@@ -38,6 +41,12 @@ from workflows.processes.claiming import can_work_on
 
 
 @signed_in
+@describe_route(
+    _l("Meeting agenda"),
+    expect.UNIT_READERS,
+    post=expect.UNIT_PLANNERS_AND_SECRETARY.conflict,
+    post_label=_l("Agreed without objection"),
+)
 def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
     """Show an item, or save its notes together with any resolution."""
     with reading() as read:

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from flask import Response, abort, render_template
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, signed_in
 from web.plans.documents.reports import RENDERING_LOCK, download_report, requested_format
 from workflows.core.calendar import day_of
@@ -22,6 +25,7 @@ from workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS
 
 
 @signed_in
+@describe_route(_l("Meeting notice"), expect.UNIT_READERS)
 def notice(meeting_id: int) -> Response:
     """Print the notice with the agenda."""
     with reading() as read:
@@ -37,6 +41,7 @@ def notice(meeting_id: int) -> Response:
 
 
 @signed_in
+@describe_route(_l("Meeting minutes"), expect.UNIT_READERS)
 def minutes(meeting_id: int) -> Response:
     """Print the minutes."""
     with reading() as read:
@@ -47,6 +52,7 @@ def minutes(meeting_id: int) -> Response:
 
 
 @signed_in
+@describe_route(_l("Meeting pack"), expect.PRIVATE_TO_UNIT)
 def pack(meeting_id: int) -> Response:
     """Download the latest pack."""
     with reading() as read:
@@ -58,6 +64,7 @@ def pack(meeting_id: int) -> Response:
 
 @signed_in
 @background
+@describe_route(_l("Meeting pack"), expect.UNIT_READERS)
 def progress(meeting_id: int) -> str:
     """Show the progress of the job that builds the pack."""
     with reading() as read:

@@ -5,8 +5,11 @@ from __future__ import annotations
 from flask import flash, redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.committees.forms import SeatsForm
 from web.participation.committees.page import render
@@ -20,6 +23,9 @@ from workflows.participation.stakeholders.queries import list_stakeholders
 
 
 @signed_in
+@describe_route(
+    _l("Seats and rules"), expect.UNIT_PLANNERS_AND_SECRETARY, post=expect.UNIT_PLANNERS_AND_SECRETARY.checked
+)
 def seats(unit: str) -> ResponseReturnValue:
     """Edit the seats as a list, and add organisations from the register."""
     writable_frame(unit)

@@ -16,6 +16,8 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import current_access, present_user, reading, unit_of_work
 from web.core.pagination import int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.participation.committees import agenda_items, documents, forms, seats
 from web.participation.committees.page import redirect_after_save, render
@@ -33,6 +35,7 @@ from workflows.participation.committees.resolutions import record_attendance
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 
 blueprint = Blueprint("committees", __name__)
+set_access_heading(blueprint, "participation")
 add_tab("committees.index", _l("Meetings"), 20)
 _UNIT = "/participation/<unit>/meetings"
 _MEETING = "/meetings/<int:meeting_id>"
@@ -45,6 +48,7 @@ for _view in (documents.notice, documents.minutes, documents.pack, documents.pro
 
 @blueprint.get(_UNIT)
 @signed_in
+@describe_route(_l("Meetings"), expect.UNIT_READERS)
 def index(unit: str) -> str:
     """List a unit's consultation and committee meetings, and the items that await the committee."""
     unit_frame(unit)
@@ -59,6 +63,9 @@ def index(unit: str) -> str:
 
 @blueprint.route(f"{_UNIT}/new", methods=_GET_AND_POST)
 @signed_in
+@describe_route(
+    _l("Plan a meeting"), expect.UNIT_PLANNERS_AND_SECRETARY, post=expect.UNIT_PLANNERS_AND_SECRETARY.checked
+)
 def new(unit: str) -> tuple[str, int] | Response:
     """Plan a meeting with the selected pending items as its agenda."""
     writable_frame(unit)
@@ -78,6 +85,7 @@ def new(unit: str) -> tuple[str, int] | Response:
 
 @blueprint.get(_MEETING)
 @signed_in
+@describe_route(_l("Open the meeting"), expect.UNIT_READERS)
 def show(meeting_id: int) -> str:
     """Show a meeting with its agenda, its documents and its next step."""
     with reading() as read:
@@ -118,6 +126,7 @@ def _suggested_closing_time(meeting: Meeting, now: dt.datetime) -> dt.time | Non
 
 @blueprint.post(_MEETING)
 @signed_in
+@describe_route(_l("Meeting agenda"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def change(meeting_id: int) -> Response:
     """Change the agenda, or complete the meeting's current step."""
     form = request.form
@@ -150,6 +159,9 @@ def change(meeting_id: int) -> Response:
 
 @blueprint.route(f"{_MEETING}/schedule", methods=_GET_AND_POST)
 @signed_in
+@describe_route(
+    _l("Postpone or cancel"), expect.UNIT_PLANNERS_AND_SECRETARY, post=expect.UNIT_PLANNERS_AND_SECRETARY.checked
+)
 def schedule(meeting_id: int) -> tuple[str, int] | Response:
     """Postpone or move a meeting."""
     with reading() as read:
@@ -163,6 +175,9 @@ def schedule(meeting_id: int) -> tuple[str, int] | Response:
 
 @blueprint.route(f"{_MEETING}/attendance", methods=_GET_AND_POST)
 @signed_in
+@describe_route(
+    _l("Record who attends"), expect.UNIT_PLANNERS_AND_SECRETARY, post=expect.UNIT_PLANNERS_AND_SECRETARY.conflict
+)
 def attendance(meeting_id: int) -> tuple[str, int] | Response:
     """Record who attends, in person or through a representative."""
     with reading() as read:

@@ -10,11 +10,14 @@ from typing import TYPE_CHECKING, Final
 
 from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.security_headers import HEADERS
 from web.core.pagination import int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.invitations.labels import PRESENCES
 from web.participation.invitations.page import MEETING_PATH, MeetingPage, blueprint, load_meeting_page
@@ -36,6 +39,7 @@ _MAX_SEARCH: Final = 300
 
 @blueprint.get(f"{MEETING_PATH}/door")
 @signed_in
+@describe_route(_l("Check-in desk"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def door(unit: str, round_id: int) -> Response:
     """Show the check-in desk."""
     with reading() as read:
@@ -44,6 +48,7 @@ def door(unit: str, round_id: int) -> Response:
 
 @blueprint.post(f"{MEETING_PATH}/door")
 @signed_in
+@describe_route(_l("Check in or search"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def arrive(unit: str, round_id: int) -> Response:
     """Check in by code or button, or search by name. Searches are posted too, so that no code ends up in a URL."""
     return _check_in_or_search(unit, round_id, request.form.get("scan_token", "")[-_MAX_SEARCH:].strip())
@@ -71,6 +76,7 @@ def _check_in_or_search(unit: str, round_id: int, text: str) -> Response:
 
 @blueprint.post(f"{MEETING_PATH}/walk-ins")
 @signed_in
+@describe_route(_l("Add the walk-in"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def walk_in(unit: str, round_id: int) -> Response:
     """Add or remove somebody who has no invitation."""
     if code := scanned_code(request.form.get("name", "")):  # a scanner typed while this field had the focus
@@ -91,6 +97,7 @@ def walk_in(unit: str, round_id: int) -> Response:
 
 @blueprint.get(f"{MEETING_PATH}/list")
 @signed_in
+@describe_route(_l("Tick the signed list"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def tick_list(unit: str, round_id: int) -> str:
     """Show the invitees with the numbers that they have on the printed list."""
     with reading() as read:
@@ -102,6 +109,7 @@ def tick_list(unit: str, round_id: int) -> str:
 
 @blueprint.post(f"{MEETING_PATH}/list")
 @signed_in
+@describe_route(_l("Save the attendance"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def save_list(unit: str, round_id: int) -> Response:
     """Save the changed rows. The others are skipped, so that they cannot undo another desk's check-in."""
     changed_fields = ((name, value) for name, value in request.form.items() if value != "unchanged")

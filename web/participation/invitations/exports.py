@@ -7,11 +7,14 @@ from collections.abc import Sequence
 from flask import flash, redirect
 from flask_babel import force_locale
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from web.core.composition import Reading, composition, reading
 from web.core.http.downloads import download
 from web.core.pagination import int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.invitations import labels
 from web.participation.invitations.page import (
@@ -36,6 +39,7 @@ _HANDWRITING_SPACE = "\u00a0\n" + "." * 44  # two lines high, for handwriting
 
 @blueprint.get(f"{MEETING_PATH}/letters.pdf")
 @signed_in
+@describe_route(_l("Letters with QR codes"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def letters(unit: str, round_id: int) -> Response:
     """Print the letters of all invitees whose link works, or the letter of one `invitation`."""
     settings = composition().settings
@@ -65,6 +69,7 @@ def letters(unit: str, round_id: int) -> Response:
 
 @blueprint.get(f"{MEETING_PATH}/sign-in-list")
 @signed_in
+@describe_route(_l("Print the sign-in list"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def sign_in_list(unit: str, round_id: int) -> Response:
     """Print the list that people sign on arrival. Everyone can see it, so it has no codes."""
     with reading() as read:
@@ -87,6 +92,7 @@ def sign_in_list(unit: str, round_id: int) -> Response:
 
 @blueprint.get(f"{MEETING_PATH}/report")
 @signed_in
+@describe_route(_l("Participation by sector"), expect.UNIT_READERS)
 def report(unit: str, round_id: int) -> Response:
     """Print the figures by sector."""
     with reading() as read, force_locale("th"):

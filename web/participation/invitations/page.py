@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading, composition
 from web.core.config.settings import Settings
+from web.core.permissions.access_expectations import set_access_heading
 from web.organization.accounts.invites.link_emails import has_mail
 from web.participation.invitations import labels
 from web.participation.stakeholders.layout import UnitFrame, unit_frame, writable_frame
@@ -24,6 +25,7 @@ from workflows.participation.opinions.rounds import Round
 MEETING_PATH: Final = "/<int:round_id>"
 LETTERS_PER_FILE: Final = 500
 blueprint = Blueprint("invitations", __name__, url_prefix="/participation/<unit>/invitations")
+set_access_heading(blueprint, "participation")
 
 
 @dataclass(frozen=True, slots=True)

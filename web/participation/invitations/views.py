@@ -7,10 +7,13 @@ from typing import TYPE_CHECKING
 from flask import flash, redirect, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from web.core.composition import Reading, reading, transact
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.invitations import labels
 from web.participation.invitations.documents import documents_of
@@ -37,6 +40,7 @@ if TYPE_CHECKING:
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Meetings"), expect.UNIT_READERS)
 def index(unit: str) -> Response:
     """Redirect to the list of all meetings."""
     return redirect(url_for("committees.index", unit=unit_frame(unit).unit), 303)
@@ -44,6 +48,7 @@ def index(unit: str) -> Response:
 
 @blueprint.get(MEETING_PATH)
 @signed_in
+@describe_route(_l("Open the meeting"), expect.UNIT_READERS)
 def show(unit: str, round_id: int) -> str:
     """Show a meeting from its notice to its minutes. Only users who may edit its records see the invitees."""
     with reading() as read:
@@ -70,6 +75,7 @@ def show(unit: str, round_id: int) -> str:
 
 @blueprint.post(MEETING_PATH)
 @signed_in
+@describe_route(_l("Add an invitee"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def add(unit: str, round_id: int) -> Response:
     """Invite somebody who is not on the signed list."""
 
@@ -86,6 +92,7 @@ def add(unit: str, round_id: int) -> Response:
 
 @blueprint.get(f"{MEETING_PATH}/<int:invitation_id>")
 @signed_in
+@describe_route(_l("Personal link"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def invitee(unit: str, round_id: int, invitation_id: int) -> str:
     """Show one invitee's reply and link."""
     with reading() as read:
@@ -95,6 +102,7 @@ def invitee(unit: str, round_id: int, invitation_id: int) -> str:
 
 @blueprint.post(f"{MEETING_PATH}/<int:invitation_id>/<any(reply, email, revoke, reissue):action>")
 @signed_in
+@describe_route(_l("Revoke or replace the link"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def change(unit: str, round_id: int, invitation_id: int, action: str) -> ResponseReturnValue:
     """Record an invitee's reply, or email, revoke or replace their link."""
     with reading() as read:

@@ -8,10 +8,13 @@ from __future__ import annotations
 from flask import flash, redirect
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import Reading, reading
 from web.core.display.qr_codes import qr_code_svg
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
@@ -23,6 +26,7 @@ from workflows.participation.opinions.public_queries import as_public, draft_boo
 
 @blueprint.get(f"{ROUND}/announce")
 @signed_in
+@describe_route(_l("Publicise"), expect.PLAN_STAFF_AND_REVIEWERS)
 def announce(cycle: str, unit: str, number: int) -> str:
     """Show what the public can see of a round, with the link and the poster that lead there."""
     with reading() as read:
@@ -31,6 +35,7 @@ def announce(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.post(f"{ROUND}/announce")
 @signed_in
+@describe_route(_l("Notes on a forum for the public"), expect.DRAFT_EDITORS)
 def save_forum(cycle: str, unit: str, number: int) -> ResponseReturnValue:
     """Save the notes on the forum."""
     with reading() as read:

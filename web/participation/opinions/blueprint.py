@@ -6,5 +6,8 @@ from typing import Final
 
 from flask import Blueprint
 
+from web.core.permissions.access_expectations import set_access_heading
+
 blueprint = Blueprint("opinions", __name__)
+set_access_heading(blueprint, "plans")
 ROUND: Final = "/plans/<cycle>/<unit>/opinions/<int:number>"

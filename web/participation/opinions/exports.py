@@ -8,10 +8,13 @@ from typing import Final
 
 from flask import request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading
 from web.core.http.downloads import download_sheet
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
 from web.core.text.labels import DISPOSITIONS, OPINION_CHANNELS, SECTORS
@@ -26,6 +29,7 @@ _LABELS_BY_FIELD: Final = {"sector": SECTORS, "way": OPINION_CHANNELS, "state": 
 
 @blueprint.get(f"{ROUND}/export")
 @signed_in
+@describe_route(_l("Export the opinion register"), expect.PLAN_STAFF_AND_REVIEWERS)
 def export(cycle: str, unit: str, number: int) -> Response:
     """Download all opinions with their answers, as a workbook or CSV file."""
     with reading() as read:
@@ -37,6 +41,7 @@ def export(cycle: str, unit: str, number: int) -> Response:
 
 @blueprint.get(f"{ROUND}/template")
 @signed_in
+@describe_route(_l("Blank list to fill in (Excel)"), expect.PLAN_DRAFTERS)
 def template(cycle: str, unit: str, number: int) -> Response:
     """Download an empty list with drop-down choices for the sector and the channel."""
     with reading() as read:

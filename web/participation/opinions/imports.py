@@ -19,6 +19,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.imports.spreadsheets import describe_row_location
 from web.imports import flow, pages
@@ -125,6 +127,7 @@ class OpinionImporter(TableImporter):
 
 @blueprint.get(f"{ROUND}/import")
 @signed_in
+@describe_route(_l("Import opinions"), expect.DRAFT_EDITORS)
 def bring(cycle: str, unit: str, number: int) -> str:
     """Show the form for uploading a list."""
     return pages.upload_page(_importer(cycle, unit, number))
@@ -132,6 +135,7 @@ def bring(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.post(f"{ROUND}/import/undo")
 @signed_in
+@describe_route(_l("Undo this import"), expect.DRAFT_EDITORS)
 def list_undo(cycle: str, unit: str, number: int) -> Response:
     """Undo an import, whether it was made on a page or on the command line."""
     with reading() as read:
@@ -145,6 +149,7 @@ def list_undo(cycle: str, unit: str, number: int) -> Response:
 @blueprint.post(f"{ROUND}/import")
 @signed_in
 @takes_files
+@describe_route(_l("Preview the list"), expect.DRAFT_EDITORS.checked)
 def list_submit(cycle: str, unit: str, number: int) -> tuple[str, int] | Response:
     """Read an uploaded list."""
     return flow.upload(_importer(cycle, unit, number))
@@ -152,6 +157,7 @@ def list_submit(cycle: str, unit: str, number: int) -> tuple[str, int] | Respons
 
 @blueprint.get(_IMPORT_PATH)
 @signed_in
+@describe_route(_l("Preview the list"), expect.DRAFT_EDITORS.not_found)
 def list_show(cycle: str, unit: str, number: int, sent_id: int) -> str:
     """Show the preview or the result of an import."""
     return pages.import_page(_importer(cycle, unit, number), sent_id)
@@ -159,6 +165,7 @@ def list_show(cycle: str, unit: str, number: int, sent_id: int) -> str:
 
 @blueprint.post(_IMPORT_PATH)
 @signed_in
+@describe_route(_l("Import into the register"), expect.DRAFT_EDITORS.not_found)
 def list_take(cycle: str, unit: str, number: int, sent_id: int) -> Response:
     """Import the new opinions of a list."""
     return flow.apply(_importer(cycle, unit, number), sent_id)

@@ -14,6 +14,7 @@ from typing import Final
 from flask import flash, redirect, request
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
@@ -22,6 +23,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
 from web.core.display.qr_codes import qr_code_svg
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.participation.opinions.blueprint import ROUND, blueprint
@@ -39,6 +42,7 @@ _MAX_RECENT: Final = 5
 
 @blueprint.get(f"{ROUND}/key")
 @signed_in
+@describe_route(_l("Enter opinions"), expect.DRAFT_EDITORS)
 def key(cycle: str, unit: str, number: int) -> str:
     """Show the form for an opinion. In a series, it repeats the channel, day and sector of the user's last entry."""
     with reading() as read:
@@ -53,6 +57,7 @@ def key(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.post(f"{ROUND}/key")
 @signed_in
+@describe_route(_l("Enter opinions"), expect.DRAFT_EDITORS.checked)
 def key_in(cycle: str, unit: str, number: int) -> ResponseReturnValue:
     """Save an opinion, and redirect to the next entry or to the receipt."""
     with reading() as read:
@@ -76,6 +81,7 @@ def key_in(cycle: str, unit: str, number: int) -> ResponseReturnValue:
 
 @blueprint.get(f"{ROUND}/keyed")
 @signed_in
+@describe_route(_l("Entered and imported opinions"), expect.PLAN_DRAFTERS)
 def keyed(cycle: str, unit: str, number: int) -> str:
     """List the opinions that were entered by hand or imported, newest first."""
     with reading() as read:
@@ -89,6 +95,7 @@ def keyed(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.get(f"{ROUND}/keyed/<int:opinion_id>")
 @signed_in
+@describe_route(_l("Correct the entry"), expect.DRAFT_EDITORS)
 def keyed_one(cycle: str, unit: str, number: int, opinion_id: int) -> str:
     """Show the form for correcting an entry."""
     with reading() as read:
@@ -99,6 +106,7 @@ def keyed_one(cycle: str, unit: str, number: int, opinion_id: int) -> str:
 
 @blueprint.post(f"{ROUND}/keyed/<int:opinion_id>")
 @signed_in
+@describe_route(_l("Correct the entry"), expect.DRAFT_EDITORS.checked)
 def correct_keyed(cycle: str, unit: str, number: int, opinion_id: int) -> ResponseReturnValue:
     """Save a correction."""
     with reading() as read:
@@ -121,6 +129,7 @@ def correct_keyed(cycle: str, unit: str, number: int, opinion_id: int) -> Respon
 
 @blueprint.post(f"{ROUND}/slips")
 @signed_in
+@describe_route(_l("Print the receipt"), expect.PLAN_DRAFTERS)
 def give_slips(cycle: str, unit: str, number: int) -> Response:
     """Issue receipts for the selected opinions, and redirect to the page that prints them."""
 
@@ -133,6 +142,7 @@ def give_slips(cycle: str, unit: str, number: int) -> Response:
 
 @blueprint.get(f"{ROUND}/slips")
 @signed_in
+@describe_route(_l("Printable receipts"), expect.PLAN_DRAFTERS)
 def slips(cycle: str, unit: str, number: int) -> str:
     """Show receipts to be printed and cut apart."""
     with reading() as read:

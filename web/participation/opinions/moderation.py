@@ -12,6 +12,7 @@ from typing import Final
 
 from flask import flash, redirect, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, and_, true
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
@@ -19,6 +20,8 @@ from werkzeug.wrappers import Response
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions import labels
 from web.participation.opinions.blueprint import ROUND, blueprint
@@ -54,6 +57,7 @@ _VIEWS: Final = {
 
 @blueprint.get(f"{ROUND}/held")
 @signed_in
+@describe_route(_l("Held for review"), expect.PLAN_STAFF_AND_AUDITORS)
 def held(cycle: str, unit: str, number: int) -> str:
     """Show a page of the moderation queue, with each row's reason for being held and its due date."""
     with reading() as read:
@@ -65,6 +69,7 @@ def held(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.post(f"{ROUND}/held")
 @signed_in
+@describe_route(_l("Review selected"), expect.PLAN_DRAFTERS.checked)
 def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     """Admit or withhold the ticked rows, or all matching opinions, unless they have changed."""
     with reading() as read:

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from flask import flash, redirect, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import load_round_for_editing
@@ -22,6 +25,7 @@ from workflows.participation.opinions.answers.reason_templates import (
 
 @blueprint.get(f"{ROUND}/reasons")
 @signed_in
+@describe_route(_l("Templates for reasons"), expect.PLAN_DRAFTERS)
 def reasons(cycle: str, unit: str, number: int) -> str:
     """List the unit's templates and the built-in ones."""
     with reading() as read:
@@ -32,6 +36,7 @@ def reasons(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.post(f"{ROUND}/reasons")
 @signed_in
+@describe_route(_l("Add or remove a template for reasons"), expect.PLAN_DRAFTERS)
 def change_reasons(cycle: str, unit: str, number: int) -> Response:
     """Add a template, or remove one."""
     with reading() as read:

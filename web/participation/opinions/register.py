@@ -7,12 +7,15 @@ from typing import Final
 
 from flask import flash, redirect, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, func, tuple_
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import reading, transact
 from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.core.text.typed_text import validate_text_length
@@ -40,6 +43,7 @@ _MAX_SEARCH_LENGTH: Final = 100
 
 @blueprint.get(f"{ROUND}/register")
 @signed_in
+@describe_route(_l("Register of opinions"), expect.PLAN_STAFF_AND_REVIEWERS)
 def register(cycle: str, unit: str, number: int) -> str:
     """Show a page of the opinions that match."""
     with reading() as read:
@@ -68,6 +72,7 @@ def register(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.post(f"{ROUND}/register")
 @signed_in
+@describe_route(_l("Sort selected"), expect.DRAFT_EDITORS.checked)
 def put(cycle: str, unit: str, number: int) -> Response:
     """Move the ticked opinions, or all that match, into a group or out of their groups."""
     with reading() as read:
@@ -108,6 +113,7 @@ def put(cycle: str, unit: str, number: int) -> Response:
 
 @blueprint.post(f"{ROUND}/by-object")
 @signed_in
+@describe_route(_l("Make one topic for each part"), expect.DRAFT_EDITORS)
 def by_object(cycle: str, unit: str, number: int) -> Response:
     """Group all unsorted opinions by their subject."""
     with reading() as read:

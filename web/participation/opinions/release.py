@@ -10,12 +10,15 @@ from typing import Final
 
 from flask import flash, redirect, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import and_, select
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, transact
 from web.core.http.request_limits import takes_long_form
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_for_editing
@@ -34,6 +37,7 @@ _VIEWS: Final = {"unread": UNREAD, "shown": Opinion.public_text != "", "hidden":
 
 @blueprint.get(f"{ROUND}/release")
 @signed_in
+@describe_route(_l("Publish texts"), expect.PLAN_DRAFTERS)
 def release(cycle: str, unit: str, number: int) -> str:
     """Show a page of texts, with sensitive parts highlighted and with the proposed public texts."""
     with reading() as read:
@@ -43,6 +47,7 @@ def release(cycle: str, unit: str, number: int) -> str:
 @blueprint.post(f"{ROUND}/release")
 @signed_in
 @takes_long_form
+@describe_route(_l("Publish texts"), expect.PLAN_DRAFTERS)
 def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     """Apply the decisions. Texts that cannot be released are shown again as they were typed."""
     with reading() as read:

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 from flask import flash, make_response, redirect
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug import Response
 
 from web.core.composition import reading, transact
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions import effect_texts
 from web.participation.opinions.blueprint import ROUND, blueprint
@@ -28,6 +31,7 @@ blueprint.add_app_template_global(lambda: effect_texts, "report_words")
 
 @blueprint.get(f"{ROUND}/report")
 @signed_in
+@describe_route(_l("Round report"), expect.PLAN_STAFF_AND_REVIEWERS)
 def report(cycle: str, unit: str, number: int) -> str:
     """Show the answers as the public sees them, with a warning on each that may contain personal data."""
     with reading() as read:
@@ -55,6 +59,7 @@ def report(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.get(f"{ROUND}/{REPORT_FILE_RULE}")
 @signed_in
+@describe_route(_l("Export a round's report"), expect.PLAN_STAFF_AND_REVIEWERS)
 def report_file(cycle: str, unit: str, number: int, suffix: str) -> Response:
     """Download the table as a file, or show a waiting page while the file is being generated."""
     with reading() as read:
@@ -66,6 +71,7 @@ def report_file(cycle: str, unit: str, number: int, suffix: str) -> Response:
 
 @blueprint.post(f"{ROUND}/report")
 @signed_in
+@describe_route(_l("Publish this ended round"), expect.PLAN_DRAFTERS.checked)
 def publish(cycle: str, unit: str, number: int) -> Response:
     """Publish a round that ended without being published."""
     with reading() as read:

@@ -7,11 +7,14 @@ groups.
 from __future__ import annotations
 
 from flask import render_template, url_for
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import func, select
 
 from web.core.composition import directory, reading
 from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.participation.opinions.blueprint import ROUND, blueprint
@@ -27,6 +30,7 @@ from workflows.plans.models import Consultation, CycleUnit, Document, OpinionGro
 
 @blueprint.get("/opinions")
 @signed_in
+@describe_route(_l("Consultation rounds"), expect.ANY_USER)
 def index() -> str:
     """List the rounds that the user may open, with those in progress first."""
     actor = current_user.actor
@@ -59,6 +63,7 @@ def index() -> str:
 
 @blueprint.get(ROUND)
 @signed_in
+@describe_route(_l("What is left to do with the opinions of a round"), expect.PLAN_STAFF_AND_REVIEWERS)
 def desk(cycle: str, unit: str, number: int) -> str:
     """Show what is left to do in a round, above its topics."""
     with reading() as read:

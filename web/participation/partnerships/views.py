@@ -20,6 +20,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading, current_access, directory, present_user, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, CursorPage, cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.core.stored_files import damaged_file_response, open_stored, send_bytes
@@ -43,6 +45,7 @@ _UNIT_PATH: Final = "/participation/<unit>/partnerships"
 _PARTNERSHIP_PATH: Final = "/partnerships/<int:partnership_id>"
 
 blueprint = Blueprint("partnerships", __name__)
+set_access_heading(blueprint, "participation")
 blueprint.add_app_template_global(lambda: labels, "partnership_words")
 blueprint.add_app_template_global(queries.may_deliver, "may_deliver")
 add_tab("partnerships.index", _l("Partnerships"), 50)
@@ -50,6 +53,7 @@ add_tab("partnerships.index", _l("Partnerships"), 50)
 
 @blueprint.get(_UNIT_PATH)
 @signed_in
+@describe_route(_l("Partnerships"), expect.UNIT_READERS)
 def index(unit: str) -> str:
     """List a unit's agreements, with the totals of the signed ones."""
     frame = unit_frame(unit)
@@ -75,6 +79,7 @@ def index(unit: str) -> str:
 
 @blueprint.get(f"{_UNIT_PATH}/commitments")
 @signed_in
+@describe_route(_l("Partners' commitments"), expect.UNIT_READERS)
 def commitments(unit: str) -> str:
     """List the commitments behind a total: all, the late ones, or those of a fiscal year or a project."""
     frame = unit_frame(unit)
@@ -96,6 +101,7 @@ def commitments(unit: str) -> str:
 @blueprint.route(f"{_UNIT_PATH}/new", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(_l("Record a signed agreement"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def new(unit: str) -> ResponseReturnValue:
     """Record a signed agreement or, with `propose`, propose a new one."""
     _require_planner(unit)
@@ -125,6 +131,7 @@ def new(unit: str) -> ResponseReturnValue:
 
 @blueprint.get(_PARTNERSHIP_PATH)
 @signed_in
+@describe_route(_l("Partnerships"), expect.UNIT_READERS)
 def show(partnership_id: int) -> str:
     """Show an agreement with its commitments, deliveries and history."""
     with reading() as read:
@@ -163,6 +170,7 @@ def _delivering_position(read: Reading, partnership: Partnership) -> Capacity | 
 @blueprint.route(f"{_PARTNERSHIP_PATH}/edit", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(_l("Edit the agreement"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def edit(partnership_id: int) -> ResponseReturnValue:
     """Correct a signed agreement, or propose changed terms again."""
     with reading() as read:
@@ -183,6 +191,7 @@ def edit(partnership_id: int) -> ResponseReturnValue:
 @blueprint.route(f"{_PARTNERSHIP_PATH}/signature", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(_l("Record the signatures"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def sign(partnership_id: int) -> ResponseReturnValue:
     """Record the signature of an approved agreement."""
     with reading() as read:
@@ -199,6 +208,7 @@ def sign(partnership_id: int) -> ResponseReturnValue:
 @blueprint.route(f"{_PARTNERSHIP_PATH}/commitments/<int:commitment_id>", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(_l("Record a delivery"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def deliver(partnership_id: int, commitment_id: int) -> ResponseReturnValue:
     """Record a delivery with its proof."""
     with reading() as read:
@@ -216,6 +226,7 @@ def deliver(partnership_id: int, commitment_id: int) -> ResponseReturnValue:
 
 @blueprint.post(f"{_PARTNERSHIP_PATH}/deliveries/<int:entry_id>/withdraw")
 @signed_in
+@describe_route(_l("Withdraw this delivery"), expect.UNIT_PLANNERS.checked)
 def withdraw_delivery(partnership_id: int, entry_id: int) -> ResponseReturnValue:
     """Withdraw a delivery that was recorded wrongly."""
     transact(lambda uow: deliveries.withdraw_delivery(uow, partnership_id, entry_id, request.form.get("reason", "")))
@@ -224,6 +235,7 @@ def withdraw_delivery(partnership_id: int, entry_id: int) -> ResponseReturnValue
 
 @blueprint.post(f"{_PARTNERSHIP_PATH}/<any(close, reopen, withdraw):transition>")
 @signed_in
+@describe_route(_l("Close the partnership"), expect.UNIT_PLANNERS.checked)
 def change_state(partnership_id: int, transition: str) -> ResponseReturnValue:
     """Close an agreement with its result, or reopen or withdraw it with a reason."""
     command = {"close": commands.close, "reopen": commands.reopen, "withdraw": commands.withdraw}[transition]
@@ -233,6 +245,7 @@ def change_state(partnership_id: int, transition: str) -> ResponseReturnValue:
 
 @blueprint.get(f"{_PARTNERSHIP_PATH}/files/<int:proof_id>")
 @signed_in
+@describe_route(_l("Scan or photograph"), expect.UNIT_READERS)
 def download(partnership_id: int, proof_id: int) -> ResponseReturnValue:
     """Send the signed agreement or a proof."""
     with reading() as read:
@@ -246,6 +259,7 @@ def download(partnership_id: int, proof_id: int) -> ResponseReturnValue:
 
 @blueprint.route(f"{_UNIT_PATH}/offers", methods=["GET", "POST"])
 @signed_in
+@describe_route(_l("Offers of support"), expect.UNIT_PLANNERS)
 def offer_list(unit: str) -> ResponseReturnValue:
     """List the offers from the public site, and decline the held ones together."""
     _require_planner(unit)

@@ -9,9 +9,12 @@ from __future__ import annotations
 from flask import Blueprint, abort, flash, redirect, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, unit_of_work
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.stakeholders.forms import EditOrganisationForm, MergeForm, NewOrganisationForm, QuotasForm
 from web.participation.stakeholders.layout import writable_frame
@@ -31,30 +34,35 @@ def add_routes(blueprint: Blueprint) -> None:
 
 
 @signed_in
+@describe_route(_l("Add an organisation"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def new(unit: str) -> ResponseReturnValue:
     """Show the form for a new organisation."""
     return _new_entry(unit)
 
 
 @signed_in
+@describe_route(_l("Add an organisation"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def create(unit: str) -> ResponseReturnValue:
     """Add an organisation."""
     return _new_entry(unit)
 
 
 @signed_in
+@describe_route(_l("Correct the details"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def edit(unit: str, office: str) -> ResponseReturnValue:
     """Show an entry for editing."""
     return _edit_entry(unit, office)
 
 
 @signed_in
+@describe_route(_l("Correct the details"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def save(unit: str, office: str) -> ResponseReturnValue:
     """Change an entry."""
     return _edit_entry(unit, office)
 
 
 @signed_in
+@describe_route(_l("Remove from the register"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def remove(unit: str, office: str) -> Response:
     """Remove an organisation from the register."""
     with unit_of_work() as uow:
@@ -63,6 +71,7 @@ def remove(unit: str, office: str) -> Response:
 
 
 @signed_in
+@describe_route(_l("Merge duplicates"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def merge(unit: str) -> ResponseReturnValue:
     """Merge a duplicate into another entry."""
     frame = writable_frame(unit)
@@ -76,12 +85,14 @@ def merge(unit: str) -> ResponseReturnValue:
 
 
 @signed_in
+@describe_route(_l("Quotas"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def quotas(unit: str) -> ResponseReturnValue:
     """Show the quotas."""
     return _edit_quotas(unit)
 
 
 @signed_in
+@describe_route(_l("Quotas"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def save_quotas(unit: str) -> ResponseReturnValue:
     """Store the quotas."""
     return _edit_quotas(unit)

@@ -15,6 +15,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading, current_access
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.imports.causes import notices
 from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
@@ -135,6 +137,7 @@ def add_routes(blueprint: Blueprint) -> None:
 
 
 @signed_in
+@describe_route(_l("Import a stakeholder list"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def upload(unit: str) -> str:
     """Show the form for uploading a list."""
     return pages.upload_page(StakeholderImporter(writable_frame(unit).unit))
@@ -142,12 +145,14 @@ def upload(unit: str) -> str:
 
 @signed_in
 @takes_files
+@describe_route(_l("Preview file"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def read_file(unit: str) -> Response | tuple[str, int]:
     """Read an uploaded list."""
     return flow.upload(StakeholderImporter(writable_frame(unit).unit))
 
 
 @signed_in
+@describe_route(_l("Import a stakeholder list"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def apply(unit: str, import_id: int) -> Response | tuple[str, int]:
     """Import a previewed list."""
     return flow.apply(StakeholderImporter(writable_frame(unit).unit), import_id)

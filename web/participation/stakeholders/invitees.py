@@ -11,11 +11,14 @@ from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import Task, TaskFilter
 from web.core.composition import Reading, composition, current_access, present_user, reading, unit_of_work
 from web.core.http.request_limits import takes_long_form
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
@@ -52,6 +55,7 @@ def install_panels(panels: Panels) -> None:
 
 
 @signed_in
+@describe_route(_l("Who is missing"), expect.UNIT_READERS)
 def invitees(unit: str, consultation_id: int) -> str:
     """Compare the invitees with the register. The person who plans the meeting can also choose them."""
     frame = unit_frame(unit)
@@ -77,6 +81,7 @@ def invitees(unit: str, consultation_id: int) -> str:
 
 @signed_in
 @takes_long_form
+@describe_route(_l("Choose from the register"), expect.UNIT_PLANNERS_AND_SECRETARY.conflict)
 def choose(unit: str, consultation_id: int) -> Response:
     """Put the ticked organisations into the task's draft. Invitees from outside the register stay."""
     writable_frame(unit)

@@ -12,13 +12,15 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import fold
+from web.budget.ledger.reader_roles import READERS
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.participation.stakeholders import editing, imports, invitees, labels
-from web.participation.stakeholders.access import READERS
 from web.participation.stakeholders.layout import add_tab, unit_frame
 from workflows.core.spreadsheets import ExportSheet
 from workflows.organization.roles import split_group
@@ -28,6 +30,7 @@ from workflows.participation.stakeholders.queries import Stakeholder, list_stake
 from workflows.participation.stakeholders.register import CONTACT_FIELDS
 
 blueprint: Final = Blueprint("stakeholders", __name__, url_prefix="/participation")
+set_access_heading(blueprint, "participation")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(stakeholder_words=labels))
 editing.add_routes(blueprint)
 imports.add_routes(blueprint)
@@ -37,6 +40,7 @@ add_tab("stakeholders.register", _l("Stakeholders"), 10)
 
 @blueprint.get("")
 @requires_role(*READERS)
+@describe_route(_l("Participation"), expect.STAFF)
 def index() -> Response | str:
     """Open the user's own unit, or list the units that they may read."""
     access = current_access(ParticipationAccess)
@@ -49,6 +53,7 @@ def index() -> Response | str:
 
 @blueprint.get("/<unit>/stakeholders")
 @signed_in
+@describe_route(_l("Stakeholders"), expect.UNIT_READERS)
 def register(unit: str) -> str:
     """List the register, filtered by name, sector, kind and district."""
     frame = unit_frame(unit)
@@ -72,6 +77,7 @@ def register(unit: str) -> str:
 
 @blueprint.get("/<unit>/stakeholders.<form>")
 @signed_in
+@describe_route(_l("Stakeholders"), expect.UNIT_READERS)
 def export(unit: str, form: str) -> Response:
     """Send the filtered register in a layout that the import reads."""
     frame = unit_frame(unit)

@@ -9,6 +9,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, composition, current_access
+from web.core.permissions.access_expectations import set_access_heading
 from web.participation.stakeholders.layout import UnitFrame, add_tab, unit_frame, writable_frame
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.participation.surveys.errors import SurveyNotFound
@@ -19,6 +20,7 @@ UNIT_SURVEYS_PATH: Final = "/participation/<unit>/surveys"
 SURVEY_PATH: Final = "/surveys/<int:survey_id>"
 
 blueprint = Blueprint("surveys", __name__)
+set_access_heading(blueprint, "participation")
 add_tab("surveys.index", _l("Surveys"), 30)
 
 

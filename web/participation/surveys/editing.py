@@ -5,10 +5,13 @@ from __future__ import annotations
 from flask import flash, redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.surveys import labels
 from web.participation.surveys.blueprint import SURVEY_PATH, blueprint, load_survey, redirect_to_survey
@@ -18,6 +21,7 @@ from workflows.participation.surveys import commands
 
 @blueprint.get(f"{SURVEY_PATH}/questions")
 @signed_in
+@describe_route(_l("Edit the questionnaire"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def questions(survey_id: int) -> ResponseReturnValue:
     """List the questions, with the survey's settings."""
     with reading() as read:
@@ -26,6 +30,7 @@ def questions(survey_id: int) -> ResponseReturnValue:
 
 @blueprint.post(f"{SURVEY_PATH}/questions")
 @signed_in
+@describe_route(_l("Edit the questionnaire"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def save_settings(survey_id: int) -> ResponseReturnValue:
     """Save the title, the introduction and the minimum size of a group whose results are shown."""
     with reading() as read:
@@ -40,6 +45,7 @@ def save_settings(survey_id: int) -> ResponseReturnValue:
 
 @blueprint.get(f"{SURVEY_PATH}/questions/<int:key>")
 @signed_in
+@describe_route(_l("Edit the questionnaire"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def question(survey_id: int, key: int) -> ResponseReturnValue:
     """Show the form for a question. Key 0 is a new one."""
     with reading() as read:
@@ -49,6 +55,7 @@ def question(survey_id: int, key: int) -> ResponseReturnValue:
 
 @blueprint.post(f"{SURVEY_PATH}/questions/<int:key>")
 @signed_in
+@describe_route(_l("Edit the questionnaire"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def save_question(survey_id: int, key: int) -> ResponseReturnValue:
     """Save or remove a question."""
     with reading() as read:
@@ -78,6 +85,7 @@ def save_question(survey_id: int, key: int) -> ResponseReturnValue:
 
 @blueprint.post(f"{SURVEY_PATH}/delete")
 @signed_in
+@describe_route(_l("Delete the survey"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def delete(survey_id: int) -> Response:
     """Delete a survey that has no replies."""
     with reading() as read:

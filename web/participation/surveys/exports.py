@@ -7,10 +7,13 @@ from collections.abc import Iterator
 from flask import url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading
 from web.core.http.downloads import download, download_sheet
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.runtime.cpu_slots import heavy_computation
 from web.core.text.formatting import long_date
@@ -37,6 +40,7 @@ def describe_last_day(survey: Survey) -> str:
 
 @blueprint.get(f"{SURVEY_PATH}/poster.pdf")
 @signed_in
+@describe_route(_l("Poster with QR code (PDF)"), expect.UNIT_READERS)
 def poster(survey_id: int) -> Response:
     """Send a poster with the QR code of the public form."""
     with reading() as read, force_locale("th"):
@@ -51,6 +55,7 @@ def poster(survey_id: int) -> Response:
 
 @blueprint.get(f"{SURVEY_PATH}/form.pdf")
 @signed_in
+@describe_route(_l("Paper questionnaire (PDF)"), expect.UNIT_READERS)
 def paper_form(survey_id: int) -> Response:
     """Send the questionnaire for printing."""
     with reading() as read, force_locale("th"), heavy_computation():
@@ -61,6 +66,7 @@ def paper_form(survey_id: int) -> Response:
 
 @blueprint.get(f"{SURVEY_PATH}/form.xlsx")
 @signed_in
+@describe_route(_l("Sheet for typing paper replies (Excel)"), expect.UNIT_READERS)
 def typing_sheet(survey_id: int) -> Response:
     """Send an empty table with a column for each question of the paper form."""
     with reading() as read, force_locale("th"):
@@ -71,6 +77,7 @@ def typing_sheet(survey_id: int) -> Response:
 
 @blueprint.get(f"{SURVEY_PATH}/results.xlsx")
 @signed_in
+@describe_route(_l("Results (Excel)"), expect.UNIT_READERS)
 def export(survey_id: int) -> Response:
     """Send what the result pages show, with open and invited replies on separate sheets."""
     headings = [

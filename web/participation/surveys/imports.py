@@ -15,6 +15,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.imports import flow, pages
 from web.imports.importer import Importer, ImportPage
@@ -96,6 +98,7 @@ class ReplyImporter(Importer):
 
 @blueprint.get(f"{UNIT_SURVEYS_PATH}/import")
 @signed_in
+@describe_route(_l("Import survey replies"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def upload(unit: str) -> str:
     """Show the form for uploading a file of replies."""
     return pages.upload_page(ReplyImporter(unit))
@@ -104,6 +107,7 @@ def upload(unit: str) -> str:
 @blueprint.post(f"{UNIT_SURVEYS_PATH}/import")
 @signed_in
 @takes_files
+@describe_route(_l("Import survey replies"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def read_upload(unit: str) -> Response | tuple[str, int]:
     """Read an uploaded file."""
     return flow.upload(ReplyImporter(unit))
@@ -111,6 +115,7 @@ def read_upload(unit: str) -> Response | tuple[str, int]:
 
 @blueprint.post(f"{UNIT_SURVEYS_PATH}/import/<int:import_id>")
 @signed_in
+@describe_route(_l("Import survey replies"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def apply(unit: str, import_id: int) -> Response:
     """Import the new replies, or only update the preview."""
     return flow.apply(ReplyImporter(unit), import_id)

@@ -8,12 +8,15 @@ from typing import Final
 from flask import flash, render_template, request, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from web.core.composition import composition, reading, transact
 from web.core.http.downloads import download, download_sheet
 from web.core.pagination import int_cursor, offset_page, page_number
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.runtime.cpu_slots import heavy_computation
 from web.participation.surveys.blueprint import SURVEY_PATH, blueprint, load_survey, printed_url, redirect_to_survey
@@ -31,6 +34,7 @@ _PAGE_SIZE: Final = 100
 
 @blueprint.get(f"{SURVEY_PATH}/invitees")
 @signed_in
+@describe_route(_l("Invite stakeholders"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def invitees(survey_id: int) -> str:
     """List the invitees, and offer the sectors that have further stakeholders."""
     with reading() as read:
@@ -56,6 +60,7 @@ def invitees(survey_id: int) -> str:
 
 @blueprint.post(f"{SURVEY_PATH}/invitees")
 @signed_in
+@describe_route(_l("Create personal links"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def change_invitees(survey_id: int) -> Response:
     """Invite sectors, or revoke or replace one link."""
     form = request.form
@@ -70,6 +75,7 @@ def change_invitees(survey_id: int) -> Response:
 
 @blueprint.get(f"{SURVEY_PATH}/links.xlsx")
 @signed_in
+@describe_route(_l("All links (Excel)"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def links(survey_id: int) -> Response:
     """Send all working links as a table for a mail merge."""
     with reading() as read:
@@ -89,6 +95,7 @@ def links(survey_id: int) -> Response:
 
 @blueprint.get(f"{SURVEY_PATH}/slips.pdf")
 @signed_in
+@describe_route(_l("QR slips for this page (PDF)"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def slips(survey_id: int) -> Response:
     """Send the working links of one page as slips with QR codes."""
     with reading() as read, force_locale("th"), heavy_computation():

@@ -8,11 +8,14 @@ from __future__ import annotations
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, transact
 from web.core.pagination import int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.typed_text import validate_text_length
 from web.participation.stakeholders.layout import unit_frame
@@ -38,6 +41,7 @@ from workflows.plans.content.editing.agency_needs import need_uids
 
 @blueprint.get(UNIT_SURVEYS_PATH)
 @signed_in
+@describe_route(_l("Surveys"), expect.UNIT_READERS)
 def index(unit: str) -> str:
     """List a unit's surveys."""
     frame = unit_frame(unit)
@@ -52,6 +56,7 @@ def index(unit: str) -> str:
 
 @blueprint.post(UNIT_SURVEYS_PATH)
 @signed_in
+@describe_route(_l("Create a survey"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def create(unit: str) -> Response:
     """Create a survey with the default questions."""
     return redirect_to_survey("show", transact(lambda uow: commands.create_survey(uow, unit).id))
@@ -59,6 +64,7 @@ def create(unit: str) -> Response:
 
 @blueprint.get(SURVEY_PATH)
 @signed_in
+@describe_route(_l("Survey results"), expect.UNIT_READERS)
 def show(survey_id: int) -> str:
     """Show a survey's status and overall results."""
     with reading() as read:
@@ -67,6 +73,7 @@ def show(survey_id: int) -> str:
 
 @blueprint.post(f"{SURVEY_PATH}/period")
 @signed_in
+@describe_route(_l("Open the survey"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
 def set_period(survey_id: int) -> Response | tuple[str, int]:
     """Open a survey, change its last day, or close it. Closing works even if a colleague has changed that day."""
     with reading() as read:
@@ -81,6 +88,7 @@ def set_period(survey_id: int) -> Response | tuple[str, int]:
 
 @blueprint.post(f"{SURVEY_PATH}/held")
 @signed_in
+@describe_route(_l("Count these replies"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def review(survey_id: int) -> Response:
     """Accept or delete a batch of held replies."""
     form = request.form
@@ -93,6 +101,7 @@ def review(survey_id: int) -> Response:
 
 @blueprint.get(f"{SURVEY_PATH}/results/<int:key>")
 @signed_in
+@describe_route(_l("Survey results"), expect.UNIT_READERS)
 def result(survey_id: int, key: int) -> str:
     """Show one question's results by district and sector, and its written answers."""
     invited = request.args.get("invited") == "1"
@@ -129,6 +138,7 @@ def result(survey_id: int, key: int) -> str:
 
 @blueprint.post(f"{SURVEY_PATH}/results/<int:key>")
 @signed_in
+@describe_route(_l("Add to the plan as a need"), expect.UNIT_PLANNERS)
 def make_need(survey_id: int, key: int) -> Response:
     """Add a result to the plan as a need and open it there. After a written answer, return to the other answers."""
     form = request.form

@@ -11,6 +11,7 @@ from typing import Any
 
 from flask import Blueprint, flash, make_response, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from flask_login import current_user
 from werkzeug.utils import redirect
@@ -20,6 +21,8 @@ from engine import NotAuthorized, StateConflict, Task, TaskNotActive, UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.http.uploads import UploadOptions, describe_file_refusal, receiving, sent_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.task_panels.slots import Contribution
@@ -66,6 +69,7 @@ def agency_files_panel(read: Reading, task: Task) -> Contribution | None:
 @returns.post("/data/<task_id>/attach")
 @signed_in
 @takes_files
+@describe_route(_l("Attach files to your task"), expect.TASK_VIEWERS.conflict, heading="tasks")
 def attach(task_id: str) -> AnyResponse:
     """Attach files to an agency's data. Either all files are stored or none."""
     with reading() as read:
@@ -100,6 +104,7 @@ def attach(task_id: str) -> AnyResponse:
 
 @returns.post("/data/<task_id>/detach")
 @signed_in
+@describe_route(_l("Remove a file from your task"), expect.TASK_VIEWERS.conflict, heading="tasks")
 def detach(task_id: str) -> AnyResponse:
     """Remove a file from an agency's data."""
 
@@ -115,6 +120,9 @@ def detach(task_id: str) -> AnyResponse:
 
 @returns.get("/<cycle>/<unit>/data/<int:file_id>")
 @signed_in
+@describe_route(
+    _l("A file that an office sent with its data"), expect.OFFICE_FILE_READERS, trace=_l("File access is logged.")
+)
 def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Send a file that came with an agency's data."""
     with reading() as read:

@@ -15,6 +15,7 @@ from typing import BinaryIO
 import structlog
 from flask import Blueprint, flash, make_response, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from flask_login import current_user
 from werkzeug.utils import redirect
@@ -35,6 +36,8 @@ from web.core.http.uploads import (
     receiving,
     sent_files,
 )
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.core.text.translated_names import translated
@@ -69,6 +72,7 @@ files.add_app_template_global(accepted_endings)
 @files.post("/<cycle>/<unit>/files")
 @signed_in
 @takes_files
+@describe_route(_l("Attach a file to a plan"), expect.DRAFT_UPLOADERS)
 def upload(cycle: str, unit: str) -> AnyResponse:
     """Attach files to a plan's draft, or to the plan as a whole. Either all are stored or none."""
     key = plan_key(cycle, unit)
@@ -142,6 +146,7 @@ def upload(cycle: str, unit: str) -> AnyResponse:
 
 @files.post("/<cycle>/<unit>/editions")
 @signed_in
+@describe_route(_l("Start an edition as a copy of the last one"), expect.PLAN_DRAFTERS)
 def begin(cycle: str, unit: str) -> AnyResponse:
     """Begin the next edition as a copy of the last one."""
     key = plan_key(cycle, unit)
@@ -161,6 +166,7 @@ def begin(cycle: str, unit: str) -> AnyResponse:
 
 @files.get("/<cycle>/<unit>/files/<int:file_id>")
 @signed_in
+@describe_route(_l("A file of a plan"), expect.EDITION_READERS, trace=_l("File access is logged."))
 def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Log the access and send a file. Only a PDF can be shown inline, and other files are downloaded."""
     with reading() as read:
@@ -201,6 +207,7 @@ def serve_verified_bytes(file: PlanFile | ReturnFile, stream: BinaryIO, size: in
 
 @files.post("/<cycle>/<unit>/files/<int:file_id>/remove")
 @signed_in
+@describe_route(_l("Remove a file from a draft"), expect.PLAN_FILE_EDITORS)
 def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Remove a file from a draft."""
     key = plan_key(cycle, unit)

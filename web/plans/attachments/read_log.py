@@ -5,11 +5,14 @@ from __future__ import annotations
 from typing import Final
 
 from flask import Blueprint, render_template
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from engine import NotAuthorized
 from web.core.composition import directory, reading
 from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.plan_page.page import may_see_readers, visible_document
 from workflows.plans.access.read_log import editions_containing_files, list_file_reads
@@ -21,6 +24,7 @@ READINGS_PER_PAGE: Final = 50
 
 @readers.get("/<cycle>/<unit>/files/readers")
 @signed_in
+@describe_route(_l("Who has read the files of a plan"), expect.FILE_LOG_READERS)
 def index(cycle: str, unit: str) -> str:
     """List who read which file when, and in which position (capacity)."""
     before = int_cursor("before")

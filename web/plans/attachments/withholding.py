@@ -9,12 +9,15 @@ from typing import Final
 
 from flask import Blueprint, flash, make_response, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import reading, transact
 from web.core.http.uploads import UploadProblem
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.core.text.typed_text import validate_text_length
@@ -29,6 +32,7 @@ MAX_REASON_LENGTH: Final = 1000
 
 @withholding.post("/<cycle>/<unit>/files/<int:file_id>/partners")
 @signed_in
+@describe_route(_l("Withhold a file from partners, or share it again"), expect.PLAN_FILE_EDITORS)
 def change(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Withhold a file from partners, or let them read it again."""
     key = plan_key(cycle, unit)

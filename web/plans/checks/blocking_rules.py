@@ -18,6 +18,8 @@ from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import register_value_kind, submit_change
 from web.core.forms.repair_fields import reason_problem
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.text.plan_content import GAPS
 from web.plans.checks.blueprint import blueprint
@@ -47,6 +49,7 @@ register_value_kind("findings_demand", lambda _read, code: DEMANDS[Demand(code)]
 
 @blueprint.get("/finding-rules")
 @requires_admin_or_auditor
+@describe_route(_l("Findings that block a step"), expect.ADMINS_AND_AUDITORS, heading="administration")
 def rules() -> str:
     """Show which findings block one step."""
     return _page({})
@@ -54,6 +57,7 @@ def rules() -> str:
 
 @blueprint.post("/finding-rules")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Change which findings block a step"), expect.ADMINS, heading="administration")
 def save_rules() -> Response | tuple[str, int]:
     """Change which findings block a step, or every submission step. Only changed choices are saved."""
     step = _step(request.values)

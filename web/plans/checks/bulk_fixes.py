@@ -21,6 +21,8 @@ from werkzeug.wrappers import Response
 from web.core.composition import reading, transact
 from web.core.forms.confirm_questions import GO_BACK, amount_question, require_confirmation
 from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.core.text.finding_kinds import cause_title
@@ -76,6 +78,7 @@ _MAX_OPTIONS: Final = 5_000
 
 @blueprint.get("/plans/<cycle>/<unit>/findings/fix")
 @signed_in
+@describe_route(_l("Fix all findings of one cause"), expect.PLAN_STAFF)
 def fix_form(cycle: str, unit: str) -> str:
     """Show the table for the cause in the query string."""
     return _page(cycle, unit, {})
@@ -83,6 +86,7 @@ def fix_form(cycle: str, unit: str) -> str:
 
 @blueprint.post("/plans/<cycle>/<unit>/findings/fix")
 @signed_in
+@describe_route(_l("Fix all findings of one cause"), expect.DRAFT_EDITORS.checked)
 def fix_cause(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Save the whole table, or nothing. A row's own value takes precedence over the shared one."""
     with reading() as read:

@@ -10,10 +10,13 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from flask import make_response, render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.display.skipped_tasks import skipped_decision_label
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import mask_for_partner
 from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import KINDS
@@ -91,6 +94,7 @@ def shortfalls_of(read: Reading, document: Document, number: int, deciding: Deci
 
 @blueprint.get("/plans/<cycle>/<unit>/files/<int:file_id>/content/summary")
 @signed_in
+@describe_route(_l("View an edition summary"), expect.EDITION_READERS, trace=_l("File access is logged."))
 def summary(cycle: str, unit: str, file_id: int) -> Response:
     """Show an edition on one page, to whoever may download its content."""
     with reading() as read:

@@ -12,9 +12,12 @@ from dataclasses import dataclass
 
 from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.plans.checks.alignment_form import AlignmentForm
@@ -44,6 +47,7 @@ class Chain:
 
 @blueprint.get("/plans/<cycle>/<unit>/findings/above")
 @signed_in
+@describe_route(_l("Links to regional and national levels"), expect.PLAN_STAFF)
 def above(cycle: str, unit: str) -> tuple[str, int]:
     """Show all chains or, with `uid`, one object's chain and the goals that it can be linked to."""
     return _page(cycle, unit)
@@ -83,6 +87,7 @@ def _page(cycle: str, unit: str, rejected_form: AlignmentForm | None = None) -> 
 
 @blueprint.post("/plans/<cycle>/<unit>/findings/above")
 @signed_in
+@describe_route(_l("Link a part of a plan to a regional or national target"), expect.DRAFT_EDITORS.checked)
 def align(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Link an object to goals, or remove a link."""
     with reading() as read:

@@ -8,10 +8,13 @@ from __future__ import annotations
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import field_title
 from web.plans.checks.blueprint import blueprint
@@ -25,6 +28,7 @@ from workflows.plans.content.objects.unmatched_names import best_guess, count_wi
 
 @blueprint.get("/plans/<cycle>/<unit>/names")
 @signed_in
+@describe_route(_l("Match typed names"), expect.PLAN_STAFF)
 def names(cycle: str, unit: str) -> str:
     """List each unmatched name once, with its possible matches."""
     with reading() as read:
@@ -67,6 +71,7 @@ def names(cycle: str, unit: str) -> str:
 
 @blueprint.post("/plans/<cycle>/<unit>/names")
 @signed_in
+@describe_route(_l("Match typed names"), expect.DRAFT_EDITORS)
 def match_names(cycle: str, unit: str) -> Response | str:
     """Match each name to the chosen object, or create a new object for it."""
     with reading() as read:

@@ -14,12 +14,15 @@ from typing import Any, Final
 
 from flask import flash, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, Task, UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.task_forms.values import clean_text
@@ -79,6 +82,12 @@ def pinning_body(task: Task) -> str:
 
 @blueprint.get("/pins/<task_id>")
 @signed_in
+@describe_route(
+    _l("The parts of a plan, for whoever reviews it"),
+    expect.TASK_VIEWERS.conflict,
+    trace=_l("File access is logged."),
+    heading="tasks",
+)
 def pins(task_id: str) -> Response:
     """Show the objects with their findings and pinned remarks."""
     return _page(task_id)
@@ -86,6 +95,7 @@ def pins(task_id: str) -> Response:
 
 @blueprint.post("/pins/<task_id>")
 @signed_in
+@describe_route(_l("Pin a remark to a part of a plan"), expect.TASK_VIEWERS.conflict, heading="tasks")
 def pin(task_id: str) -> Response:
     """Pin a remark to an object, or remove one."""
     uid = request.form.get("uid", "")

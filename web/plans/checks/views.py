@@ -12,12 +12,15 @@ from dataclasses import dataclass
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
 from web.core.forms.repair_fields import reason_problem
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.core.text.finding_kinds import FindingGroup
@@ -76,6 +79,7 @@ def _fix_of(group: FindingGroup[FindingView], tables: FixTableBuilder, names: Ma
 
 @blueprint.get("/plans/<cycle>/<unit>/findings")
 @signed_in
+@describe_route(_l("The findings of a working copy"), expect.PLAN_STAFF)
 def index(cycle: str, unit: str) -> str | Response:
     """List the findings. With `to`, redirect to that object, for pages that know only its uid."""
     if uid := request.args.get("to"):
@@ -86,6 +90,7 @@ def index(cycle: str, unit: str) -> str | Response:
 
 @blueprint.post("/plans/<cycle>/<unit>/findings")
 @signed_in
+@describe_route(_l("Dismiss a finding or review possible duplicates"), expect.DRAFT_EDITORS.checked)
 def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Dismiss a finding, record whether two projects are duplicates, or undo either."""
     with reading() as read:

@@ -7,11 +7,14 @@ from dataclasses import dataclass
 
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, transact
 from web.core.forms.people_picker import heads_country
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm
 from web.core.text.translated_names import translated
@@ -39,6 +42,7 @@ class Joinable:
 
 @blueprint.get("/<code>/units")
 @signed_in
+@describe_route(_l("The form for adding units to a cycle"), expect.CYCLE_MANAGERS)
 def ask_joining(code: str) -> str:
     """Show the form for choosing the units that join a cycle, and their due dates."""
     with reading() as read:
@@ -49,6 +53,7 @@ def ask_joining(code: str) -> str:
 
 @blueprint.post("/<code>/units")
 @signed_in
+@describe_route(_l("Add units to the cycle"), expect.CYCLE_MANAGERS.checked)
 def join(code: str) -> str | tuple[str, int] | Response:
     """Preview the effects of adding the chosen units, or add them if exactly these were previewed."""
     form_data = request.form.to_dict(flat=False)

@@ -10,9 +10,12 @@ from collections.abc import Iterable
 from typing import Final
 
 from flask import render_template, request
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
 from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import mask_for_partner_by_key
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
@@ -31,6 +34,7 @@ DECISIONS_PER_PAGE: Final = 100
 
 @blueprint.get("/<code>/decisions")
 @signed_in
+@describe_route(_l("What was decided in a cycle"), expect.CYCLE_VIEWERS)
 def decisions(code: str) -> str:
     """List the valid decisions of all bodies or of one, most recently recorded first."""
     body_code = request.args.get("body", "")

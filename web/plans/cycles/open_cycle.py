@@ -11,6 +11,7 @@ from dataclasses import dataclass
 
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from flask_login import current_user
 from sqlalchemy import select
@@ -21,6 +22,8 @@ from engine import TaskFilter, UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.forms.page_forms import add_error
 from web.core.forms.people_picker import heads_country
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm
@@ -69,6 +72,7 @@ class CycleDefaults:
 
 @blueprint.get("/new")
 @signed_in
+@describe_route(_l("The form for opening a cycle"), expect.CYCLE_OPENERS)
 def new() -> str:
     """Show the form for a new cycle, with defaults from the last one."""
     with reading() as read:
@@ -81,6 +85,7 @@ def new() -> str:
 
 @blueprint.post("/new")
 @signed_in
+@describe_route(_l("Open a cycle"), expect.CYCLE_OPENERS)
 def create() -> str | tuple[str, int] | Response:
     """Validate the form and show the preview, or open the cycle."""
     form_data = request.form.to_dict(flat=False)

@@ -6,9 +6,12 @@ from dataclasses import replace
 from typing import Final
 
 from flask import render_template, request
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
 from web.core.pagination import cursor_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import mask_for_partner_by_key
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
@@ -23,6 +26,7 @@ PLANS_PER_PAGE: Final = 20
 
 @blueprint.get("/<code>/remarks")
 @signed_in
+@describe_route(_l("The open remarks of a cycle"), expect.CYCLE_VIEWERS)
 def remarks(code: str) -> str:
     """List the open remarks of the plans that the user can see."""
     with reading() as read:

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from flask import abort, flash, redirect, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.cycles.views import blueprint, may_manage_all_cycles
 from workflows.plans import commands
@@ -15,6 +18,7 @@ from workflows.plans.errors import IntakeOpen
 
 @blueprint.post("/<code>/intake")
 @signed_in
+@describe_route(_l("Reopen the intake for national review"), expect.CYCLE_MANAGERS)
 def open_intake(code: str) -> Response:
     """Open the next batch for plans that are still expected."""
     if not may_manage_all_cycles():

@@ -11,6 +11,7 @@ from functools import partial
 
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
@@ -19,6 +20,8 @@ from web.core.composition import Reading, directory, reading
 from web.core.forms.confirm_effects import NotShown, told_effects, transact_with_what_follows
 from web.core.forms.confirm_questions import confirmation_context, read_answers
 from web.core.forms.page_forms import add_error, choices
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm
 from web.core.text.formatting import long_date, short_date
@@ -50,6 +53,7 @@ class RequestedDateChange:
 
 @blueprint.get("/<code>/calendar/reissue")
 @signed_in
+@describe_route(_l("Rescheduling form"), expect.CYCLE_MANAGERS)
 def reissue(code: str) -> str:
     """Show the form for rescheduling a step."""
     with reading() as read:
@@ -61,6 +65,7 @@ def reissue(code: str) -> str:
 
 @blueprint.post("/<code>/calendar/reissue")
 @signed_in
+@describe_route(_l("Reschedule a step"), expect.CYCLE_MANAGERS)
 def reissue_submit(code: str) -> str | tuple[str, int] | Response:
     """Preview the rescheduling, or apply it once it is confirmed."""
     form_data = request.form.to_dict(flat=False)

@@ -10,6 +10,7 @@ from functools import partial
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
@@ -17,6 +18,8 @@ from web.core.composition import Reading, directory, reading
 from web.core.forms.confirm_effects import NotShown, Question, told_effects, transact_with_what_follows
 from web.core.forms.confirm_questions import Questions, confirmation_context
 from web.core.forms.page_forms import add_error, choices
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm
 from web.core.text.formatting import date_time, short_date
@@ -39,6 +42,7 @@ from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 @blueprint.get("/<code>/calendar/withdraw")
 @signed_in
+@describe_route(_l("Form for undoing a schedule change"), expect.CYCLE_MANAGERS)
 def withdraw(code: str) -> str:
     """Show the form for choosing the rescheduling to undo, and the reason."""
     with reading() as read:
@@ -49,6 +53,7 @@ def withdraw(code: str) -> str:
 
 @blueprint.post("/<code>/calendar/withdraw")
 @signed_in
+@describe_route(_l("Undo a date change"), expect.CYCLE_MANAGERS.checked)
 def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
     """Preview the effects of undoing a rescheduling, or undo it once that is confirmed."""
     with reading() as read:

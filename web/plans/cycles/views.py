@@ -13,10 +13,13 @@ from functools import cache, partial
 
 from flask import Blueprint, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import Reading, current_or_new_reading, directory, reading
 from web.core.display.skipped_step_labels import skipped_step_labels_by_plan
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import cluster_name, region_name
@@ -51,6 +54,7 @@ from workflows.plans.states import CycleState, PlanLevel, is_action_key
 from workflows.plans.tracking.plan_status import SETBACK_STATUSES
 
 blueprint = Blueprint("cycles", __name__, url_prefix="/cycles")
+set_access_heading(blueprint, "cycles")
 MAX_LISTED_CYCLES = 20
 
 
@@ -88,6 +92,7 @@ def offers_new_cycle(*, only_if_idle: bool = False) -> bool:
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("The list of planning cycles"), expect.ANY_USER)
 def index() -> str:
     """List the cycles, newest first, with the number of units in each status."""
     with reading() as read:
@@ -113,6 +118,7 @@ def index() -> str:
 
 @blueprint.get("/<code>", endpoint="cycle")
 @signed_in
+@describe_route(_l("The board of a cycle"), expect.CYCLE_VIEWERS)
 def show(code: str) -> str:
     """Show a cycle's board, with the progress and delays of each unit."""
     criteria = BoardFilter.from_query(request.args)
@@ -141,6 +147,7 @@ def show(code: str) -> str:
 
 @blueprint.get("/<code>/clusters")
 @signed_in
+@describe_route(_l("A cycle by cluster"), expect.CYCLE_VIEWERS)
 def overview(code: str) -> str:
     """Compare the clusters."""
     with reading() as read:
@@ -161,6 +168,7 @@ def overview(code: str) -> str:
 
 @blueprint.get("/<code>/calendar")
 @signed_in
+@describe_route(_l("The calendar of a cycle"), expect.CYCLE_VIEWERS)
 def calendar(code: str) -> str:
     """Show each step's original and current date, and every rescheduling with its reason."""
     with reading() as read:

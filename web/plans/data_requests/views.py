@@ -7,11 +7,14 @@ from __future__ import annotations
 
 from flask import Blueprint, Response, abort, g, render_template
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from engine import Task
 from web.core.composition import Reading, current_access, current_or_new_reading, present_user, reading
 from web.core.http.downloads import download
 from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.permissions.visibility import may_open_task
 from web.data.catalogues import READER_ROLES, current_catalogue
@@ -34,10 +37,12 @@ from workflows.plans.data_requests.queries import (
 )
 
 blueprint = Blueprint("data_requests", __name__, url_prefix="/data/requests")
+set_access_heading(blueprint, "data")
 
 
 @blueprint.get("")
 @requires_role(*READER_ROLES)
+@describe_route(_l("Data requests"), expect.CATALOGUE_READERS)
 def index() -> str:
     """List the requests of a catalogue, newest first."""
     with reading() as read:
@@ -49,6 +54,7 @@ def index() -> str:
 
 @blueprint.get("/<int:request_id>")
 @signed_in
+@describe_route(_l("View the answers to a data request"), expect.MEASURE_READERS)
 def show(request_id: int) -> str:
     """Show a request's answered and missing figures."""
     with reading() as read:
@@ -72,6 +78,7 @@ def show(request_id: int) -> str:
 
 @blueprint.get("/<int:request_id>/grid.xlsx")
 @signed_in
+@describe_route(_l("Download the table for Excel"), expect.MEASURE_READERS)
 def workbook(request_id: int) -> Response:
     """Download the empty grid, to be filled in and loaded into the task."""
     with reading() as read:

@@ -22,6 +22,8 @@ from web.core.display.change_authors import describe_authors
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.forms.change_commands import register_change_command, register_value_kind, submit_change
 from web.core.forms.repair_fields import reason_problem
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.text.areas import area_name
@@ -86,6 +88,7 @@ register_value_kind("line", lambda _read, number: _("line %(number)s", number=nu
 
 @blueprint.get("/forms")
 @requires_admin_or_auditor
+@describe_route(_l("Form versions"), expect.ADMINS_AND_AUDITORS, heading="administration")
 def index() -> str:
     """List the versions with a form for a new one, prefilled from the newest, a chosen or a requested version."""
     # "asked" is the ID of a change request whose version is to be shown.
@@ -151,6 +154,7 @@ def _initial_fields() -> dict[str, str]:
 
 @blueprint.post("/forms")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Put a new version of the forms in force"), expect.ADMINS.checked, heading="administration")
 def save() -> Response:
     """Test a new version, then preview a document with it or put it in force. Errors name the faulty line."""
     fields = _normalize_fields(request.form)
@@ -199,6 +203,7 @@ def _template_error_response(fields: Mapping[str, str], name: str, error: NotPri
 
 @blueprint.post("/forms/fonts")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Add a font file"), expect.ADMINS.checked, heading="administration")
 def add_font() -> Response:
     """Store a font file, so that a version can use it."""
     try:

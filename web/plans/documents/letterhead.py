@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from flask import flash, make_response, redirect, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
 from web.core.composition import reading
 from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.documents.letter_page import letters_page
 from web.plans.documents.letterhead_form import LetterheadForm
@@ -22,6 +25,7 @@ from workflows.plans.schedule.cycles import plan_key
 @blueprint.post("/plans/<cycle>/<unit>/letterhead")
 @takes_files
 @signed_in
+@describe_route(_l("Change the letterhead of a unit"), expect.RUNNING_PLAN_DRAFTERS)
 def save_letterhead(cycle: str, unit: str) -> Response:
     """Save the letterhead for all future letters of the unit."""
     with reading() as read:

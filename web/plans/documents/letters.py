@@ -13,12 +13,15 @@ from typing import Final
 
 from flask import abort, flash, make_response, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
 from web.core.composition import Reading, composition, reading, transact
 from web.core.pagination import int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import damaged_file_response
 from web.core.task_forms import FormSchemaError
@@ -64,6 +67,7 @@ blueprint.add_app_template_global(minutes_advice)
 
 @blueprint.get(_LETTERS_URL)
 @signed_in
+@describe_route(_l("The letters and minutes of a plan"), expect.PLAN_VIEWERS)
 def letters(cycle: str, unit: str) -> str:
     """List the letters that the user may read, with the hashes of the stored copies."""
     with reading() as read:
@@ -72,6 +76,11 @@ def letters(cycle: str, unit: str) -> str:
 
 @blueprint.get(f"{_LETTERS_URL}/<kind>.<suffix>")
 @signed_in
+@describe_route(
+    _l("A letter of a plan as a file"),
+    expect.DRAFT_LETTER_READERS,
+    trace=_l("It is stored on first request. File access is logged."),
+)
 def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
     """Send the letter of the query's `task`, or the latest of its kind. `print` selects a superseded copy."""
     with reading() as read:
@@ -98,6 +107,7 @@ def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
 
 @blueprint.post(_LETTERS_URL)
 @signed_in
+@describe_route(_l("Regenerate a letter"), expect.RUNNING_PLAN_DRAFTERS.not_found)
 def renew_letter(cycle: str, unit: str) -> Response:
     """Regenerate a letter with the current seal and, optionally, letterhead and version. The old copy is kept."""
     with reading() as read:
@@ -119,6 +129,7 @@ def renew_letter(cycle: str, unit: str) -> Response:
 
 @blueprint.post(f"{_LETTERS_URL}/number")
 @signed_in
+@describe_route(_l("Enter the registry's number"), expect.RUNNING_PLAN_DRAFTERS.not_found)
 def save_number(cycle: str, unit: str) -> Response:
     """Record the registry's number of a letter that was signed online."""
     with reading() as read:

@@ -10,10 +10,13 @@ import threading
 from typing import Final
 
 from flask import abort, redirect, render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import composition, present_user, reading
 from web.core.http.request_limits import ordinary_limit, takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.plans.documents.views import blueprint
 from web.plans.seals import labels as seal_labels
@@ -29,6 +32,7 @@ _WAIT_SECONDS: Final = 3
 
 @blueprint.get("/check/", strict_slashes=False)
 @public
+@describe_route(_l("Check a document"), expect.ANYONE)
 def ask_code() -> Response | tuple[str, int]:
     """Ask for a document's code. The full URL from the document's footer is accepted too."""
     typed = request.args.get("code", "").strip()
@@ -41,6 +45,7 @@ def ask_code() -> Response | tuple[str, int]:
 @blueprint.post("/check/", strict_slashes=False)
 @public
 @takes_files
+@describe_route(_l("Check the office seal"), expect.ANYONE.checked)
 def check_seal() -> tuple[str, int]:
     """Check the office seal on an uploaded PDF, which is not stored."""
     upload = request.files.get("file")
@@ -74,6 +79,7 @@ def largest_checked_file() -> int:
 
 @blueprint.get("/check/<mark>")
 @public
+@describe_route(_l("Check a printed form by its code"), expect.PUBLIC_RECORD)
 def check(mark: str) -> tuple[str, int]:
     """Show the plan, edition, state and latest reviewing body of the document with this code."""
     with reading() as read:

@@ -14,11 +14,14 @@ from typing import Final
 
 from flask import Blueprint, abort, flash, make_response, redirect, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, composition, current_or_new_reading, reading, transact
 from web.core.forms.repair_fields import reason_problem
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import background, signed_in
 from web.plans.attachments.files import respond_to_damaged_file, serve_verified_bytes
 from web.plans.attachments.read_permissions import readable_content, readable_contents
@@ -52,11 +55,13 @@ from workflows.plans.models import Document, Edition, PlanFile
 
 _GENERATED_DOCUMENTS_URL: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/papers"
 blueprint = Blueprint("papers", __name__)
+set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(troubles_of)
 
 
 @blueprint.get(_GENERATED_DOCUMENTS_URL)
 @signed_in
+@describe_route(_l("The printed forms of an edition"), expect.EDITION_READERS)
 def show(cycle: str, unit: str, file_id: int) -> str:
     """Show the book and the forms, or why there are none and what can be done."""
     return _page(cycle, unit, file_id)
@@ -65,6 +70,7 @@ def show(cycle: str, unit: str, file_id: int) -> str:
 @blueprint.get(f"{_GENERATED_DOCUMENTS_URL}/progress")
 @signed_in
 @background
+@describe_route(_l("Progress of an edition's forms"), expect.EDITION_READERS)
 def progress(cycle: str, unit: str, file_id: int) -> str:
     """Render the progress of the print job, for a page that polls it."""
     with reading() as read:
@@ -76,6 +82,7 @@ def progress(cycle: str, unit: str, file_id: int) -> str:
 
 @blueprint.get(f"{_GENERATED_DOCUMENTS_URL}/<form>")
 @signed_in
+@describe_route(_l("A form of an edition as a file"), expect.EDITION_READERS, trace=_l("File access is logged."))
 def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
     """Send a stored document or, for a working copy, one that is generated now."""
     if form in set(BookFormat):
@@ -166,6 +173,7 @@ def serve_document(file: PlanFile, name: str, suffix: str, body: bytes) -> Respo
 
 @blueprint.post(_GENERATED_DOCUMENTS_URL)
 @signed_in
+@describe_route(_l("Print the forms again, or continue without them"), expect.EDITION_STAFF)
 def mend(cycle: str, unit: str, file_id: int) -> Response:
     """Print failed or stalled documents in this request, or let the edition continue without them."""
     with reading() as read:
@@ -186,6 +194,7 @@ def mend(cycle: str, unit: str, file_id: int) -> Response:
 
 @blueprint.post(f"{_GENERATED_DOCUMENTS_URL}/book")
 @signed_in
+@describe_route(_l("Print the book"), expect.EDITION_READERS)
 def ask_book(cycle: str, unit: str, file_id: int) -> Response:
     """Queue the plan book for printing, or print it in this request if no worker picks it up."""
     with reading() as read:
@@ -204,6 +213,7 @@ def ask_book(cycle: str, unit: str, file_id: int) -> Response:
 @blueprint.get(f"{_GENERATED_DOCUMENTS_URL}/book/progress")
 @signed_in
 @background
+@describe_route(_l("Progress of an edition's book"), expect.EDITION_READERS)
 def book_progress(cycle: str, unit: str, file_id: int) -> str:
     """Render the progress of the plan book, for a page that polls it."""
     with reading() as read:

@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from flask import Blueprint, make_response, redirect, render_template, request
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import current_or_new_reading, reading
 from web.core.display.richtext import install_richtext
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.years import year_label
 from web.plans.attachments.files import log_file_access, respond_to_damaged_file
@@ -38,6 +41,7 @@ contents.add_app_template_global(value_url)
 
 @contents.get("/<cycle>/<unit>/files/<int:file_id>/content")
 @signed_in
+@describe_route(_l("The content of an edition, to read"), expect.EDITION_READERS, trace=_l("File access is logged."))
 def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Log the access and show the content. Paging counts as part of the same access."""
     with reading() as read:

@@ -12,6 +12,7 @@ from typing import Any
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from engine import ConcurrentUpdate, UnitOfWork
@@ -20,6 +21,8 @@ from web.core.http.downloads import download
 from web.core.http.post_redirect_get import keep_page
 from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import background, signed_in
 from web.core.text.exchange_files import incoming_label, outgoing_label
@@ -48,6 +51,7 @@ from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import PlanLevel
 
 blueprint = Blueprint("plan_exchange", __name__, url_prefix="/plans/<cycle>/<unit>/exchange")
+set_access_heading(blueprint, "plans")
 
 
 @blueprint.app_template_global()
@@ -72,6 +76,12 @@ def awaits_file(offer: Offer) -> bool:
 
 @blueprint.route("", methods=["GET", "POST"])
 @signed_in
+@describe_route(
+    _l("Send and import files"),
+    expect.RUNNING_PLAN_STAFF_AND_OVERSEERS,
+    post=expect.RUNNING_PLAN_DRAFTERS.checked,
+    post_label=_l("Create the sealed file"),
+)
 def index(cycle: str, unit: str) -> ResponseReturnValue:
     """List the files that a plan has issued and imported, and issue another."""
     with reading() as read:
@@ -99,6 +109,7 @@ def index(cycle: str, unit: str) -> ResponseReturnValue:
 @blueprint.get("/progress")
 @signed_in
 @background
+@describe_route(_l("Files to send"), expect.RUNNING_PLAN_STAFF_AND_OVERSEERS)
 def progress(cycle: str, unit: str) -> str:
     """Show the issued files again while one is being printed."""
     with reading() as read:
@@ -107,6 +118,7 @@ def progress(cycle: str, unit: str) -> str:
 
 @blueprint.get("/file")
 @signed_in
+@describe_route(_l("Sealed PDF file"), expect.RUNNING_PLAN_DRAFTERS.not_found)
 def download_file(cycle: str, unit: str) -> ResponseReturnValue:
     """Send an issued file."""
     with reading() as read:
@@ -117,6 +129,7 @@ def download_file(cycle: str, unit: str) -> ResponseReturnValue:
 
 @blueprint.post("/sent")
 @signed_in
+@describe_route(_l("Record that it was sent"), expect.RUNNING_PLAN_DRAFTERS.not_found)
 def record_sent(cycle: str, unit: str) -> ResponseReturnValue:
     """Ask to record a file of offers as the province's letter to its cluster."""
     with reading() as read:
@@ -130,6 +143,7 @@ def record_sent(cycle: str, unit: str) -> ResponseReturnValue:
 @blueprint.route("/import", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(_l("Import a sealed file"), expect.RUNNING_PLAN_DRAFTERS, post=expect.RUNNING_PLAN_DRAFTERS.checked)
 def import_file(cycle: str, unit: str) -> ResponseReturnValue:
     """Verify an uploaded file, preview its contents, and send it for confirmation."""
     with reading() as read:
@@ -151,6 +165,7 @@ def import_file(cycle: str, unit: str) -> ResponseReturnValue:
 
 @blueprint.get("/edition")
 @signed_in
+@describe_route(_l("Latest imported files"), expect.RUNNING_PLAN_STAFF_AND_OVERSEERS.not_found)
 def edition(cycle: str, unit: str) -> str:
     """List the projects of the newest edition that another unit has sent."""
     with reading() as read:

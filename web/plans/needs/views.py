@@ -4,19 +4,24 @@ from __future__ import annotations
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
 from web.core.pagination import int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.plans.working_copy import load_workspace, plan_to_write
 from workflows.plans.content.editing.agency_needs import adopt_agency_need, agency_needs
 
 blueprint = Blueprint("needs", __name__)
+set_access_heading(blueprint, "plans")
 
 
 @blueprint.get("/plans/<cycle>/<unit>/needs")
 @signed_in
+@describe_route(_l("Needs that agencies stated"), expect.PLAN_STAFF)
 def index(cycle: str, unit: str) -> str:
     """Show each need, and whether the plan has it."""
     with reading() as read:
@@ -28,6 +33,7 @@ def index(cycle: str, unit: str) -> str:
 
 @blueprint.post("/plans/<cycle>/<unit>/needs")
 @signed_in
+@describe_route(_l("Add to the plan as a need"), expect.DRAFT_EDITORS)
 def adopt(cycle: str, unit: str) -> Response:
     """Add a need to the plan, and return to its place in the list."""
     with reading() as read:

@@ -7,11 +7,14 @@ not see who gave them.
 from __future__ import annotations
 
 from flask import render_template, request
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import ColumnElement
 
 from web.core.composition import Reading, reading
 from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import is_partner, mask_for_partner
 from web.core.permissions.route_guards import signed_in
 from web.plans.plan_page.page import visible_document
@@ -31,6 +34,7 @@ from workflows.plans.schedule.cycles import plan_key
 
 @blueprint.get("/<cycle>/<unit>/spoken")
 @signed_in
+@describe_route(_l("Opinions from invitees and the meeting"), expect.PLAN_VIEWERS)
 def spoken(cycle: str, unit: str) -> str:
     """Show a page of a round's opinions to whoever sees the plan."""
     number = request.args.get("round", type=int)

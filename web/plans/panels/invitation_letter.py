@@ -12,6 +12,7 @@ from typing import Final
 from flask import render_template, request, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import select
 
@@ -20,6 +21,8 @@ from web.core.composition import Reading, current_or_new_reading, directory, rea
 from web.core.display.provenance import describe_provenance_for_staff
 from web.core.display.signers import SignatureBlock, build_signature_block
 from web.core.display.skipped_tasks import skipped_tasks
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import is_partner
 from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.slots import Contribution
@@ -48,6 +51,7 @@ _LETTER_LOCALE: Final = "th"  # regardless of the user's language
 
 @blueprint.get("/<cycle>/<unit>/invitation")
 @signed_in
+@describe_route(_l("The signed invitation to a plan's consultation"), expect.PLAN_VIEWERS)
 def invitation(cycle: str, unit: str) -> str:
     """Show the signed invitation of a round, by default the latest. Partners do not see the recipients."""
     with reading() as read:

@@ -13,11 +13,14 @@ from functools import partial
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading, reading, transact
 from web.core.http.request_limits import takes_files, takes_long_form
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.organization.approvals.descriptions import HEADINGS
@@ -48,10 +51,12 @@ from workflows.plans.paper_records.wet_signatures import RecordSignature
 from workflows.plans.schedule.cycles import plan_key
 
 blueprint = Blueprint("paper_records", __name__, url_prefix="/plans/<cycle>/<unit>/from-paper")
+set_access_heading(blueprint, "plans")
 
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Paper records"), expect.RUNNING_PLAN_STAFF_AND_OVERSEERS)
 def index(cycle: str, unit: str) -> str:
     """List what the signed-in person can record for a plan, and what is on record."""
     with reading() as read:
@@ -82,6 +87,7 @@ def index(cycle: str, unit: str) -> str:
 
 @blueprint.post("/wet-signatures")
 @signed_in
+@describe_route(_l("Stop allowing signatures on paper"), expect.RUNNING_PLAN_GOVERNOR)
 def allow_signatures(cycle: str, unit: str) -> ResponseReturnValue:
     """Let the signer allow or forbid wet signatures."""
     allowed = request.form.get("allowed") == "1"
@@ -96,6 +102,7 @@ def allow_signatures(cycle: str, unit: str) -> ResponseReturnValue:
 @signed_in
 @takes_files
 @takes_long_form
+@describe_route(_l("Record the letter"), expect.RUNNING_PLAN_STAFF_AND_OVERSEERS.not_found)
 def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
     """Record the letter that completes a task."""
     with reading() as read:
@@ -129,6 +136,9 @@ def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
 @blueprint.route("/before-adoption", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(
+    _l("Work done before adoption"), expect.RUNNING_PLAN_DRAFTERS, post=expect.RUNNING_PLAN_DRAFTERS.checked
+)
 def earlier_work(cycle: str, unit: str) -> ResponseReturnValue:
     """Record the stages that were done before adoption."""
     with reading() as read:
@@ -151,6 +161,11 @@ def earlier_work(cycle: str, unit: str) -> ResponseReturnValue:
 @blueprint.route("/rounds/<int:number>/closing-order", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(
+    _l("Shorten the comment period"),
+    expect.RUNNING_PLAN_GOVERNOR_AND_SECRETARY,
+    post=expect.RUNNING_PLAN_GOVERNOR_AND_SECRETARY.checked,
+)
 def closing_order(cycle: str, unit: str, number: int) -> ResponseReturnValue:
     """Shorten a comment period: the signer gives the order, or the secretary records it from paper."""
     with reading() as read:

@@ -13,11 +13,14 @@ from typing import Any, cast
 
 from flask import flash, redirect, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
 from web.core.forms.confirm_questions import GO_BACK, amount_question, require_confirmation
 from web.core.http.request_limits import takes_long_form
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.core.text.years import year_label
@@ -50,6 +53,7 @@ from workflows.plans.content.projects.cell_edits import CellEdit, CellProblem, i
 @blueprint.post("/project-cells")
 @signed_in
 @takes_long_form
+@describe_route(_l("Save the table"), expect.DRAFT_EDITORS)
 def save_grid(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Save the edited cells, or return all of them to the grid with their errors."""
     key = visible_plan_key(cycle, unit)
@@ -68,6 +72,7 @@ def save_grid(cycle: str, unit: str) -> Response | tuple[str, int]:
 
 @blueprint.post("/project-changes")
 @signed_in
+@describe_route(_l("Change several projects"), expect.DRAFT_EDITORS.checked)
 def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
     """Preview a change to the ticked projects, or to all listed ones. With a preview's token, apply it."""
     token = request.form.get("token")

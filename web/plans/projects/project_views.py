@@ -14,10 +14,13 @@ from typing import Any, Final, cast
 
 from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.projects.amount_questions import AmountQuestion
 from web.plans.projects.blueprint import blueprint
@@ -68,6 +71,7 @@ _BLANK_ACTIVITIES: Final = 4
 
 @blueprint.get("/projects/<uid>")
 @signed_in
+@describe_route(_l("The page of a project"), expect.PLAN_STAFF.not_found)
 def show(cycle: str, unit: str, uid: str) -> str | Response:
     """Show a project. The URL of an activity shows its project with that activity expanded."""
     with reading() as read:
@@ -85,6 +89,7 @@ def show(cycle: str, unit: str, uid: str) -> str | Response:
 
 @blueprint.get("/projects/<uid>/remove")
 @signed_in
+@describe_route(_l("Remove this project"), expect.DRAFT_EDITORS.not_found)
 def remove_form(cycle: str, unit: str, uid: str) -> str:
     """Ask the user to confirm removing a project or an activity with all its money."""
     with reading() as read:
@@ -97,6 +102,7 @@ def remove_form(cycle: str, unit: str, uid: str) -> str:
 
 @blueprint.post("/projects/<uid>/remove")
 @signed_in
+@describe_route(_l("Remove this project"), expect.DRAFT_EDITORS.not_found)
 def remove(cycle: str, unit: str, uid: str) -> Response:
     """Remove a project or an activity. The change log keeps its content."""
 

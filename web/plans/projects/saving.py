@@ -18,11 +18,14 @@ from typing import Any, TypeVar, cast
 
 from flask import flash, jsonify, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import reading, transact
 from web.core.http.request_limits import takes_long_form
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import clock_time
 from web.core.text.years import year_label
@@ -72,6 +75,7 @@ _LoadSurroundings = Callable[[], OfficeAndAreaMatcher]
 @blueprint.post("/projects/<uid>")
 @signed_in
 @takes_long_form
+@describe_route(_l("Save a project"), expect.DRAFT_EDITORS.conflict)
 def save(cycle: str, unit: str, uid: str) -> Response:
     """Save the form. The page's script gets the result as JSON, and a plain form submission gets the page."""
     key = visible_plan_key(cycle, unit)

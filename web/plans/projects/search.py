@@ -13,10 +13,13 @@ from typing import Any, Final
 
 from flask import render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import Reading, reading
 from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import area_name
@@ -66,6 +69,7 @@ class ProjectSearchResults:
 
 @sealed.get("")
 @signed_in
+@describe_route(_l("Projects in sealed plans you can access"), expect.ANY_USER)
 def index() -> str:
     """List the matching projects. By default, an agency sees only its own."""
     with reading() as read:
@@ -82,6 +86,7 @@ def index() -> str:
 
 @sealed.get("/map")
 @signed_in
+@describe_route(_l("Map of projects"), expect.ANY_USER)
 def on_map() -> str:
     """Show the matching projects on a map: by province or, within one province, by district."""
     with reading() as read:

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from flask import render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.plans.projects.blueprint import blueprint, sealed
@@ -18,6 +21,7 @@ from workflows.plans.content.similarity.similar_names import find_similar_in_pla
 
 @blueprint.get("/similar-projects")
 @signed_in
+@describe_route(_l("Similar names in this plan"), expect.PLAN_STAFF)
 def similar(cycle: str, unit: str) -> str:
     """List the similar projects that the user may see in the working copy, except the one being named."""
     with reading() as read:
@@ -30,6 +34,7 @@ def similar(cycle: str, unit: str) -> str:
 
 @sealed.get("/similar")
 @signed_in
+@describe_route(_l("Similar names in plans that were submitted"), expect.ANY_USER)
 def similar_elsewhere() -> str:
     """List the similar projects in sealed plans that the user may read, except those of the unit `but`.
 

@@ -14,11 +14,14 @@ from typing import Any
 
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
 from web.core.pagination import int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.years import year_label
 from web.plans.checks.display import unresolved_findings
@@ -49,6 +52,7 @@ _ONLY_SETS = ContentObject.kind == Kind.PROJECT_SET
 
 @blueprint.get("/projects")
 @signed_in
+@describe_route(_l("The projects of a working copy"), expect.PLAN_STAFF)
 def index(cycle: str, unit: str) -> str:
     """Show the projects that match the filters in a grid, with their totals."""
     return grid_page(cycle, unit, Refused())
@@ -172,6 +176,7 @@ def _assignment_context(
 
 @blueprint.post("/projects")
 @signed_in
+@describe_route(_l("Add a project or a set"), expect.DRAFT_EDITORS)
 def add(cycle: str, unit: str) -> Response:
     """Add a project and redirect to its page, or add a set."""
     name = request.form.get("name", "").strip()
@@ -192,6 +197,7 @@ def add(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/project-sets")
 @signed_in
+@describe_route(_l("Rename or remove a set of projects"), expect.DRAFT_EDITORS.not_found)
 def change_set(cycle: str, unit: str) -> Response:
     """Rename a set, or remove one that has no projects."""
     uid = request.form.get("uid", "")
@@ -215,6 +221,7 @@ def change_set(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/project-sets/assign")
 @signed_in
+@describe_route(_l("Give a part of a plan to an office"), expect.DRAFT_EDITORS.checked)
 def assign_set(cycle: str, unit: str) -> tuple[str, int] | Response:
     """Assign a set to an office, which then writes its projects."""
     uid = request.args.get("set", "")

@@ -20,6 +20,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import opens, requires_role
 from web.core.text.areas import area_name
 from web.core.text.imports.causes import notices
@@ -49,6 +51,7 @@ from workflows.plans.references.stored_imports import TreeReader, apply_tree, lo
 from workflows.plans.references.trees import all_versions
 
 blueprint = Blueprint("references", __name__)
+set_access_heading(blueprint, "administration")
 
 _MAX_TEXT_LENGTH: Final = 500
 _REGIONAL: Final = "region"
@@ -158,6 +161,7 @@ class TreeImporter(TableImporter):
 
 @blueprint.get("/references/import")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("National and regional goals"), expect.ADMINS)
 def tree_form() -> str:
     """Show the upload form and the list of reference trees."""
     return pages.upload_page(TreeImporter())
@@ -165,6 +169,7 @@ def tree_form() -> str:
 
 @blueprint.post("/references/import")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Import national or regional goals"), expect.ADMINS.checked)
 def upload_tree() -> Response | tuple[str, int]:
     """Preview an uploaded file, or import the preview that the form names."""
     importer = TreeImporter()

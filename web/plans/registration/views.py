@@ -20,6 +20,8 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, composition, file_store, reading
 from web.core.forms.page_forms import UNTIL_TODAY
 from web.core.http.uploads import describe_file_refusal
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Choice, Day, FileField, Text, Upload
 from web.core.text.translated_names import translated
@@ -48,6 +50,7 @@ from workflows.plans.registration.queries import REGISTERING_ROLES, check_unit, 
 _LIST_ENDINGS: Final = ",".join(TABLE_ENDINGS)
 
 blueprint = Blueprint("registration", __name__, url_prefix="/plans/register")
+set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(registration_view)
 describes(RegisterPlan, _l("Register the plan in force"), describe_registration)
 
@@ -175,6 +178,7 @@ def _reattach_if_stored(file: FileField, attached: Attachment | None) -> None:
 
 @blueprint.get("")
 @requires_role(ADMINISTRATOR, *REGISTERING_ROLES)
+@describe_route(_l("Register the plan in force"), expect.PLAN_REGISTRARS)
 def new() -> str:
     """Show the form."""
     with reading() as read:
@@ -184,6 +188,7 @@ def new() -> str:
 
 @blueprint.post("")
 @requires_role(ADMINISTRATOR, *REGISTERING_ROLES)
+@describe_route(_l("Register the plan in force"), expect.PLAN_REGISTRARS.checked)
 def send() -> Response | tuple[str, int]:
     """Ask a second person to confirm the registration, or show the errors at their fields."""
     with reading() as read:

@@ -23,6 +23,8 @@ from web.core.display.change_authors import describe_authors
 from web.core.display.diagrams import steps_of
 from web.core.forms.change_commands import register_value_kind, submit_change
 from web.core.forms.repair_fields import reason_problem
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.text.labels import FILE_ROLES
 from web.core.text.translated_names import translated
@@ -53,6 +55,7 @@ PROCESSES: Final[dict[str, LazyString]] = {
     "consultation": _l("Consultation"),
 }
 blueprint = Blueprint("enclosures", __name__, url_prefix="/enclosures")
+set_access_heading(blueprint, "administration")
 
 # Register how these codes are displayed in the description of a change.
 register_value_kind("sending_step", lambda _read, code: step_titles()[SendingStep(*code.split("/"))])
@@ -74,6 +77,7 @@ class StepFileRules:
 
 @blueprint.get("")
 @requires_admin_or_auditor
+@describe_route(_l("View a step's required files"), expect.ADMINS_AND_AUDITORS)
 def index() -> str:
     """Show the files that each step requires."""
     return _render_page({})
@@ -81,6 +85,7 @@ def index() -> str:
 
 @blueprint.post("")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Change a step's required files"), expect.ADMINS)
 def save() -> Response | tuple[str, int]:
     """Save the requirements. Only changed ones are written, so that concurrent edits are not undone."""
     command = _command_from_form(request.form)

@@ -14,6 +14,8 @@ from flask_babel import lazy_gettext as _l
 from web.core.composition import composition, reading
 from web.core.forms.change_commands import register_change_command, register_value_kind
 from web.core.http.downloads import download
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.plans.seals import labels
 from web.plans.seals.forms import RegisterForm, WithdrawForm
@@ -24,6 +26,7 @@ from workflows.plans.seals.models import SealCertificate
 from workflows.plans.seals.register import certificates, format_fingerprint, own_certificate
 
 blueprint = Blueprint("seals", __name__, url_prefix="/seals")
+set_access_heading(blueprint, "administration")
 blueprint.add_app_template_filter(format_fingerprint, "grouped_fingerprint")
 
 _REGISTER = _l("Register a certificate")
@@ -45,6 +48,7 @@ register_value_kind("seal_unit", lambda _read, unit: labels.unit_label(unit))
 
 @blueprint.get("")
 @requires_admin_or_auditor
+@describe_route(_l("Office seals"), expect.ADMINS_AND_AUDITORS)
 def index() -> ResponseReturnValue:
     """List the certificates. With `format=pem`, send our own."""
     if request.args.get("format") == "pem" and (certificate := _current_certificate()):
@@ -55,6 +59,7 @@ def index() -> ResponseReturnValue:
 
 @blueprint.post("")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Register a certificate"), expect.ADMINS.checked)
 def add() -> ResponseReturnValue:
     """Ask a second administrator to approve another office's certificate."""
     form = RegisterForm()
@@ -68,6 +73,7 @@ def add() -> ResponseReturnValue:
 
 @blueprint.post("/withdraw")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Withdraw a certificate"), expect.ADMINS.checked)
 def withdraw() -> ResponseReturnValue:
     """Ask a second administrator to approve a withdrawal."""
     with reading() as read:

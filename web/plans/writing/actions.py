@@ -10,10 +10,13 @@ from typing import TYPE_CHECKING
 
 from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
 from web.core.composition import transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.writing.offices import submit_assignment_form
 from web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
@@ -35,6 +38,7 @@ if TYPE_CHECKING:
 
 @blueprint.post("/begin")
 @signed_in
+@describe_route(_l("Start a plan with chapters, or with last year's"), expect.DRAFT_EDITORS)
 def begin(cycle: str, unit: str) -> Response:
     """Start a plan from last year's content or from the template's chapters."""
     key = visible_plan_key(cycle, unit)
@@ -46,6 +50,7 @@ def begin(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/add")
 @signed_in
+@describe_route(_l("Add a part to a plan"), expect.DRAFT_EDITORS)
 def add(cycle: str, unit: str) -> Response:
     """Add an object with a name. Submitting the same form twice adds only one."""
     key = visible_plan_key(cycle, unit)
@@ -75,6 +80,7 @@ def add(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/arrange")
 @signed_in
+@describe_route(_l("Move a part of a plan"), expect.DRAFT_EDITORS.not_found)
 def arrange(cycle: str, unit: str) -> Response:
     """Move an object before another, or to the end of a parent's children."""
     key = visible_plan_key(cycle, unit)
@@ -88,6 +94,7 @@ def arrange(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/remove")
 @signed_in
+@describe_route(_l("Remove a part of a plan"), expect.DRAFT_EDITORS.not_found)
 def remove(cycle: str, unit: str) -> Response:
     """Remove an object with its descendants, unless they have changed since the user saw them."""
     key = visible_plan_key(cycle, unit)
@@ -104,6 +111,7 @@ def remove(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/seen")
 @signed_in
+@describe_route(_l("Mark a part of a plan as reviewed"), expect.DRAFT_EDITORS)
 def seen(cycle: str, unit: str) -> Response:
     """Mark objects as reviewed without changes, and redirect to the next one."""
     key = visible_plan_key(cycle, unit)
@@ -119,6 +127,7 @@ def seen(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/assign")
 @signed_in
+@describe_route(_l("Give a part of a plan to an office"), expect.DRAFT_EDITORS)
 def assign(cycle: str, unit: str) -> Response:
     """Assign a part to an office."""
     uid = request.form.get("uid", "")
@@ -129,6 +138,7 @@ def assign(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/take-back")
 @signed_in
+@describe_route(_l("Recall a part of a plan from an office"), expect.DRAFT_EDITORS)
 def take_back(cycle: str, unit: str) -> Response:
     """Withdraw the assignment of a part from an office."""
     key = visible_plan_key(cycle, unit)

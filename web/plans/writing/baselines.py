@@ -12,11 +12,14 @@ from typing import Final, NamedTuple
 from flask import flash, redirect, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
 from web.core.composition import current_or_new_reading, reading
 from web.core.pagination import Page, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.editions.baselines import usable_catalogues
 from web.plans.working_copy import load_workspace
@@ -48,6 +51,7 @@ class _BaselineOptions(NamedTuple):
 
 @blueprint.get("/baseline")
 @signed_in
+@describe_route(_l("Choose from the data catalogue"), expect.PLAN_STAFF)
 def baseline_form(cycle: str, unit: str) -> ResponseReturnValue:
     """List values for the indicator `uid`, or for a new one below `parent`."""
     return _render_baseline_picker(cycle, unit, request.args.get("uid", ""), request.args.get("parent") or None)
@@ -55,6 +59,7 @@ def baseline_form(cycle: str, unit: str) -> ResponseReturnValue:
 
 @blueprint.post("/baseline")
 @signed_in
+@describe_route(_l("Update the baseline"), expect.DRAFT_EDITORS.not_found)
 def baseline(cycle: str, unit: str) -> ResponseReturnValue:
     """Set a baseline from the catalogue, add an indicator with such a baseline, or unlink a baseline."""
     plan = visible_plan_key(cycle, unit)

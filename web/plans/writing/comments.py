@@ -8,12 +8,15 @@ from __future__ import annotations
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, reading, transact
 from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.plans.editions.block_labels import place_name
@@ -30,6 +33,7 @@ from workflows.plans.states import FINAL_STATES
 
 @blueprint.get("/comments")
 @signed_in
+@describe_route(_l("Comments on the content"), expect.PLAN_STAFF)
 def comments(cycle: str, unit: str) -> str:
     """List the comments, open ones first. With `about`, list one object's and show the form for a new one."""
     actor = current_user.actor
@@ -84,6 +88,7 @@ def comments(cycle: str, unit: str) -> str:
 
 @blueprint.post("/comments")
 @signed_in
+@describe_route(_l("Write a comment"), expect.PLAN_STAFF.not_found)
 def comment(cycle: str, unit: str) -> Response:
     """Add a comment to an object and assign it to one of the object's writers."""
     text, quote, uid = (clean_text(request.form.get(name, "")) for name in ("text", "quote", "uid"))
@@ -106,6 +111,7 @@ def comment(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/comments/settle")
 @signed_in
+@describe_route(_l("Resolve this comment"), expect.PLAN_STAFF.not_found)
 def settle(cycle: str, unit: str) -> Response:
     """Resolve a comment, optionally with a reply."""
     comment_id = id_from_request("comment")

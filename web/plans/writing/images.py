@@ -6,12 +6,15 @@ from http import HTTPStatus
 
 from flask import abort, has_request_context, jsonify, make_response, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.http.uploads import describe_file_refusal
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import file_size
 from web.plans.attachments.images import send_image
@@ -38,6 +41,7 @@ register_store_finder(lambda: composition().files if has_request_context() else 
 @blueprint.post("/images")
 @signed_in
 @takes_files
+@describe_route(_l("Upload an image for a chapter"), expect.DRAFT_EDITORS.checked)
 def upload_image(cycle: str, unit: str) -> Response:
     """Store an image for the editor, which then inserts it into a chapter."""
     key = visible_plan_key(cycle, unit)
@@ -57,6 +61,7 @@ def upload_image(cycle: str, unit: str) -> Response:
 
 @blueprint.get("/images/<sha256>")
 @signed_in
+@describe_route(_l("An image in a chapter"), expect.PRIVATE_TO_PLAN_STAFF)
 def image(cycle: str, unit: str, sha256: str) -> Response:
     """Serve an image. One that the user may not see is answered like one that does not exist."""
     with reading() as read:

@@ -6,11 +6,14 @@ from typing import Final
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
 from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.task_forms.values import clean_text
@@ -30,6 +33,7 @@ _MAX_QUERY_LENGTH: Final = 200
 
 @blueprint.get("/members")
 @signed_in
+@describe_route(_l("Projects of the provinces"), expect.PLAN_STAFF)
 def members(cycle: str, unit: str) -> str:
     """List the projects in each province's newest edition that the cluster may read."""
     query = clean_text(request.args.get("q", ""))[:_MAX_QUERY_LENGTH]
@@ -67,6 +71,7 @@ def members(cycle: str, unit: str) -> str:
 
 @blueprint.post("/members")
 @signed_in
+@describe_route(_l("Copy a project of a province"), expect.DRAFT_EDITORS.not_found)
 def copy_project(cycle: str, unit: str) -> Response:
     """Copy a province's project with its activities, and redirect to the copy."""
     with reading() as read:

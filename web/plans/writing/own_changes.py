@@ -15,11 +15,14 @@ from urllib.parse import parse_qsl, urlencode
 
 from flask import flash, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, reading, transact
 from web.core.pagination import CursorPage, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.bulk_changes import bulk_change_title
 from web.core.text.plan_content import KINDS
@@ -59,6 +62,7 @@ class ChangeDescription:
 
 @blueprint.get("/changes")
 @signed_in
+@describe_route(_l("Your own changes to the content of a plan"), expect.DRAFT_EDITORS)
 def changes(cycle: str, unit: str) -> str:
     """List the user's own changes, newest first. `about` limits them to one object and its parts."""
     actor = current_user.actor
@@ -89,6 +93,7 @@ def changes(cycle: str, unit: str) -> str:
 
 @blueprint.post("/changes")
 @signed_in
+@describe_route(_l("Undo my changes"), expect.DRAFT_EDITORS)
 def undo(cycle: str, unit: str) -> Response:
     """Undo a change. If anybody has made later changes on top of it, ask for confirmation first."""
     key = visible_plan_key(cycle, unit)

@@ -10,10 +10,13 @@ from dataclasses import dataclass
 
 from flask import g, jsonify, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, current_or_new_reading, reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, signed_in
 from web.plans.working_copy import Workspace, load_workspace
 from web.plans.writing.views import blueprint
@@ -59,6 +62,7 @@ def others_at(
 @blueprint.post("/present")
 @signed_in
 @background
+@describe_route(_l("Who is writing where in a plan"), expect.PLAN_STAFF)
 def present(cycle: str, unit: str) -> Response:
     """Record where the user is editing, or that they have left. Respond with where others are editing."""
     uid = request.form.get("uid", "")

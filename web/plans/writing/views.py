@@ -18,6 +18,7 @@ from typing import Any, Final
 
 from flask import Blueprint, flash, jsonify, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -25,6 +26,8 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.http.request_limits import takes_long_form
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import clock_time
 from web.core.text.plan_content import KINDS
@@ -60,6 +63,7 @@ from workflows.plans.content.storage.working_copy import new_uid
 _YEARS_BEFORE: Final = 5
 
 blueprint = Blueprint("writing", __name__, url_prefix="/plans/<cycle>/<unit>/content")
+set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(content_edit_url)
 
 
@@ -189,6 +193,7 @@ def _for_templates() -> dict[str, Any]:
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("The workspace in which a plan is written"), expect.PLAN_STAFF)
 def index(cycle: str, unit: str) -> str | Response:
     """List a plan's top-level objects of one kind. An office sees its assigned parts instead."""
     with reading() as read:
@@ -218,6 +223,7 @@ def index(cycle: str, unit: str) -> str | Response:
 
 @blueprint.get("/<uid>")
 @signed_in
+@describe_route(_l("One part of a plan that is being written"), expect.PLAN_STAFF)
 def part(cycle: str, unit: str, uid: str) -> Response:
     """Show one object with its children."""
     return part_page(cycle, unit, uid)
@@ -226,6 +232,7 @@ def part(cycle: str, unit: str, uid: str) -> Response:
 @blueprint.post("/<uid>")
 @signed_in
 @takes_long_form
+@describe_route(_l("Save a part of a plan"), expect.DRAFT_EDITORS.conflict)
 def save(cycle: str, unit: str, uid: str) -> Response:
     """Save a form. The page's script gets the result as JSON, and a plain form submission gets the page."""
     key = visible_plan_key(cycle, unit)

@@ -9,11 +9,14 @@ from typing import Final
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select, update
 from werkzeug.wrappers import Response
 
 from engine import Draft, DraftState, UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms.values import clean_text
 from web.processes.blueprint import blueprint
@@ -87,6 +90,7 @@ def copy_comments(uow: UnitOfWork, draft_id: int, copy_id: int) -> None:
 
 @blueprint.get("/processes/drafts/<int:draft_id>/comments")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Step comments"), expect.RECORD_ADMINS)
 def draft_comments(draft_id: int) -> str:
     """Show the comments of a draft."""
     return _render_comments(draft_id, {"step": request.args.get("step", "")})
@@ -94,6 +98,7 @@ def draft_comments(draft_id: int) -> str:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/comments")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Pin a comment to a step, or answer one"), expect.RECORD_ADMINS)
 def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
     """Pin a comment to a step, or answer one."""
     text = clean_text(request.form.get("text", ""))

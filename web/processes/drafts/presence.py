@@ -7,11 +7,14 @@ from collections.abc import Collection
 from typing import Final
 
 from flask import render_template
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import delete, select
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.models import DraftPresence
@@ -23,6 +26,7 @@ PRESENCE_TIMEOUT: Final = dt.timedelta(seconds=60)
 
 @blueprint.post("/processes/drafts/<int:draft_id>/present")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Who else has a draft open"), expect.RECORD_ADMINS)
 def present_at_draft(draft_id: int) -> str:
     """Record that the user has a draft open, and show who else has it open."""
 

@@ -35,6 +35,8 @@ from engine import (
 )
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.approvals import approve_draft
 from web.core.permissions.route_guards import requires_role
 from web.core.text.translated_names import translated
@@ -119,6 +121,7 @@ def new_diagram(name: str) -> dict[str, bytes]:
 
 @blueprint.get("/processes/drafts")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("The drafts of processes"), expect.ADMINS)
 def drafts() -> str:
     """List the drafts, starting with those that await approval."""
     return render_draft_list()
@@ -127,6 +130,7 @@ def drafts() -> str:
 @blueprint.post("/processes/drafts")
 @requires_role(ADMINISTRATOR)
 @takes_files
+@describe_route(_l("Start a draft"), expect.ADMINS)
 def begin_draft() -> Response | tuple[str, int]:
     """Begin a draft of a version, of files drawn elsewhere, or of an empty diagram, and open it in the editor."""
     base_id = request.form.get("definition", type=int)
@@ -167,6 +171,7 @@ def begin_draft() -> Response | tuple[str, int]:
 
 @blueprint.get("/processes/drafts/<int:draft_id>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("A draft and its validation results"), expect.RECORD_ADMINS)
 def draft(draft_id: int) -> str:
     """Show a draft with its validation results, history and available actions."""
     with reading() as read:
@@ -220,6 +225,7 @@ DRAFT_ACTIONS: Final[dict[str, DraftAction]] = {
 
 @blueprint.post(f"/processes/drafts/<int:draft_id>/<any({', '.join(DRAFT_ACTIONS)}):act>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Approve, return, withdraw or set aside a draft"), expect.RECORD_ADMINS)
 def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
     """Perform an action on a draft, or show why it is not possible."""
     revision = request.form.get("revision", 0, type=int)
@@ -252,6 +258,7 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/propose")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Propose a draft to a second person"), expect.RECORD_ADMINS)
 def propose_draft(draft_id: int) -> Response | tuple[str, int]:
     """Propose a draft for approval by a second person."""
     revision = request.form.get("revision", 0, type=int)

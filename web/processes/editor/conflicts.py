@@ -6,11 +6,14 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from flask import jsonify, render_template, request
+from flask_babel import lazy_gettext as _l
 from werkzeug.exceptions import BadRequest
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.changes.diagram import ChangeDescription
@@ -36,6 +39,7 @@ class UserEdits:
 @blueprint.post("/processes/drafts/<int:draft_id>/meanwhile")
 @requires_role(ADMINISTRATOR)
 @takes_files
+@describe_route(_l("Compare simultaneous edits to a draft"), expect.RECORD_ADMINS)
 def compare_meanwhile(draft_id: int) -> str:
     """Show the user's diagram edits beside those that someone else has saved. Nothing is stored."""
     with reading() as read:
@@ -50,6 +54,7 @@ def compare_meanwhile(draft_id: int) -> str:
 @blueprint.post("/processes/drafts/<int:draft_id>/told")
 @requires_role(ADMINISTRATOR)
 @takes_files
+@describe_route(_l("What a change of a diagram does"), expect.RECORD_ADMINS)
 def tell_drawn(draft_id: int) -> Response:
     """Summarise a diagram change in one line, for the user who has undone it. Nothing is stored."""
     with reading() as read:

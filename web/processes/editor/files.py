@@ -6,11 +6,14 @@ from collections.abc import Mapping
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import DeploymentRejected, InvalidArgument, LimitExceeded
 from web.core.composition import composition, reading, transact
 from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.uploads import diagrams_for_editor, read_upload
@@ -24,6 +27,7 @@ blueprint.add_app_template_global(is_of_a_file)
 
 @blueprint.get("/processes/drafts/<int:draft_id>/files")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("The files of a draft"), expect.RECORD_ADMINS)
 def draft_files(draft_id: int) -> str:
     """List the files of a draft with their validation results."""
     return _render_files_page(draft_id)
@@ -32,6 +36,7 @@ def draft_files(draft_id: int) -> str:
 @blueprint.post("/processes/drafts/<int:draft_id>/files")
 @requires_role(ADMINISTRATOR)
 @takes_files
+@describe_route(_l("Replace a file of a draft, or remove it"), expect.RECORD_ADMINS.checked)
 def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
     """Remove one file, or upload files that replace those with the same names."""
     changes: Mapping[str, bytes | None] = {request.form.get("remove", ""): None}

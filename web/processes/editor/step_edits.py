@@ -7,11 +7,14 @@ from typing import Final
 
 from flask import jsonify, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import ChangeRefused, DeploymentRejected, DraftNotEditable, DraftState, UnitOfWork
 from web.core.composition import reading, transact
 from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.text.escalation import current_role_names, load_role_names, role_display_name
 from web.core.text.translated_names import translated
@@ -48,6 +51,7 @@ NEW_ROLE: Final = "+"
 
 @blueprint.get("/processes/drafts/<int:draft_id>/step-edit")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("The form for a new step"), expect.RECORD_ADMINS.checked)
 def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
     """Return the fields for a new step before or after the selected one."""
     with reading() as read:
@@ -85,6 +89,7 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
 @blueprint.post("/processes/drafts/<int:draft_id>/step-edit")
 @requires_role(ADMINISTRATOR)
 @takes_files
+@describe_route(_l("Insert or remove a step in the diagram"), expect.RECORD_ADMINS)
 def edit_step(draft_id: int) -> Response | tuple[Response, int]:
     """Insert or remove a step in the diagram that was sent. Only a new role is stored here."""
     _revision, edited_files = read_submitted_files()

@@ -13,6 +13,7 @@ from typing import Final
 
 from flask import abort, jsonify, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.exceptions import BadRequest
 from werkzeug.wrappers import Response
@@ -35,6 +36,8 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.display.stages import labelled_stages
 from web.core.forms.people_picker import Offices
 from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import serves_one_province
 from web.core.permissions.route_guards import requires_role
 from web.core.text.escalation import current_role_names, diagram_for_reader
@@ -119,6 +122,7 @@ def save_merged(
 
 @blueprint.get("/processes/drafts/<int:draft_id>/edit")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Diagram editor"), expect.RECORD_ADMINS)
 def edit_draft(draft_id: int) -> str:
     """Open a draft in the diagram editor."""
     with reading() as read:
@@ -174,6 +178,7 @@ def edit_draft(draft_id: int) -> str:
 @blueprint.post("/processes/drafts/<int:draft_id>/save")
 @requires_role(ADMINISTRATOR)
 @takes_files
+@describe_route(_l("Save the diagram"), expect.RECORD_ADMINS)
 def save_draft(draft_id: int) -> tuple[Response, int]:
     """Save the diagram, merged with others' changes. If both changed the same step, ask the user first."""
     revision, files = read_submitted_files()
@@ -232,6 +237,7 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
 @blueprint.post("/processes/drafts/<int:draft_id>/copy")
 @requires_role(ADMINISTRATOR)
 @takes_files
+@describe_route(_l("Save the diagram as a separate draft"), expect.RECORD_ADMINS)
 def copy_draft(draft_id: int) -> tuple[Response, int]:
     """Save the user's diagram as a separate draft, after someone else has changed the original."""
     _revision, changed = read_submitted_files()
@@ -252,6 +258,7 @@ def copy_draft(draft_id: int) -> tuple[Response, int]:
 
 @blueprint.get("/processes/drafts/<int:draft_id>/diagram.bpmn")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("The diagram of a draft"), expect.RECORD_ADMINS)
 def draft_diagram(draft_id: int) -> Response:
     """Return a draft's diagram for display."""
     with reading() as read:
@@ -265,6 +272,7 @@ def draft_diagram(draft_id: int) -> Response:
 
 @blueprint.get("/processes/drafts/<int:draft_id>/draft.zip")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("All files of a draft"), expect.RECORD_ADMINS)
 def draft_archive(draft_id: int) -> Response:
     """Download all files of a draft as an archive, which can be uploaded again as a new version."""
     with reading() as read:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from flask import abort, flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -11,6 +12,8 @@ from engine import InstanceNotActive, InstanceNotFound, InvalidArgument, StateCo
 from web.core.composition import reading
 from web.core.forms.confirm_effects import Question, transact_with_what_follows
 from web.core.http.double_submit import submission_key
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import opens, signed_in
 from web.processes.blueprint import blueprint
 from workflows.organization.authority import may_choose_optional_work, may_perform
@@ -19,6 +22,9 @@ from workflows.plans.process.action_preview import own_cancelled_tasks
 
 @blueprint.post("/processes/runs/<instance_id>/choose")
 @signed_in
+@describe_route(
+    _l("Start optional work in any case (participants can do so in their own)"), expect.RECORD_ADMINS_AND_CYCLE_DESK
+)
 def choose(instance_id: str) -> Response:
     """Start one optional step or, if the form names no step, mark all optional work as done.
 

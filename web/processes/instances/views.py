@@ -43,6 +43,8 @@ from web.core.forms.repair_fields import reason_problem
 from web.core.http.double_submit import latest_history_number, was_just_done_by_user
 from web.core.http.downloads import download
 from web.core.pagination import int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.approvals import request_repair_approval
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.task_panels.registry import TaskSubject
@@ -140,6 +142,7 @@ INSTANCE_ACTIONS: Final[dict[str, InstanceAction]] = {
 
 @blueprint.get("/processes/runs/<instance_id>")
 @requires_admin_or_auditor
+@describe_route(_l("A case of a process"), expect.RECORD_ADMINS_AND_AUDITORS)
 def instance(instance_id: str) -> str:
     """Show the page of an instance."""
     with reading() as read:
@@ -148,6 +151,7 @@ def instance(instance_id: str) -> str:
 
 @blueprint.get("/processes/runs/<instance_id>/data")
 @requires_admin_or_auditor
+@describe_route(_l("Download the complete data"), expect.RECORD_ADMINS_AND_AUDITORS)
 def download_data(instance_id: str) -> Response:
     """Send an instance's complete variables, or with `entry` the complete details of one history entry."""
     number = int_cursor("entry", strict=True)
@@ -164,6 +168,7 @@ def download_data(instance_id: str) -> Response:
 
 @blueprint.post("/processes/runs/<instance_id>/<any(suspend, resume, cancel):act>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Pause, resume or end a case"), expect.RECORD_ADMINS)
 def act_on_instance(instance_id: str, act: str) -> str | tuple[str, int] | Response:
     """Pause, resume or end an instance, and record the reason in its history."""
     reason = request.form.get("reason", "").strip()

@@ -7,10 +7,13 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from flask import render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 
 from engine import Draft, Instance, InstanceState, MigrationVerdict
 from web.core.composition import Reading, reading
 from web.core.display.instance_labels import element_names
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.impact import count_running_instances
@@ -45,6 +48,7 @@ class PreviewBatch:
 
 @blueprint.get("/processes/drafts/<int:draft_id>/held-back")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Running cases that could not be migrated to a draft"), expect.RECORD_ADMINS)
 def held_back(draft_id: int) -> str:
     """Show which running plans could not be migrated to a draft, without changing them."""
     with reading() as read:

@@ -29,6 +29,8 @@ from engine import (
 from web.core.composition import Reading, directory, reading, transact
 from web.core.display.instance_labels import element_names
 from web.core.pagination import CursorPage, cursor_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.migrations.labels import describe_obstacle
@@ -91,6 +93,7 @@ class MovedPage:
 
 @blueprint.get("/processes/<int:definition_id>/moved")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Migration results"), expect.RECORD_ADMINS)
 def moved(definition_id: int) -> str:
     """Show the results of the latest, or a chosen, migration batch from a version."""
     state = request.args.get("state", "")
@@ -107,6 +110,7 @@ def moved(definition_id: int) -> str:
 
 @blueprint.post("/processes/<int:definition_id>/moved/back")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Undo a bulk migration"), expect.RECORD_ADMINS)
 def move_back(definition_id: int) -> Response:
     """Undo the migrations of a batch, except for plans that have advanced since."""
     batch = request.form.get("batch", 0, type=int)

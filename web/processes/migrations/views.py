@@ -16,6 +16,7 @@ from typing import Any, Final
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
@@ -42,6 +43,8 @@ from web.core.display.instance_labels import distinct_element_names, element_nam
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.repair_fields import reason_problem
 from web.core.http.double_submit import submission_key
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.impact import count_running_instances
@@ -123,6 +126,7 @@ class MigrationPage:
 
 @blueprint.get("/processes/<int:definition_id>/migrate")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Migration options for running cases"), expect.RECORD_ADMINS)
 def migration(definition_id: int) -> str:
     """Show the migration choices for a version, and whether each running plan can be migrated."""
     with reading() as read:
@@ -138,6 +142,7 @@ def migration(definition_id: int) -> str:
 
 @blueprint.post("/processes/<int:definition_id>/migrate")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Migrate running cases to another version"), expect.RECORD_ADMINS.checked)
 def migrate(definition_id: int) -> Response | tuple[str, int]:
     """Queue any number of chosen plans for migration. A worker migrates them one by one."""
     chosen_ids = request.form.getlist("run")
@@ -180,6 +185,7 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
 
 @blueprint.post("/processes/runs/<instance_id>/undo-migration")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Undo a case's migration"), expect.RECORD_ADMINS)
 def undo_migration(instance_id: str) -> Response:
     """Return a plan to its previous version, unless it has advanced since the migration."""
     try:

@@ -23,6 +23,8 @@ from web.core.display.instance_labels import element_names
 from web.core.forms.change_commands import ACTION_LABELS, register_change_command, register_value_kind
 from web.core.forms.repair_fields import MAX_REASON_LENGTH, reason_problem
 from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.approvals import may_approve_repair
 from web.core.permissions.route_guards import opens, requires_admin_or_auditor, requires_role
 from web.core.record_forms import Checklist, EditForm, LongText
@@ -110,6 +112,7 @@ class ApprovalRuleForm(EditForm[frozenset[str]]):
 
 @blueprint.get("/processes/repairs")
 @requires_admin_or_auditor
+@describe_route(_l("Repair requests"), expect.ADMINS_AND_AUDITORS)
 def repair_requests() -> str:
     """List the repair requests, newest first, with the two-person approval settings."""
     with reading() as read:
@@ -118,6 +121,7 @@ def repair_requests() -> str:
 
 @blueprint.post("/processes/repairs/rule")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Configure two-person approval"), expect.ADMINS)
 def save_repair_rule() -> Response | tuple[str, int]:
     """Save which actions need two-person approval. Removing an action needs approval itself."""
     with reading() as read:
@@ -141,6 +145,7 @@ def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeApproval
 
 @blueprint.get("/processes/repairs/<int:request_id>")
 @requires_admin_or_auditor
+@describe_route(_l("Repair request"), expect.RECORD_ADMINS_AND_AUDITORS)
 def repair_request(request_id: int) -> str:
     """Show a request: who asks for what and why, and what would happen now."""
     return _render_request(request_id)
@@ -148,6 +153,7 @@ def repair_request(request_id: int) -> str:
 
 @blueprint.post("/processes/repairs/<int:request_id>/<any(approved, refused, withdrawn):answer>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Approve, reject or withdraw a repair"), expect.RECORD_ADMINS)
 def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str, int]:
     """Approve and apply a request, reject it with a reason, or withdraw it."""
     state = RequestState(answer)

@@ -10,6 +10,7 @@ from typing import Any
 
 from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -22,6 +23,8 @@ from engine import (
 from web.core.composition import reading, transact
 from web.core.forms.repair_fields import MAX_NAME_LENGTH
 from web.core.http.double_submit import was_just_done_by_user
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.approvals import request_repair_approval
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms.process_variables import describe_variables
@@ -43,6 +46,7 @@ from workflows.processes.repairs.task_reassignment import offer_unassignable_tas
 
 @blueprint.get("/processes/runs/<instance_id>/repair")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Repair options for a case"), expect.RECORD_ADMINS)
 def repair(instance_id: str) -> str:
     """Show the repair form, filled in from an earlier request, an incident or a missing value, if any."""
     with reading() as read:
@@ -79,6 +83,7 @@ def repair(instance_id: str) -> str:
 
 @blueprint.post("/processes/runs/<instance_id>/repair")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Preview or apply a repair"), expect.RECORD_ADMINS)
 def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
     """Preview a repair, apply it, or request a second person's approval."""
     form = InstanceRepairForm.from_form_data(request.form)

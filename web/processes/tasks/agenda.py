@@ -11,12 +11,15 @@ from typing import Final
 
 from flask import flash, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, RepairRefused, StateConflict, Task, TaskList, UnitOfWork
 from web.core.composition import unit_of_work
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.processes.tasks.form_drafts import store
@@ -32,6 +35,7 @@ _ROW_FIELD_NAME: Final = re.compile(r"(v:outcomes:s)(\d+)(:.*)")
 
 @blueprint.post("/tasks/<task_id>/agenda")
 @signed_in
+@describe_route(_l("Combine plans awaiting your committee into one task"), expect.TASK_VIEWERS.conflict)
 def unite(task_id: str) -> tuple[str, int] | Response:
     """Combine the plans of this task and of the ticked tasks into one task."""
     other_ids = request.form.getlist("other")

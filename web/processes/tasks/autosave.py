@@ -5,11 +5,14 @@ from __future__ import annotations
 import json
 
 from flask import Response, abort, make_response, render_template, request
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from engine import Task, TaskAlreadyClaimed, TaskNotActive, UnitOfWork
 from web.core.composition import composition, directory, unit_of_work
 from web.core.http.request_limits import takes_long_form
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.processes.tasks.concurrent_edits import merge_with_stored_draft
@@ -30,6 +33,7 @@ from workflows.processes.claiming import claim_for_work
 @blueprint.post("/tasks/<task_id>/draft")
 @takes_long_form
 @signed_in
+@describe_route(_l("Save a task draft"), expect.TASK_AUTOSAVE)
 def draft(task_id: str) -> Response:
     """Claim the task and save its draft. Respond with the draft's state and the hidden fields."""
     force = request.args.get("force") == "1"

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import reading
 from web.core.display.due_date_explanations import find_task_deadline, render_due_date_explanation
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import readable_task
 from web.processes.tasks.views import blueprint
@@ -13,6 +16,7 @@ from web.processes.tasks.views import blueprint
 
 @blueprint.get("/tasks/<task_id>/due")
 @signed_in
+@describe_route(_l("How a task's due date is calculated"), expect.TASK_VIEWERS)
 def due_sum(task_id: str) -> str:
     """Explain how the due date of a task was calculated."""
     with reading() as read:

@@ -8,12 +8,15 @@ from dataclasses import replace
 import structlog
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, Task, TaskNotActive
 from web.core.composition import Reading, composition, directory, reading, unit_of_work
 from web.core.http.double_submit import was_just_done_by_user
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.task_forms.record_search import Lookup, look_up
@@ -27,6 +30,7 @@ MAX_REASON_LENGTH = 1_000
 
 @blueprint.get("/tasks/<task_id>/hand-over")
 @signed_in
+@describe_route(_l("Choose a colleague for a task"), expect.TASK_HANDOVER_FORM)
 def choose_colleague(task_id: str) -> str:
     """Ask for the new assignee of a task, and for the reason."""
     with _reading_as_user() as read:
@@ -36,6 +40,7 @@ def choose_colleague(task_id: str) -> str:
 
 @blueprint.post("/tasks/<task_id>/hand-over")
 @signed_in
+@describe_route(_l("Reassign a task to a colleague"), expect.TASK_HANDOVER)
 def hand_over(task_id: str) -> str | tuple[str, int] | Response:
     """Reassign a task to a colleague who may do it."""
     with reading() as read:

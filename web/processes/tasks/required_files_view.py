@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from flask import render_template, request
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.processes.tasks.page import build_page, read_form
@@ -14,6 +17,7 @@ from web.processes.tasks.views import blueprint
 
 @blueprint.get("/tasks/<task_id>/enclosures")
 @signed_in
+@describe_route(_l("Which files an edition lacks before it is submitted"), expect.TASK_VIEWERS)
 def enclosures(task_id: str) -> str:
     """Show what the edition chosen in a task's form lacks."""
     with reading() as read:

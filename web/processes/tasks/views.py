@@ -24,6 +24,8 @@ from engine import (
 from web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
 from web.core.forms.change_commands import ACTION_LABELS
 from web.core.http.double_submit import was_just_done_by_user
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.approvals import waiting_change_requests, waiting_proposals, waiting_repairs
 from web.core.permissions.route_guards import opens, signed_in
 from web.core.permissions.visibility import readable_task, visible_task
@@ -49,6 +51,7 @@ from workflows.organization.authority import administers
 from workflows.plans.queries import any_cycle
 
 blueprint = Blueprint("tasks", __name__)
+set_access_heading(blueprint, "tasks")
 URGENCY_NAMES = {
     Urgency.OVERDUE: _l("Overdue"),
     Urgency.CAME_LATE: _l("overdue on arrival"),
@@ -60,6 +63,7 @@ URGENCY_NAMES = {
 
 @blueprint.get("/")
 @signed_in
+@describe_route(_l("Home page"), expect.ANY_USER)
 def home() -> AnyResponse:
     """Redirect to the inbox, to the audit log or, for an administrator without cycles, to the first steps."""
     if opens("audit.index"):  # an auditor has no tasks
@@ -73,6 +77,7 @@ def home() -> AnyResponse:
 
 @blueprint.get("/tasks")
 @signed_in
+@describe_route(_l("Your task lists"), expect.ANY_USER)
 def inbox() -> str:
     """Show one list, and beside it the opened task."""
     criteria = InboxCriteria.from_query(request.args)
@@ -139,6 +144,7 @@ def inbox() -> str:
 
 @blueprint.get("/tasks/<task_id>")
 @signed_in
+@describe_route(_l("View a task"), expect.TASK_VIEWERS)
 def show(task_id: str) -> str:
     """Show one task, as a page or as the right side of the inbox. `detail` opens one of its details, or all."""
     with reading() as read:
@@ -164,6 +170,7 @@ def show(task_id: str) -> str:
 
 @blueprint.post("/tasks/<task_id>/claim")
 @signed_in
+@describe_route(_l("Claim a task"), expect.TASK_WORKERS)
 def claim(task_id: str) -> AnyResponse:
     """Claim a task that is offered to the user's group."""
     with unit_of_work() as uow:
@@ -175,6 +182,7 @@ def claim(task_id: str) -> AnyResponse:
 
 @blueprint.post("/tasks/<task_id>/release")
 @signed_in
+@describe_route(_l("Release a task to the group"), expect.TASK_RELEASE)
 def release(task_id: str) -> AnyResponse:
     """Release a task to its group. The draft stays with the task."""
     with reading() as read:
@@ -191,6 +199,7 @@ def release(task_id: str) -> AnyResponse:
 
 @blueprint.get("/tasks/<task_id>/diagram.bpmn")
 @signed_in
+@describe_route(_l("The diagram of a task's process"), expect.TASK_VIEWERS)
 def diagram(task_id: str) -> Response:
     """Send the diagram of the task's process version."""
     with reading() as read:

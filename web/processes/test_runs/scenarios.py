@@ -9,12 +9,15 @@ from __future__ import annotations
 
 from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import DeploymentRejected, UnitOfWork
 from web.core.composition import reading, transact
 from web.core.error_pages.field_errors import specific_error_message
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.text.typed_text import validate_text_length
 from web.processes.blueprint import blueprint
@@ -66,6 +69,7 @@ def ensure_scenarios_pass(draft_id: int) -> None:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/keep")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Save your test run as a scenario"), expect.RECORD_ADMINS)
 def keep_scenario(draft_id: int) -> Response:
     """Save the current test run and its result as a named scenario."""
     name = validate_text_length(" ".join(request.form.get("name", "").split()), MAX_NAME_LENGTH)
@@ -104,6 +108,7 @@ def keep_scenario(draft_id: int) -> Response:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/scenarios/<any(play, accept, open, remove):act>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Replay, accept or remove scenarios of a draft"), expect.RECORD_ADMINS)
 def act_on_scenarios(draft_id: int, act: str) -> Response:
     """Replay all scenarios, or accept one's new result, open it as a test run or remove it."""
     scenario_id = request.form.get("scenario", 0, type=int)

@@ -11,12 +11,15 @@ from collections.abc import Mapping
 from typing import Final
 
 from flask import redirect, render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import DeploymentRejected
 from web.core.composition import Reading, reading, transact
 from web.core.display.instance_labels import element_names
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm
 from web.processes.blueprint import blueprint
@@ -32,6 +35,7 @@ _NAME: Final = re.compile(r"[^\W\d]\w*")
 
 @blueprint.get("/processes/drafts/<int:draft_id>/try/system/<element_id>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("View system responses in your test run"), expect.RECORD_ADMINS)
 def system_answer(draft_id: int, element_id: str) -> str | Response:
     """Show the form that changes what an automatic step returns in the test run."""
     with reading() as read:
@@ -45,6 +49,7 @@ def system_answer(draft_id: int, element_id: str) -> str | Response:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/system/<element_id>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Set system responses in your test run"), expect.RECORD_ADMINS)
 def choose_system_answer(draft_id: int, element_id: str) -> str | Response | tuple[str, int]:
     """Save the data that an automatic step returns, or reset it to the example."""
     with reading() as read:

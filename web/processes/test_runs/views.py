@@ -17,11 +17,14 @@ from typing import Final
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import Awaited, DeploymentRejected
 from web.core.composition import Reading, reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm
 from web.core.text.formatting import bangkok_date
@@ -98,6 +101,7 @@ def _answer_with_examples(trial_run: Trial, answer: TaskAnswer) -> TaskAnswer:
 
 @blueprint.get("/processes/drafts/<int:draft_id>/try")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Your test run of a draft"), expect.RECORD_ADMINS)
 def try_draft(draft_id: int) -> ViewResponse:
     """Show the state of a draft's test run, one of its tasks or messages, or the start form."""
     with reading() as read:
@@ -123,6 +127,7 @@ def try_draft(draft_id: int) -> ViewResponse:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Start a test run of a draft"), expect.RECORD_ADMINS)
 def begin_draft_trial(draft_id: int) -> ViewResponse:
     """Start a test run with the chosen date and data, replacing the previous one."""
     with reading() as read:
@@ -139,6 +144,7 @@ def begin_draft_trial(draft_id: int) -> ViewResponse:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/<any(answer, wait, send, choose, go_on):act>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Perform an action in your test run"), expect.RECORD_ADMINS)
 def play_trial(draft_id: int, act: str) -> ViewResponse:
     """Complete a task, start optional work, advance time, deliver a message, or continue automatically."""
     with reading() as read:
@@ -162,6 +168,7 @@ def play_trial(draft_id: int, act: str) -> ViewResponse:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/back")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Undo steps in your test run"), expect.RECORD_ADMINS)
 def turn_trial_back(draft_id: int) -> ViewResponse:
     """Undo the last moves of a test run, or all of them."""
     with reading() as read:

@@ -5,9 +5,12 @@ from __future__ import annotations
 from typing import Final
 
 from flask import abort, render_template, request
+from flask_babel import lazy_gettext as _l
 
 from engine import ProcessDefinition
 from web.core.composition import Reading, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_admin_or_auditor
 from web.processes.blueprint import blueprint
 from web.processes.changes.versions import changed_ids_by_kind, changes_between
@@ -17,6 +20,7 @@ VERSIONS_TO_CHOOSE: Final = 100
 
 @blueprint.get("/processes/<int:definition_id>/compare")
 @requires_admin_or_auditor
+@describe_route(_l("Two versions of a process compared"), expect.RECORD_ADMINS_AND_AUDITORS)
 def compare(definition_id: int) -> str:
     """Show how a version differs from another, which by default is the version before it."""
     with reading() as read:

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -13,6 +14,8 @@ from engine import DeploymentRejected, Draft, ProcessDefinition, Severity, UnitO
 from web.core.composition import Reading, composition, directory, reading
 from web.core.http.double_submit import submission_key
 from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm
 from web.core.text.translated_names import translated
@@ -32,6 +35,7 @@ _MAX_CONCURRENT_VERSIONS = 20
 
 @blueprint.get("/processes/deploy")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("The form for a new version"), expect.ADMINS)
 def deploy() -> str:
     """Ask for the files of a new version."""
     with reading() as read:
@@ -41,6 +45,7 @@ def deploy() -> str:
 @blueprint.post("/processes/deploy")
 @requires_role(ADMINISTRATOR)
 @takes_files
+@describe_route(_l("Propose a new version by its files"), expect.ADMINS)
 def deploy_submit() -> tuple[str, int] | Response:
     """Propose the uploaded files, or report everything that prevents it. A repeated upload counts once."""
     # The ID of the newest version when the page was opened, with which concurrent deployments are detected.

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from flask import Response
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
 from web.core.http.downloads import download
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_admin_or_auditor
 from web.core.text.escalation import diagram_for_reader
 from web.processes.blueprint import blueprint
@@ -14,6 +17,7 @@ from web.processes.drafts.archives import pack_archive
 
 @blueprint.get("/processes/<int:definition_id>/diagram.bpmn")
 @requires_admin_or_auditor
+@describe_route(_l("The diagram of a version"), expect.RECORD_ADMINS_AND_AUDITORS)
 def diagram(definition_id: int) -> Response:
     """Send a version's diagram for display, with an automatic layout if its file has none."""
     with reading() as read:
@@ -23,6 +27,7 @@ def diagram(definition_id: int) -> Response:
 
 @blueprint.get("/processes/<int:definition_id>/files/<path:name>")
 @requires_admin_or_auditor
+@describe_route(_l("A file of a version"), expect.RECORD_ADMINS_AND_AUDITORS)
 def file(definition_id: int, name: str) -> Response:
     """Send a file of a version's bundle, as it was deployed."""
     with reading() as read:
@@ -31,6 +36,7 @@ def file(definition_id: int, name: str) -> Response:
 
 @blueprint.get("/processes/<int:definition_id>/version.zip")
 @requires_admin_or_auditor
+@describe_route(_l("All files of a version"), expect.RECORD_ADMINS_AND_AUDITORS)
 def archive(definition_id: int) -> Response:
     """Send a ZIP archive of a version's diagram, forms, decisions and texts."""
     with reading() as read:

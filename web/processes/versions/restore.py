@@ -7,12 +7,15 @@ from __future__ import annotations
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import DeploymentRejected, Draft, StateConflict, UnitOfWork
 from web.core.composition import reading
 from web.core.http.double_submit import submission_key
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.changes.versions import changes_between
@@ -30,6 +33,7 @@ MAX_REASON_LENGTH = 1_000
 
 @blueprint.get("/processes/<int:definition_id>/put-back")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("What going back to an earlier version changes"), expect.RECORD_ADMINS)
 def undone(definition_id: int) -> str:
     """Preview what restoring a version would undo, including the scenarios that would no longer apply."""
     with reading() as read:
@@ -57,6 +61,7 @@ def undone(definition_id: int) -> str:
 
 @blueprint.post("/processes/<int:definition_id>/put-back")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Propose to go back to an earlier version"), expect.RECORD_ADMINS)
 def put_back(definition_id: int) -> Response | tuple[str, int]:
     """Propose restoring a version. A repeated submission counts once."""
     reason = request.form.get("reason", "").strip()

@@ -5,9 +5,12 @@ from __future__ import annotations
 from typing import Any, Final
 
 from flask import abort, make_response, redirect, render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, requires_admin_or_auditor
 from web.processes.blueprint import blueprint
 from web.processes.versions.header import read_header
@@ -18,6 +21,7 @@ _HISTORY_PARAMETERS: Final = ("state", "after", "versions_after")
 
 @blueprint.get("/processes/<int:definition_id>")
 @requires_admin_or_auditor
+@describe_route(_l("A version of a process"), expect.RECORD_ADMINS_AND_AUDITORS)
 def version(definition_id: int) -> str | Response:
     """Show the stages of a version, and one stage beside its cases."""
     history: dict[str, Any] = {name: request.args[name] for name in _HISTORY_PARAMETERS if name in request.args}
@@ -32,6 +36,7 @@ def version(definition_id: int) -> str | Response:
 @blueprint.get("/processes/<int:definition_id>/standing")
 @requires_admin_or_auditor
 @background
+@describe_route(_l("Current steps of a version's running cases"), expect.RECORD_ADMINS_AND_AUDITORS)
 def standing(definition_id: int) -> Response:
     """Answer the page's poll with the current counts and cases, or with 204 if they are unchanged."""
     with reading() as read:
@@ -43,6 +48,7 @@ def standing(definition_id: int) -> Response:
 
 @blueprint.get("/processes/<int:definition_id>/steps/<element_id>")
 @requires_admin_or_auditor
+@describe_route(_l("The running cases at a step"), expect.RECORD_ADMINS_AND_AUDITORS)
 def plans_at_step(definition_id: int, element_id: str) -> Response:
     """Redirect to the stage of a step, with the cases at that step."""
     only = request.args.get("only", "")

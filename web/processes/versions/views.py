@@ -17,6 +17,8 @@ from flask_babel import lazy_gettext as _l
 from engine import InstanceState, ProcessDefinition
 from web.core.composition import Reading, reading
 from web.core.pagination import CursorPage, cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.approvals import waiting_proposals
 from web.core.permissions.route_guards import requires_admin_or_auditor
 from web.core.text.translated_names import translated
@@ -115,6 +117,7 @@ def _process_rows(
 
 @blueprint.get("/processes")
 @requires_admin_or_auditor
+@describe_route(_l("The deployed processes"), expect.ADMINS_AND_AUDITORS)
 def index() -> str:
     """List the deployed processes by area."""
     after = int_cursor("after", strict=True)
@@ -125,6 +128,7 @@ def index() -> str:
 
 @blueprint.get("/processes/<int:definition_id>/history")
 @requires_admin_or_auditor
+@describe_route(_l("History and files"), expect.RECORD_ADMINS_AND_AUDITORS)
 def history(definition_id: int) -> str:
     """Show the cases and files of a version, and the other versions."""
     with reading() as read:

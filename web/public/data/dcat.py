@@ -11,10 +11,13 @@ from collections.abc import Iterable
 from typing import Final
 
 from flask import Response, render_template
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from web.core.composition import reading
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.public.blueprint import blueprint, cacheable_response
 from web.public.data.views import requested_unit
@@ -31,6 +34,7 @@ _INVALID_IN_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
 
 @blueprint.get("/data/catalog.rdf")
 @public
+@describe_route(_l("Catalogue for other systems (DCAT)"), expect.ANYONE)
 def data_catalogue() -> Response:
     """Send one page of the catalogue."""
     with reading() as read:

@@ -17,11 +17,14 @@ from typing import Final
 
 import orjson
 from flask import Response, abort, request
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug.http import is_resource_modified
 
 from web.core.composition import reading
 from web.core.http.downloads import download
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.public.blueprint import CACHE_SECONDS, blueprint
 from web.public.output_masking import masked, public_on_purpose
@@ -38,6 +41,7 @@ _COLUMNS: Final = ("area", "area_name", "period", "period_kind", "year_be", "val
 
 @blueprint.get("/data/<int:measure_id>.csv")
 @public
+@describe_route(_l("Download for Excel (CSV)"), expect.PUBLIC_RECORD)
 def dataset_csv(measure_id: int) -> Response:
     """Send one row for each value, with a column for each dimension."""
     return _send(measure_id, _csv, "csv", "text/csv")
@@ -45,6 +49,7 @@ def dataset_csv(measure_id: int) -> Response:
 
 @blueprint.get("/data/<int:measure_id>.json")
 @public
+@describe_route(_l("Download released data as JSON"), expect.PUBLIC_RECORD)
 def dataset_json(measure_id: int) -> Response:
     """Send the description and the values."""
     return _send(measure_id, _json, "json", "application/json")

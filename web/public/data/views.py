@@ -13,10 +13,13 @@ from typing import Final
 
 from flask import Response, abort, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
 from web.core.composition import reading
 from web.core.pagination import int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.core.task_forms.values import clean_text
 from web.data.labels import kind_label, period_label
@@ -45,6 +48,7 @@ def requested_unit(session: Session) -> Unit | None:
 
 @blueprint.get("/data", strict_slashes=False)
 @public
+@describe_route(_l("Open data"), expect.ANYONE)
 def datasets() -> Response:
     """List the released measures."""
     with reading() as read:
@@ -60,6 +64,7 @@ def datasets() -> Response:
 
 @blueprint.get("/data/<int:measure_id>", strict_slashes=False)
 @public
+@describe_route(_l("Read released data"), expect.PUBLIC_RECORD)
 def dataset(measure_id: int) -> Response:
     """Show the history of one series, and all series in its latest period."""
     with reading() as read:

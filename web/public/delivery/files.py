@@ -12,10 +12,13 @@ from typing import Any, Final
 
 import orjson
 from flask import Response
+from flask_babel import lazy_gettext as _l
 
 from web.budget.monitoring.releases.labels import district_name
 from web.core.composition import reading
 from web.core.http.downloads import download, download_sheet
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.public.blueprint import blueprint, cacheable_response
 from web.public.delivery.views import YEAR_PATH, requested_release
@@ -37,6 +40,7 @@ _Row = dict[str, Any]
 
 @blueprint.get(f"{YEAR_PATH}/<any(projects, districts):table>.csv")
 @public
+@describe_route(_l("Download for Excel (CSV)"), expect.PUBLIC_PLAN)
 def delivery_csv(unit: str, fiscal_year: int, table: str) -> Response:
     """Send a row for each activity or each district. Either table adds up to the year's total."""
     with reading() as read:
@@ -53,6 +57,7 @@ def delivery_csv(unit: str, fiscal_year: int, table: str) -> Response:
 
 @blueprint.get(f"{YEAR_PATH}.json")
 @public
+@describe_route(_l("Download released data as JSON"), expect.PUBLIC_PLAN)
 def delivery_json(unit: str, fiscal_year: int) -> Response:
     """Send the total, the districts and the projects."""
     with reading() as read:

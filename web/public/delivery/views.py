@@ -8,12 +8,15 @@ from __future__ import annotations
 from typing import Final
 
 from flask import Response, abort, render_template, request
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.budget.monitoring.releases.labels import district_name
 from web.core.composition import reading
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.core.task_forms.values import clean_text
 from web.plans.attachments.images import send_image
@@ -40,6 +43,7 @@ def requested_release(session: Session, unit: str, fiscal_year: int) -> Released
 
 @blueprint.get(YEAR_PATH, strict_slashes=False)
 @public
+@describe_route(_l("Public progress"), expect.PUBLIC_PLAN)
 def delivery(unit: str, fiscal_year: int) -> Response:
     """Show the projects of all districts or of one, followed by their money."""
     with reading() as read:
@@ -67,6 +71,7 @@ def delivery(unit: str, fiscal_year: int) -> Response:
 
 @blueprint.get(f"{YEAR_PATH}/projects/<int:project_id>")
 @public
+@describe_route(_l("Project"), expect.PUBLIC_PLAN)
 def delivery_project(unit: str, fiscal_year: int, project_id: int) -> Response:
     """Show a released project with the photographs that are approved now."""
     with reading() as read:
@@ -88,6 +93,7 @@ def delivery_project(unit: str, fiscal_year: int, project_id: int) -> Response:
 
 @blueprint.get(f"{YEAR_PATH}/photos/<int:photo_id>")
 @public
+@describe_route(_l("Photographs from the site"), expect.PUBLIC_PLAN)
 def delivery_photo(unit: str, fiscal_year: int, photo_id: int) -> AnyResponse:
     """Serve an approved photograph of a released project."""
     with reading() as read:

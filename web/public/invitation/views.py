@@ -6,6 +6,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 
 from flask import redirect, render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from engine import SYSTEM
@@ -13,6 +14,8 @@ from web.core.composition import composition, reading, transact
 from web.core.display.qr_codes import qr_code_svg
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.http.extensions import csrf
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.participation.invitations import labels
 from web.participation.invitations.page import personal_url
@@ -32,6 +35,7 @@ if TYPE_CHECKING:
 
 @blueprint.get("/i/<code>")
 @public
+@describe_route(_l("Your invitation to the consultation"), expect.PUBLIC_RECORD)
 def invitation(code: str) -> Response:
     """Show the invitation of a valid link."""
     return _render_invitation(code, Form(), HTTPStatus.OK, outcome=request.args.get("done", ""))
@@ -40,6 +44,7 @@ def invitation(code: str) -> Response:
 @blueprint.post("/i/<code>")
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # the code is the token: no other site knows it
+@describe_route(_l("Send my reply"), expect.PUBLIC_RECORD.checked)
 def answer_invitation(code: str) -> Response:
     """Store a reply or a comment. A comment is sent only by its own button, and otherwise stays in its field."""
     form = Form()

@@ -13,6 +13,7 @@ from typing import Final
 
 from flask import abort, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug import Response
 
@@ -20,6 +21,8 @@ from engine import SYSTEM, UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.http.extensions import csrf
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.organization.accounts.credentials.lockout import network_of
 from web.public.blueprint import blueprint, cacheable_response, private_response
@@ -47,6 +50,7 @@ _PHONE_DIGITS: Final = 9
 
 @blueprint.get("/<unit>/support")
 @public
+@describe_route(_l("Support from partners"), expect.PUBLIC_PLAN)
 def support(unit: str) -> Response:
     """List what partners have promised and delivered to a unit."""
     with reading() as read:
@@ -57,6 +61,7 @@ def support(unit: str) -> Response:
 
 @blueprint.get("/<unit>/support/project/<path:about>")
 @public
+@describe_route(_l("Offer to support this project"), expect.PUBLIC_PLAN)
 def support_project(unit: str, about: str) -> Response:
     """Show a public project's support, with the form for an offer."""
     return private_response(_render_project(unit, about, Form()))
@@ -65,6 +70,7 @@ def support_project(unit: str, about: str) -> Response:
 @blueprint.post("/<unit>/support/project/<path:about>")
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # nobody is signed in; an offer without a ticket is held
+@describe_route(_l("Send the offer of support"), expect.PUBLIC_PLAN.checked)
 def offer_support(unit: str, about: str) -> Response:
     """Store an offer, or show the form again with its errors."""
     form = Form()

@@ -17,11 +17,14 @@ from typing import Final
 
 from flask import abort, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from engine import SYSTEM, UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.extensions import csrf
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.core.text.labels import SECTORS
 from web.core.text.typed_text import too_long_message
@@ -55,6 +58,7 @@ _VERSION_FIELD: Final = re.compile(r"q([0-9]{1,9})-version")
 
 @blueprint.get("/survey/<int:survey_id>", endpoint="survey")
 @public
+@describe_route(_l("Answer the survey"), expect.PUBLIC_RECORD)
 def show_survey(survey_id: int) -> Response:
     """Show the open form, or thank its sender."""
     with reading() as read:
@@ -64,6 +68,7 @@ def show_survey(survey_id: int) -> Response:
 @blueprint.post("/survey/<int:survey_id>")
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # Nobody is signed in. A reply without our ticket is held.
+@describe_route(_l("Send my answers"), expect.PUBLIC_RECORD.checked)
 def send_survey(survey_id: int) -> Response:
     """Receive an open reply."""
     confirmation_url = url_for("public.survey", survey_id=survey_id, sent=1)
@@ -72,6 +77,7 @@ def send_survey(survey_id: int) -> Response:
 
 @blueprint.get("/survey/invited/<code>")
 @public
+@describe_route(_l("Answer the survey"), expect.PUBLIC_RECORD)
 def invited_survey(code: str) -> Response:
     """Show an invitee's form, or say that they have replied."""
     with reading() as read:
@@ -86,6 +92,7 @@ def invited_survey(code: str) -> Response:
 @blueprint.post("/survey/invited/<code>")
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # The link is the secret.
+@describe_route(_l("Send my answers"), expect.PUBLIC_RECORD.checked)
 def send_invited_survey(code: str) -> Response:
     """Receive an invited reply."""
 

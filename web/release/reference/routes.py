@@ -10,19 +10,19 @@ from werkzeug.routing import Map
 
 from web import installed_areas
 from web.administration.access_table.labels import HEADINGS
-from web.core.declarations.web_area import declared_routes
 from web.core.http import preferences
+from web.core.permissions.access_expectations import described_routes
 from web.core.permissions.access_terms import ANONYMOUS, ExpectedResponse, Route
 from web.release.reference.tables import code, table
 
 
 def markdown() -> str:
     """Return a table for each heading of the access table."""
-    urls = _url_map()
-    routes = declared_routes(installed_areas())
+    app = routing_app()
+    routes = list(described_routes(app))
     parts = []
     for heading, title in HEADINGS.items():
-        rows = sorted(row for route in routes if route.heading == heading for row in _rows(route, urls))
+        rows = sorted(row for route in routes if route.heading == heading for row in _rows(route, app.url_map))
         parts += [f"## {title}", table(("Path", "Method", "Page or action", "Needs sign-in"), rows)]
     return "\n\n".join(parts)
 
@@ -35,10 +35,11 @@ def _rows(route: Route, urls: Map) -> Iterator[tuple[str, ...]]:
             yield code(path), route.method, str(route.description), "Yes" if needs_sign_in else "No"
 
 
-def _url_map() -> Map:
+def routing_app() -> Flask:
+    """Return an application that has only the routes of all areas, and so needs no settings or database."""
     app = Flask("web")
     app.register_blueprint(preferences.blueprint)  # No area lists this blueprint; a set-up function adds it.
     for area in installed_areas():
         for blueprint in area.blueprints:
             app.register_blueprint(blueprint)
-    return app.url_map
+    return app

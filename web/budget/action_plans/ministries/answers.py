@@ -18,6 +18,8 @@ from web.budget.action_plans.overview.page import visible_action_plan
 from web.core.composition import Reading, reading
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import long_date
 from web.organization.approvals.descriptions import CommandDescription, describes
@@ -37,10 +39,12 @@ from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.editions.lifecycle import includes_planner_group, planner_group_of
 
 blueprint = Blueprint("ministry_answers", __name__, url_prefix="/action-plans/<int:document_id>/answers")
+set_access_heading(blueprint, "plans")
 
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Requests to ministries"), expect.ACTION_PLAN_VIEWERS)
 def page(document_id: int) -> str:
     """List the submitted requests. Before submission, the plan's own unit sees the draft's requests."""
     with reading() as read:
@@ -78,6 +82,9 @@ def page(document_id: int) -> str:
 @blueprint.route("/<uid>", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(
+    _l("Record the ministry's answer"), expect.ACTION_PLAN_DRAFTERS, post=expect.ACTION_PLAN_DRAFTERS.checked
+)
 def record(document_id: int, uid: str) -> FormResponse:
     """Record an answer, which replaces the earlier ones."""
     with reading() as read:

@@ -26,6 +26,8 @@ from web.budget.action_plans.overview.page import visible_action_plan
 from web.core.composition import Reading, reading
 from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
@@ -52,10 +54,12 @@ from workflows.plans.editions.lifecycle import includes_planner_group, planner_g
 from workflows.plans.models import Document
 
 blueprint = Blueprint("objections", __name__, url_prefix="/action-plans/<int:document_id>/agency-plans")
+set_access_heading(blueprint, "plans")
 
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Agencies' plans and objections"), expect.ACTION_PLAN_VIEWERS)
 def page(document_id: int) -> str:
     """List the agencies' plans with their objections. An agency sees only its own."""
     with reading() as read:
@@ -101,6 +105,7 @@ def page(document_id: int) -> str:
 @blueprint.route("/new", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(_l("Add an agency's plan"), expect.OBJECTORS_AND_AGENCIES, post=expect.OBJECTORS_AND_AGENCIES.checked)
 def add(document_id: int) -> FormResponse:
     """Add an agency's annual plan."""
     with reading() as read:
@@ -118,6 +123,7 @@ def add(document_id: int) -> FormResponse:
 @blueprint.route("/<int:agency_plan_id>/objection", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(_l("Governor's objection"), expect.OBJECTORS, post=expect.OBJECTORS.checked)
 def raise_objection(document_id: int, agency_plan_id: int) -> FormResponse:
     """Object as the governor, or record the governor's letter as a planner."""
     with reading() as read:
@@ -144,6 +150,9 @@ def raise_objection(document_id: int, agency_plan_id: int) -> FormResponse:
 @blueprint.route("/<int:agency_plan_id>/reply", methods=["GET", "POST"])
 @signed_in
 @takes_files
+@describe_route(
+    _l("Record the reply or withdrawal"), expect.ACTION_PLAN_DRAFTERS, post=expect.ACTION_PLAN_DRAFTERS.checked
+)
 def record_reply(document_id: int, agency_plan_id: int) -> FormResponse:
     """Record the letter that settles an objection."""
     with reading() as read:

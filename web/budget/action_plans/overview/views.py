@@ -10,6 +10,7 @@ from collections.abc import Collection, Mapping
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -27,6 +28,8 @@ from web.core.forms.page_forms import (
     schema,
     text_field,
 )
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm, TaskForm
@@ -54,6 +57,7 @@ from workflows.plans.states import CycleKind, is_action_key
 _MAX_AMOUNT_LENGTH = 60
 
 blueprint = Blueprint("action_plans", __name__, url_prefix="/action-plans")
+set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(action_plan_tabs)
 blueprint.add_app_template_test(is_action_key, "action_key")
 blueprint.add_app_template_global(action_plan_request)
@@ -88,6 +92,7 @@ class _OpeningPage:
 
 @blueprint.get("/new")
 @signed_in
+@describe_route(_l("Start an annual action plan"), expect.CYCLE_OPENERS)
 def new() -> str:
     """Offer the next fiscal year that has no action plan."""
     with reading() as read:
@@ -100,6 +105,7 @@ def new() -> str:
 
 @blueprint.post("/new")
 @signed_in
+@describe_route(_l("Start an annual action plan"), expect.CYCLE_OPENERS.checked)
 def create() -> tuple[str, int] | Response:
     """Open the action plans of a fiscal year."""
     form_data = request.form.to_dict(flat=False)
@@ -139,6 +145,7 @@ def create() -> tuple[str, int] | Response:
 
 @blueprint.get("/<int:document_id>/envelope")
 @signed_in
+@describe_route(_l("Change the envelope"), expect.ACTION_PLAN_DRAFTERS)
 def envelope(document_id: int) -> tuple[str, int]:
     """Show the envelope for editing."""
     with reading() as read:
@@ -148,6 +155,7 @@ def envelope(document_id: int) -> tuple[str, int]:
 
 @blueprint.post("/<int:document_id>/envelope")
 @signed_in
+@describe_route(_l("Change the envelope"), expect.ACTION_PLAN_DRAFTERS)
 def save_envelope(document_id: int) -> tuple[str, int] | Response:
     """Change the envelope."""
     with reading() as read:

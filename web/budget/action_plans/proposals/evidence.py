@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from flask import abort, url_for
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -13,6 +14,8 @@ from engine import NotAuthorized
 from web.budget.action_plans.proposals.loading import accessible_plan, blueprint, load_proposal_workspace
 from web.core.composition import Reading, composition, current_or_new_reading, reading
 from web.core.http.downloads import download
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import SAVED_POLICY, damaged_file_response
 from web.plans.attachments.read_permissions import readable_contents
@@ -28,6 +31,7 @@ from workflows.plans.states import EditionState
 
 @blueprint.get("/evidence/<sha256>")
 @signed_in
+@describe_route(_l("Evidence of readiness"), expect.OWN_PROVINCE_STAFF)
 def evidence_file(document_id: int, sha256: str) -> Response:
     """Download a file after checking it against its hash."""
     with reading() as read:

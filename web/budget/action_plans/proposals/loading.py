@@ -9,6 +9,7 @@ from flask import Blueprint, abort
 from flask_login import current_user
 
 from web.core.composition import Reading
+from web.core.permissions.access_expectations import set_access_heading
 from web.core.text.annual_requests import request_type
 from web.plans.projects.working_copy import AssignedOffice, load_project_workspace
 from web.plans.working_copy import Workspace, plan_url_arguments, resolve_plan_access
@@ -20,6 +21,7 @@ from workflows.plans.content.storage.working_copy import get_writable_plan_and_s
 from workflows.plans.models import Document
 
 blueprint = Blueprint("proposals", __name__, url_prefix="/action-plans/<int:document_id>")
+set_access_heading(blueprint, "plans")
 blueprint.add_app_template_filter(request_type)
 blueprint.add_app_template_global(administration_name)
 

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import fold
@@ -18,6 +19,8 @@ from web.budget.action_plans.proposals.loading import (
 from web.core.composition import reading, transact
 from web.core.http.uploads import UploadProblem
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.action_plans.proposals.copy_projects import CandidateProject, propose_from_plan
 
@@ -26,6 +29,7 @@ _PAGE_SIZE = 200
 
 @blueprint.get("/pick")
 @signed_in
+@describe_route(_l("Pick from the development plan"), expect.ACTION_PLAN_DRAFTERS)
 def pick_form(document_id: int) -> str:
     """List the projects that can still be picked."""
     return _render_picker(document_id)
@@ -33,6 +37,7 @@ def pick_form(document_id: int) -> str:
 
 @blueprint.post("/pick")
 @signed_in
+@describe_route(_l("Propose the ticked projects"), expect.ACTION_PLAN_DRAFTERS.checked)
 def pick_projects(document_id: int) -> Response | tuple[str, int]:
     """Propose the ticked projects."""
     if not (uids := request.form.getlist("uid")):

@@ -11,6 +11,7 @@ from typing import Any
 
 from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
@@ -21,6 +22,8 @@ from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.confirm_questions import amount_question
 from web.core.http.request_limits import takes_files
 from web.core.http.uploads import UploadProblem, describe_file_refusal, receiving
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.checks.display import unresolved_findings
 from web.plans.projects.project_views import project_of, render_project_page
@@ -41,6 +44,7 @@ from workflows.plans.content.objects.tree import Content, Item
 
 @blueprint.get("/proposals/<uid>")
 @signed_in
+@describe_route(_l("This year's request"), expect.ACTION_PLAN_STAFF)
 def show(document_id: int, uid: str) -> str:
     """Show a proposal. The uid of an activity shows its project."""
     return _render_proposal(document_id, uid)
@@ -49,6 +53,7 @@ def show(document_id: int, uid: str) -> str:
 @blueprint.post("/proposals/<uid>")
 @signed_in
 @takes_files
+@describe_route(_l("Save and check"), expect.ACTION_PLAN_DRAFTERS.checked)
 def save(document_id: int, uid: str) -> Response | tuple[str, int]:
     """Save the request and its evidence in one transaction."""
     with reading() as read:

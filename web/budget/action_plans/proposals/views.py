@@ -12,6 +12,7 @@ from typing import Final
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, fold
@@ -27,6 +28,8 @@ from web.core.composition import reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.http.uploads import UploadProblem
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.checks.display import unresolved_findings
 from web.plans.projects.office_notices import describe_change_by_others
@@ -64,6 +67,7 @@ _EVIDENCE_PREFIX: Final = "evidence."
 
 @blueprint.get("/proposals")
 @signed_in
+@describe_route(_l("Proposals"), expect.ACTION_PLAN_VIEWERS)
 def index(document_id: int) -> str:
     """List the proposals with their amounts and the results of the rules."""
     return _list_page(document_id)
@@ -71,6 +75,7 @@ def index(document_id: int) -> str:
 
 @blueprint.post("/proposals")
 @signed_in
+@describe_route(_l("Apply to the ticked projects"), expect.ACTION_PLAN_DRAFTERS.checked)
 def change_many(document_id: int) -> Response | tuple[str, int]:
     """Apply one change to the ticked proposals, or withdraw them."""
     with reading() as read:
@@ -101,6 +106,7 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
 
 @blueprint.post("/source")
 @signed_in
+@describe_route(_l("Use the newer edition"), expect.ACTION_PLAN_DRAFTERS)
 def adopt_source(document_id: int) -> Response:
     """Move to the newest sealed edition of the development plan."""
     transact(lambda uow: adopt_newest_source(uow, accessible_plan(uow, document_id).plan_key))

@@ -9,6 +9,7 @@ from http import HTTPStatus
 
 from flask import Response, abort, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import select
 
@@ -16,6 +17,8 @@ from web.budget.action_plans.ranking.views import blueprint
 from web.core.composition import reading
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import area_choices, area_name
@@ -31,6 +34,7 @@ from workflows.plans.states import CycleKind
 
 @blueprint.get("/cycles/<int:cycle_id>/projects")
 @signed_in
+@describe_route(_l("Submitted projects"), expect.OPEN_CYCLE_VIEWERS)
 def cycle_projects(cycle_id: int) -> str | Response:
     """Show one page of the matching projects with the totals of all, or export all of them."""
     outcomes = {

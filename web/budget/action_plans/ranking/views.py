@@ -12,6 +12,7 @@ from typing import Any
 
 from flask import Blueprint, abort, flash, jsonify, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -24,6 +25,8 @@ from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.forms.confirm_questions import GO_BACK
 from web.core.pagination import int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import background, signed_in
 from web.plans.attachments.files import log_file_access
 from web.plans.attachments.read_permissions import readable_contents
@@ -47,10 +50,12 @@ from workflows.plans.models import Document, PlanFile
 from workflows.plans.states import EditionState
 
 blueprint = Blueprint("ranking", __name__, url_prefix="/action-plans")
+set_access_heading(blueprint, "plans")
 
 
 @blueprint.get("/<int:document_id>/ranking")
 @signed_in
+@describe_route(_l("Ranked list"), expect.ACTION_PLAN_VIEWERS)
 def show(document_id: int) -> str | Response:
     """Show the current list to the plan's own unit. Others go to the newest sealed list that they may read."""
     with reading() as read:
@@ -73,6 +78,7 @@ def show(document_id: int) -> str | Response:
 
 @blueprint.get("/<int:document_id>/ranking/sealed")
 @signed_in
+@describe_route(_l("Ranked list"), expect.ACTION_PLAN_VIEWERS.not_found, trace=_l("File access is logged."))
 def sealed(document_id: int) -> str:
     """Show the list of a sealed edition, by default the newest."""
     with reading() as read:
@@ -91,6 +97,7 @@ def sealed(document_id: int) -> str:
 @blueprint.get("/<int:document_id>/ranking/version")
 @signed_in
 @background
+@describe_route(_l("Projector view"), expect.ACTION_PLAN_STAFF)
 def version(document_id: int) -> dict[str, str]:
     """Return the list's version and state, with which the projector view detects changes."""
     with reading() as read:
@@ -104,6 +111,7 @@ def version(document_id: int) -> dict[str, str]:
 
 @blueprint.post("/<int:document_id>/ranking/move")
 @signed_in
+@describe_route(_l("Move a project in the ranked list"), expect.ACTION_PLAN_DRAFTERS.conflict)
 def move(document_id: int) -> Response:
     """Move a project. The page's script gets the new totals as JSON."""
     key, uid, list_version = _read_form_target(document_id)
@@ -143,6 +151,7 @@ def move(document_id: int) -> Response:
 
 @blueprint.post("/<int:document_id>/ranking/project")
 @signed_in
+@describe_route(_l("Change the amount or drop the project"), expect.ACTION_PLAN_DRAFTERS.conflict)
 def change(document_id: int) -> str | Response:
     """Save a project's amounts, or drop it."""
     key, uid, list_version = _read_form_target(document_id)
@@ -165,6 +174,7 @@ def change(document_id: int) -> str | Response:
 
 @blueprint.post("/<int:document_id>/ranking/undo")
 @signed_in
+@describe_route(_l("Undo"), expect.ACTION_PLAN_DRAFTERS.conflict)
 def undo(document_id: int) -> Response:
     """Undo a change of amounts or a drop."""
     key = _read_form_target(document_id)[0]

@@ -13,6 +13,7 @@ from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -22,6 +23,8 @@ from web.budget.action_plans.rules.forms import facts_from
 from web.core.composition import Reading, current_or_new_reading, directory, reading, transact
 from web.core.http.submitted_forms import form_source_url
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.core.task_panels.registry import Panels
@@ -110,6 +113,7 @@ def task_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 blueprint = Blueprint("action_rules", __name__, url_prefix="/action-plans/<int:document_id>")
+set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(author_of, "override_author")
 blueprint.add_app_template_global(rule_form)
 
@@ -121,6 +125,7 @@ def install_panels(panels: Panels) -> None:
 
 @blueprint.get("/checks")
 @signed_in
+@describe_route(_l("Criteria check"), expect.ACTION_PLAN_STAFF)
 def checks(document_id: int) -> str:
     """List the projects of one status, by default the most urgent one."""
     with reading() as read:
@@ -146,6 +151,7 @@ def checks(document_id: int) -> str:
 
 @blueprint.post("/checks")
 @signed_in
+@describe_route(_l("Save and check"), expect.ACTION_PLAN_DRAFTERS.checked)
 def answer(document_id: int) -> Response:
     """Give several projects the same answers."""
     plan = _plan_key(document_id)
@@ -161,6 +167,7 @@ def answer(document_id: int) -> Response:
 
 @blueprint.post("/checks/overrides")
 @signed_in
+@describe_route(_l("Record the override"), expect.ACTION_PLAN_DRAFTERS.checked)
 def override(document_id: int) -> Response:
     """Record or withdraw an override, and return to the page of its form."""
     form = request.form
@@ -180,6 +187,7 @@ def override(document_id: int) -> Response:
 
 @blueprint.get("/criteria")
 @signed_in
+@describe_route(_l("Criteria in force"), expect.ACTION_PLAN_VIEWERS)
 def tables(document_id: int) -> str:
     """Show the tables in force, or with `?version=newer` the latest ones and what adopting them changes."""
     with reading() as read:
@@ -218,6 +226,7 @@ def tables(document_id: int) -> str:
 
 @blueprint.post("/criteria")
 @signed_in
+@describe_route(_l("Adopt the new criteria"), expect.ACTION_PLAN_MANAGERS.checked)
 def adopt(document_id: int) -> Response:
     """Move the plan's cycle to the version that was previewed."""
     with reading() as read:

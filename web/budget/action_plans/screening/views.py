@@ -12,6 +12,7 @@ from typing import Final, NamedTuple
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -25,6 +26,8 @@ from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.http.downloads import download
 from web.core.http.request_limits import takes_files, takes_long_form
 from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.core.task_panels.registry import Panels
@@ -75,6 +78,7 @@ _CELL_BY_PROBLEM: Final = {
 }
 
 blueprint = Blueprint("screening", __name__, url_prefix="/action-plans/<int:document_id>/screening")
+set_access_heading(blueprint, "plans")
 _PROJECTS_PER_PAGE: Final = 150
 _MAX_REVISION: Final = 2**31
 
@@ -161,6 +165,7 @@ class GridForm:
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Screening results"), expect.ACTION_PLAN_VIEWERS)
 def page(document_id: int) -> str:
     """Show the totals and the results. Users who may enter results get an editable grid."""
     return _render_screening(document_id)
@@ -169,6 +174,7 @@ def page(document_id: int) -> str:
 @blueprint.post("")
 @signed_in
 @takes_long_form
+@describe_route(_l("Enter screening results"), expect.SCREENERS)
 def save(document_id: int) -> Response | tuple[str, int]:
     """Record the edited rows, or show the errors at their cells."""
     edition = request.form.get("edition", type=int)
@@ -199,6 +205,7 @@ def save(document_id: int) -> Response | tuple[str, int]:
 
 @blueprint.get("/history")
 @signed_in
+@describe_route(_l("Screening results"), expect.ACTION_PLAN_VIEWERS)
 def changes(document_id: int) -> str:
     """List who entered and corrected each result."""
     with reading() as read:
@@ -223,6 +230,7 @@ def changes(document_id: int) -> str:
 
 @blueprint.get("/results.xlsx")
 @signed_in
+@describe_route(_l("Screening sheet (Excel)"), expect.SCREENING_READERS)
 def sheet(document_id: int) -> Response:
     """Download the results as a sheet that can be filled in and imported."""
     with reading() as read:
@@ -236,6 +244,7 @@ def sheet(document_id: int) -> Response:
 
 @blueprint.get("/import")
 @signed_in
+@describe_route(_l("Import screening results"), expect.SCREENERS)
 def upload(document_id: int) -> str:
     """Ask for a file."""
     return pages.upload_page(_importer(document_id))
@@ -244,6 +253,7 @@ def upload(document_id: int) -> str:
 @blueprint.post("/import")
 @signed_in
 @takes_files
+@describe_route(_l("Import screening results"), expect.SCREENERS.checked)
 def read_file(document_id: int) -> Response | tuple[str, int]:
     """Read an uploaded file."""
     return flow.upload(_importer(document_id))
@@ -251,6 +261,7 @@ def read_file(document_id: int) -> Response | tuple[str, int]:
 
 @blueprint.get("/import/<int:import_id>")
 @signed_in
+@describe_route(_l("Import screening results"), expect.SCREENERS)
 def preview(document_id: int, import_id: int) -> str:
     """Show what a file would change, or what it has changed."""
     return pages.import_page(_importer(document_id), import_id)
@@ -258,6 +269,7 @@ def preview(document_id: int, import_id: int) -> str:
 
 @blueprint.post("/import/<int:import_id>")
 @signed_in
+@describe_route(_l("Import screening results"), expect.SCREENERS)
 def apply(document_id: int, import_id: int) -> Response:
     """Record the results of a file."""
     return flow.apply(_importer(document_id), import_id)

@@ -6,6 +6,7 @@ from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.budget.layout import YearFrame, load_readable_year, load_writable_year
@@ -13,16 +14,20 @@ from web.budget.monitoring.indicators import labels
 from web.budget.monitoring.indicators.forms import ActualForm
 from web.core.composition import Reading, reading
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.monitoring.actuals import find_indicator, record_actual, recordable_years, year_summaries
 from workflows.budget.monitoring.indicators import IndicatorStatus, indicators_for
 
 blueprint: Final = Blueprint("plan_indicators", __name__, url_prefix="/budget/<int:year_id>/indicators")
+set_access_heading(blueprint, "budget")
 
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Indicators"), expect.UNIT_READERS)
 def index(year_id: int) -> str:
     """List the indicators of the plan in force by development issue."""
     with reading() as read:
@@ -49,6 +54,7 @@ def index(year_id: int) -> str:
 
 @blueprint.get("/values")
 @signed_in
+@describe_route(_l("Indicator"), expect.UNIT_READERS)
 def show(year_id: int) -> Response | str:
     """Show the indicator named by `uid`. If a revision has removed it, show the list."""
     with reading() as read:
@@ -61,6 +67,7 @@ def show(year_id: int) -> Response | str:
 
 @blueprint.post("/values")
 @signed_in
+@describe_route(_l("Record an actual value"), expect.UNIT_PLANNERS.conflict)
 def record(year_id: int) -> Response | tuple[str, int]:
     """Record a value. A value that differs more than tenfold from the others must be submitted twice."""
     with reading() as read:

@@ -12,11 +12,12 @@ from typing import Final
 from flask import Blueprint, abort, redirect, render_template, request, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
 from web.budget.layout import YearFrame, load_readable_year
-from web.budget.ledger.access import READER_ROLES, READERS
+from web.budget.ledger.reader_roles import READER_ROLES, READERS
 from web.budget.monitoring.overview import comparison, labels, sections
 from web.budget.monitoring.overview.money import money_section, rows_url
 from web.budget.monitoring.overview.printed_sheet import build_briefing, download_briefing
@@ -24,6 +25,8 @@ from web.budget.monitoring.overview.sections import SummaryLine
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.pagination import int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
 from workflows.budget.ledger.breakdown import MAIN_PARTS
 from workflows.budget.ledger.models import BudgetYear
@@ -42,6 +45,7 @@ from workflows.organization.geography import NATION, clusters
 from workflows.participation.partnerships import queries
 
 blueprint = Blueprint("monitoring", __name__)
+set_access_heading(blueprint, "monitoring")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(summary_words=labels))
 # The accepted fiscal years, in the Buddhist era.
 _YEARS: Final = range(2500, 2700)
@@ -49,6 +53,7 @@ _YEARS: Final = range(2500, 2700)
 
 @blueprint.get("/monitoring")
 @requires_role(*READER_ROLES)
+@describe_route(_l("Fiscal year"), expect.STAFF_AND_PROJECT_OWNERS)
 def index() -> Response | str:
     """Compare the reader's units. With one unit, show its summary, and give an agency its own projects."""
     with reading() as read:
@@ -76,6 +81,7 @@ def index() -> Response | str:
 
 @blueprint.get("/monitoring/units.<any(csv, xlsx):kind>")
 @requires_role(*READERS)
+@describe_route(_l("Fiscal year"), expect.STAFF)
 def export(kind: str) -> Response:
     """Download the comparison."""
     with reading() as read:
@@ -86,6 +92,7 @@ def export(kind: str) -> Response:
 
 @blueprint.get("/budget/<int:year_id>/summary")
 @signed_in
+@describe_route(_l("Summary"), expect.UNIT_READERS)
 def summary(year_id: int) -> str:
     """Show the summary of a budget year."""
     with reading() as read:
@@ -95,6 +102,7 @@ def summary(year_id: int) -> str:
 
 @blueprint.get("/monitoring/<scope>/<int:fiscal_year>")
 @signed_in
+@describe_route(_l("Summary"), expect.UNIT_READERS)
 def unit(scope: str, fiscal_year: int) -> str:
     """Show the summary of a unit, which need not have a budget year."""
     with reading() as read:
@@ -103,6 +111,7 @@ def unit(scope: str, fiscal_year: int) -> str:
 
 @blueprint.get("/monitoring/<scope>/<int:fiscal_year>/sheet")
 @signed_in
+@describe_route(_l("Print one sheet"), expect.UNIT_READERS)
 def sheet(scope: str, fiscal_year: int) -> Response:
     """Print the summary in Thai, as one page or as an image."""
     with reading() as read, force_locale("th"):
@@ -115,6 +124,7 @@ def sheet(scope: str, fiscal_year: int) -> Response:
 
 @blueprint.get("/budget/<int:year_id>/promises")
 @signed_in
+@describe_route(_l("Promises to citizens"), expect.UNIT_READERS)
 def promises(year_id: int) -> str:
     """List a year's promises with their delivery."""
     with reading() as read:

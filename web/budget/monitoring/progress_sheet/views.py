@@ -19,12 +19,13 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.budget.layout import load_readable_year, load_writable_year
-from web.budget.monitoring.progress_sheet.access import ROLES
 from web.core.composition import Reading, current_access, reading
 from web.core.forms.page_forms import UNTIL_TODAY, add_error, date_field, page_form, schema
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_files
 from web.core.pagination import int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.task_forms import BoundForm
 from web.core.text.imports.causes import notices
@@ -57,6 +58,8 @@ _REJECTED_CODES: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
 _ROW_PREFIX: Final = "row:"
 
 blueprint: Final = Blueprint("progress_sheet", __name__, url_prefix="/budget")
+set_access_heading(blueprint, "budget")
+_PLANNING_ROLES = ("province_strategy", "cluster_office")
 
 
 class SheetImporter(TableImporter):
@@ -204,15 +207,17 @@ def _findings_context(stored: StoredImport) -> dict[str, Any]:
 
 
 @blueprint.get("/register")
-@requires_role(*ROLES)
+@requires_role(*_PLANNING_ROLES)
+@describe_route(_l("Register a running year"), expect.PLANNING_OFFICES)
 def register() -> str:
     """Ask for a fiscal year and its list."""
     return pages.upload_page(_own_importer())
 
 
 @blueprint.post("/register")
-@requires_role(*ROLES)
+@requires_role(*_PLANNING_ROLES)
 @takes_files
+@describe_route(_l("Preview file"), expect.PLANNING_OFFICES.checked)
 def read_file() -> Response | tuple[str, int]:
     """Read an uploaded sheet."""
     return flow.upload(_own_importer())
@@ -220,6 +225,7 @@ def read_file() -> Response | tuple[str, int]:
 
 @blueprint.get("/<int:year_id>/sheet")
 @signed_in
+@describe_route(_l("Import a progress sheet"), expect.UNIT_PLANNERS)
 def upload(year_id: int) -> str:
     """Ask for the next sheet of a year."""
     with reading(hand_on=True) as read:
@@ -230,6 +236,7 @@ def upload(year_id: int) -> str:
 
 @blueprint.post("/sheets/<int:import_id>")
 @signed_in
+@describe_route(_l("Import the sheet"), expect.PRIVATE_TO_PLANNERS.checked)
 def apply(import_id: int) -> Response | tuple[str, int]:
     """Import a previewed sheet."""
     with reading() as read:
@@ -242,6 +249,7 @@ def apply(import_id: int) -> Response | tuple[str, int]:
 
 @blueprint.get("/<int:year_id>/sheet.xlsx")
 @signed_in
+@describe_route(_l("Download the prefilled sheet"), expect.UNIT_READERS)
 def download(year_id: int) -> Response:
     """Send the year's projects as a sheet to fill in."""
     with reading() as read:

@@ -9,12 +9,15 @@ from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.budget.layout import load_readable_year, load_writable_year
 from web.budget.monitoring.releases import labels
 from web.core.composition import reading, transact
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
@@ -24,11 +27,13 @@ from workflows.budget.monitoring.visits.queries import approved_photos
 from workflows.core.calendar import day_of
 
 blueprint: Final = Blueprint("delivery_releases", __name__, url_prefix="/budget/<int:year_id>/public")
+set_access_heading(blueprint, "monitoring")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(delivery_words=labels))
 
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Public progress"), expect.UNIT_READERS)
 def show(year_id: int) -> str:
     """Show what a release would publish now, and whether that is public already."""
     return _render_preview(year_id)
@@ -36,6 +41,7 @@ def show(year_id: int) -> str:
 
 @blueprint.post("")
 @signed_in
+@describe_route(_l("Release these figures"), expect.UNIT_PLANNERS.conflict)
 def release(year_id: int) -> Response | tuple[str, int]:
     """Release the previewed figures. If they have changed since, show the new preview instead."""
     with reading() as read:
@@ -50,6 +56,7 @@ def release(year_id: int) -> Response | tuple[str, int]:
 
 @blueprint.post("/withdraw")
 @signed_in
+@describe_route(_l("Remove from the public site"), expect.UNIT_PLANNERS)
 def withdraw(year_id: int) -> Response:
     """Remove the year from the public site."""
     with reading() as read:

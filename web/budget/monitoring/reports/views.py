@@ -12,6 +12,7 @@ from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
@@ -26,6 +27,8 @@ from web.core.composition import Reading, current_access, reading, unit_of_work
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_long_form
 from web.core.pagination import int_cursor, offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.checks import marks_to_confirm, read_confirmed_marks
 from web.core.task_forms.widgets import WidgetState
@@ -59,6 +62,7 @@ from workflows.core.spreadsheets import ExportSheet, Value
 from workflows.organization.assignees import PROGRESS_REPORT
 
 blueprint = Blueprint("progress", __name__, url_prefix="/budget/<int:year_id>")
+set_access_heading(blueprint, "budget")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(progress_words=labels))
 _MONEY: Final = ("budget", "committed", "paid")
 _STATUS_FILTERS: Final = ("late", "stale", "unreported", "finished")
@@ -107,6 +111,7 @@ def _record_url(read: Reading, task: Task) -> str | None:
 
 @blueprint.get("/progress")
 @signed_in
+@describe_route(_l("Progress"), expect.UNIT_READERS)
 def index(year_id: int) -> str | Response:
     """Show who still owes a report, and the obstacles. The project table has the filters by status."""
     with reading() as read:
@@ -137,6 +142,7 @@ def index(year_id: int) -> str | Response:
 
 @blueprint.get("/progress.<any(csv, xlsx):kind>")
 @signed_in
+@describe_route(_l("Progress"), expect.UNIT_READERS)
 def export(year_id: int, kind: str) -> Response:
     """Download the filtered list."""
     headings = [_("Project"), _("Responsible office"), *(f"{AMOUNTS[name]} ({_('baht')})" for name in _MONEY)]
@@ -157,6 +163,7 @@ def export(year_id: int, kind: str) -> Response:
 
 @blueprint.get("/progress/report")
 @signed_in
+@describe_route(_l("Record progress"), expect.UNIT_PLANNERS)
 def form(year_id: int) -> str:
     """Show the form for one project, or for all on which the user may report."""
     with reading() as read:
@@ -170,6 +177,7 @@ def form(year_id: int) -> str:
 @blueprint.post("/progress/reports")
 @takes_long_form
 @signed_in
+@describe_route(_l("Record progress"), expect.UNIT_PLANNERS.checked)
 def record(year_id: int) -> Response | tuple[str, int]:
     """Record the projects that have an answer."""
     with reading() as read:
@@ -198,6 +206,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
 
 @blueprint.post("/progress/frequency")
 @signed_in
+@describe_route(_l("Reporting frequency"), expect.UNIT_PLANNERS)
 def frequency(year_id: int) -> Response:
     """Choose between quarterly and monthly reports."""
     with reading() as read:
@@ -210,6 +219,7 @@ def frequency(year_id: int) -> Response:
 
 @blueprint.post("/progress/withdraw")
 @signed_in
+@describe_route(_l("Withdraw this report"), expect.UNIT_PLANNERS)
 def withdraw(year_id: int) -> Response:
     """Withdraw a report that was recorded in error."""
     with reading() as read:

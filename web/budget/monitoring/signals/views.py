@@ -21,6 +21,8 @@ from web.budget.monitoring.signals.forms import DecisionForm
 from web.core.composition import Reading, current_access, directory, reading, trying
 from web.core.http.preferences import select_locale
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import FormSchemaError
 from web.core.task_panels.registry import Panels
@@ -37,6 +39,7 @@ from workflows.core.calendar import day_of
 from workflows.organization.positions.titles import position_titles
 
 blueprint = Blueprint("signals", __name__, url_prefix="/budget/<int:year_id>/warnings")
+set_access_heading(blueprint, "monitoring")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(signal_words=labels))
 
 _ACTIONS: Final = {
@@ -49,6 +52,7 @@ _ACTIONS: Final = {
 
 @blueprint.get("")
 @signed_in
+@describe_route(_l("Early warnings"), expect.UNIT_READERS)
 def index(year_id: int) -> str:
     """List the signals, the data that each rule had, and each rule's outcomes."""
     with reading() as read:
@@ -68,6 +72,7 @@ def index(year_id: int) -> str:
 
 @blueprint.get("/<int:signal_id>")
 @signed_in
+@describe_route(_l("Early warnings"), expect.UNIT_READERS)
 def show(year_id: int, signal_id: int) -> str:
     """Show a signal's evidence and decisions, with the form for the next decision."""
     return _render_signal(year_id, signal_id)
@@ -126,6 +131,7 @@ def _render_signal(year_id: int, signal_id: int, form: DecisionForm | None = Non
 
 @blueprint.post("/<int:signal_id>")
 @signed_in
+@describe_route(_l("Decide on a warning"), expect.UNIT_PLANNERS_AND_LEADERS.checked)
 def decide(year_id: int, signal_id: int) -> Response | tuple[str, int]:
     """Assign, postpone, dismiss or reopen a signal, or record a project for a need."""
     # The permission check takes a lock, so it runs in a transaction that is rolled back.

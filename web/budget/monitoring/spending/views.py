@@ -17,14 +17,15 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.budget.layout import load_readable_year
-from web.budget.ledger.access import READERS
+from web.budget.ledger.reader_roles import READERS
 from web.budget.monitoring.spending import page
-from web.budget.monitoring.spending.access import RECORDERS
 from web.budget.monitoring.spending.forms import SLOTS, TargetsForm
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_files
 from web.core.pagination import int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.text.imports.spending import spending_message
 from web.imports import flow, pages
@@ -33,7 +34,7 @@ from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.years import find_year
 from workflows.budget.monitoring.national import imports
-from workflows.budget.monitoring.national.commands import lock_scope, may_record, set_targets
+from workflows.budget.monitoring.national.commands import NATIONAL_ROLES, lock_scope, may_record, set_targets
 from workflows.budget.monitoring.national.figures import (
     NationalReport,
     compare_with_control,
@@ -48,6 +49,8 @@ from workflows.imports.store import ParsedFile, outcome_of
 from workflows.organization.geography import NATION, clusters, provinces
 
 blueprint: Final = Blueprint("spending", __name__)
+set_access_heading(blueprint, "budget")
+_RECORDING_ROLES = ("province_strategy", "cluster_office", *NATIONAL_ROLES)
 
 # The accepted fiscal years, in the Buddhist era.
 _YEARS: Final = range(2500, 2700)
@@ -111,6 +114,7 @@ class SpendingImporter(Importer):
 
 @blueprint.get("/budget/<int:year_id>/spending")
 @signed_in
+@describe_route(_l("Spending"), expect.UNIT_READERS)
 def year(year_id: int) -> str:
     """Show the unit's own figures beside the Comptroller General's, the targets and the other units."""
     with reading() as read:
@@ -135,6 +139,7 @@ def year(year_id: int) -> str:
 
 @blueprint.get("/spending")
 @requires_role(*READERS)
+@describe_route(_l("Spending of all provinces and clusters"), expect.STAFF)
 def units() -> str:
     """Rank all provinces and clusters."""
     with reading() as read:
@@ -150,6 +155,7 @@ def units() -> str:
 
 @blueprint.get("/spending/units.<any(csv, xlsx):kind>")
 @requires_role(*READERS)
+@describe_route(_l("Spending of all provinces and clusters"), expect.STAFF)
 def export(kind: str) -> Response:
     """Download the ranking of all provinces and clusters."""
     with reading() as read:
@@ -160,6 +166,7 @@ def export(kind: str) -> Response:
 
 @blueprint.get("/spending/targets")
 @requires_role(*READERS)
+@describe_route(_l("National spending targets"), expect.STAFF)
 def targets() -> str:
     """Show a year's targets with their sources. Users who may revise them get a form."""
     with reading() as read:
@@ -167,7 +174,8 @@ def targets() -> str:
 
 
 @blueprint.post("/spending/targets")
-@requires_role(*RECORDERS)
+@requires_role(*_RECORDING_ROLES)
+@describe_route(_l("Save the targets"), expect.SPENDING_RECORDERS)
 def save_targets() -> Response | tuple[str, int]:
     """Save the targets that the user has changed."""
     with reading() as read:
@@ -189,15 +197,17 @@ def save_targets() -> Response | tuple[str, int]:
 
 
 @blueprint.get("/spending/import")
-@requires_role(*RECORDERS)
+@requires_role(*_RECORDING_ROLES)
+@describe_route(_l("Import the Comptroller General's report"), expect.SPENDING_RECORDERS)
 def upload() -> str:
     """Ask for the report."""
     return pages.upload_page(SpendingImporter())
 
 
 @blueprint.post("/spending/import")
-@requires_role(*RECORDERS)
+@requires_role(*_RECORDING_ROLES)
 @takes_files
+@describe_route(_l("Preview file"), expect.SPENDING_RECORDERS.checked)
 def read_file() -> Response | tuple[str, int]:
     """Read an uploaded report."""
     return flow.upload(SpendingImporter())
@@ -205,6 +215,7 @@ def read_file() -> Response | tuple[str, int]:
 
 @blueprint.post("/spending/import/<int:import_id>")
 @signed_in
+@describe_route(_l("Import the report"), expect.PRIVATE_TO_PLANNERS)
 def apply(import_id: int) -> Response:
     """Record a previewed report."""
     return flow.apply(SpendingImporter(), import_id)

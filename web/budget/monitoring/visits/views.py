@@ -11,6 +11,7 @@ from typing import Final
 
 from flask import Blueprint, flash, jsonify, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from sqlalchemy.orm import joinedload
 from werkzeug.wrappers import Response
@@ -23,6 +24,8 @@ from web.core.composition import Reading, composition, current_access, directory
 from web.core.http.request_limits import takes_files
 from web.core.http.uploads import describe_file_refusal
 from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.runtime.cpu_slots import heavy_computation
 from web.core.task_panels.registry import Panels
@@ -38,6 +41,7 @@ from workflows.core.files.photographs import Photograph, read_photograph
 from workflows.core.files.reencoding import MAX_BYTES
 
 blueprint = Blueprint("visits", __name__, url_prefix="/budget/<int:year_id>")
+set_access_heading(blueprint, "monitoring")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(visit_words=labels))
 _PAGE_SIZE: Final = 5
 _MAX_EXIF: Final = 2**16
@@ -52,6 +56,7 @@ def install_panels(panels: Panels) -> None:
 
 @blueprint.get("/projects/<int:project_id>/visits/new")
 @signed_in
+@describe_route(_l("Record a site visit"), expect.UNIT_PLANNERS_AND_LEADERS)
 def new(year_id: int, project_id: int) -> str:
     """Show the form for a visit."""
     with reading() as read:
@@ -62,6 +67,7 @@ def new(year_id: int, project_id: int) -> str:
 
 @blueprint.post("/projects/<int:project_id>/visits")
 @signed_in
+@describe_route(_l("Record a site visit"), expect.UNIT_PLANNERS_AND_LEADERS.checked)
 def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
     """Save a visit's text. Photographs are uploaded later, so the text arrives even on a weak connection."""
     with reading() as read:
@@ -78,6 +84,7 @@ def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
 
 @blueprint.get("/visits/<int:visit_id>")
 @signed_in
+@describe_route(_l("Site visits"), expect.UNIT_READERS)
 def show(year_id: int, visit_id: int) -> str:
     """Show a visit with its photographs and its follow-up, or the form that corrects it."""
     return _render_correction(year_id, visit_id) if "edit" in request.args else _render_visit(year_id, visit_id)
@@ -85,6 +92,7 @@ def show(year_id: int, visit_id: int) -> str:
 
 @blueprint.post("/visits/<int:visit_id>/correct")
 @signed_in
+@describe_route(_l("Correct the visit"), expect.UNIT_PLANNERS.checked)
 def correct(year_id: int, visit_id: int) -> Response | tuple[str, int]:
     """Correct the record of a visit."""
     with reading() as read:
@@ -97,6 +105,7 @@ def correct(year_id: int, visit_id: int) -> Response | tuple[str, int]:
 
 @blueprint.post("/visits/<int:visit_id>/follow-up")
 @signed_in
+@describe_route(_l("Assign a follow-up task"), expect.UNIT_PLANNERS.checked)
 def follow_up(year_id: int, visit_id: int) -> Response | tuple[str, int]:
     """Turn a finding into a task."""
     with reading() as read:
@@ -109,6 +118,7 @@ def follow_up(year_id: int, visit_id: int) -> Response | tuple[str, int]:
 
 @blueprint.post("/visits/<int:visit_id>/withdraw")
 @signed_in
+@describe_route(_l("Withdraw this visit"), expect.UNIT_PLANNERS)
 def withdraw(year_id: int, visit_id: int) -> Response:
     """Withdraw a visit that was recorded in error."""
     with unit_of_work() as uow:
@@ -121,6 +131,7 @@ def withdraw(year_id: int, visit_id: int) -> Response:
 @blueprint.post("/visits/<int:visit_id>/photos")
 @signed_in
 @takes_files
+@describe_route(_l("Add photographs"), expect.UNIT_PLANNERS.checked)
 def upload(year_id: int, visit_id: int) -> Response | tuple[Response | str, int]:
     """Store every usable photograph, and report why the others were rejected."""
     with reading() as read:
@@ -138,6 +149,7 @@ def upload(year_id: int, visit_id: int) -> Response | tuple[Response | str, int]
 @blueprint.post("/projects/<int:project_id>/photos")
 @signed_in
 @takes_files
+@describe_route(_l("Add photographs"), expect.UNIT_PLANNERS_AND_LEADERS.checked)
 def report_photo(year_id: int, project_id: int) -> tuple[Response, int]:
     """Store a photograph from the report form, and respond with its links or the reason for rejecting it."""
     with reading() as read:
@@ -157,6 +169,7 @@ def report_photo(year_id: int, project_id: int) -> tuple[Response, int]:
 
 @blueprint.get("/visits/<int:visit_id>/photos/<int:site_photo_id>")
 @signed_in
+@describe_route(_l("Photographs"), expect.UNIT_READERS)
 def photo(year_id: int, visit_id: int, site_photo_id: int) -> Response:
     """Serve a photograph, or its thumbnail, to the project's readers."""
     with reading() as read:
@@ -167,6 +180,7 @@ def photo(year_id: int, visit_id: int, site_photo_id: int) -> Response:
 
 @blueprint.post("/visits/<int:visit_id>/photos/<int:site_photo_id>")
 @signed_in
+@describe_route(_l("Approve for the public"), expect.UNIT_PLANNERS)
 def review(year_id: int, visit_id: int, site_photo_id: int) -> Response:
     """Approve a photograph, withdraw its approval, or delete it."""
     action = request.form.get("do")

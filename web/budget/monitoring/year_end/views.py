@@ -11,6 +11,7 @@ from collections.abc import Callable, Sequence
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from engine import Task, UnitOfWork
@@ -19,6 +20,8 @@ from web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm, Re
 from web.core.composition import Reading, current_access, reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.http.request_limits import takes_long_form
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.core.task_forms import FormError
@@ -41,6 +44,7 @@ from workflows.core.money import MAX_SATANG, format_baht
 from workflows.imports.readers.values.amounts import is_blank_cell, parse_typed_money
 
 blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
+set_access_heading(blueprint, "budget")
 
 
 class YearEndForm:
@@ -108,6 +112,7 @@ class YearEndForm:
 
 @blueprint.get("/year-end")
 @signed_in
+@describe_route(_l("Year end"), expect.UNIT_READERS)
 def show(year_id: int) -> str:
     """Show what is carried over, returned and lapsed, with the list that records it."""
     with reading() as read:
@@ -118,6 +123,7 @@ def show(year_id: int) -> str:
 @blueprint.post("/year-end")
 @signed_in
 @takes_long_form
+@describe_route(_l("Record this list"), expect.UNIT_PLANNERS.checked)
 def settle(year_id: int) -> ResponseReturnValue:
     """Record the carry-overs, returns and lapses of the year-end list."""
     with reading() as read:
@@ -142,6 +148,7 @@ def settle(year_id: int) -> ResponseReturnValue:
 
 @blueprint.route("/year-end/extension", methods=["GET", "POST"])
 @signed_in
+@describe_route(_l("Extend the carry-over"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def extend(year_id: int) -> ResponseReturnValue:
     """Record the Finance Ministry's agreement to a longer carry-over."""
     with reading() as read:
@@ -157,6 +164,7 @@ def extend(year_id: int) -> ResponseReturnValue:
 
 @blueprint.route("/year-end/reversal", methods=["GET", "POST"])
 @signed_in
+@describe_route(_l("Reverse the year end"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def reopen(year_id: int) -> ResponseReturnValue:
     """Reverse all carry-overs and lapses."""
     with reading() as read:
@@ -173,6 +181,7 @@ def reopen(year_id: int) -> ResponseReturnValue:
 
 @blueprint.route("/projects/<int:project_id>/leftover", methods=["GET", "POST"])
 @signed_in
+@describe_route(_l("Release leftover money"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def release(year_id: int, project_id: int) -> ResponseReturnValue:
     """Release what a project does not need, or correct an earlier release."""
     with reading() as read:

@@ -7,11 +7,14 @@ import math
 from typing import Final
 
 from flask import Blueprint, make_response, render_template, request
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import insert
 from werkzeug.wrappers import Response
 
 from engine import SYSTEM, UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public
 from web.organization.accounts import service
 from web.organization.accounts.credentials import lockout
@@ -25,10 +28,12 @@ from workflows.organization.roles import ADMIN
 MAX_EMAILS: Final = 10  # to one address that several people share
 MAX_CONTACT_NAMES: Final = 3
 blueprint = Blueprint("forgotten", __name__, url_prefix="/forgotten")
+set_access_heading(blueprint, "everybody")
 
 
 @blueprint.get("")
 @public
+@describe_route(_l("Forgotten password page"), expect.ANYONE)
 def show() -> str:
     """Ask for a sign-in name or email address. If email is not configured, say whom to contact."""
     return _page()
@@ -36,6 +41,7 @@ def show() -> str:
 
 @blueprint.post("")
 @public
+@describe_route(_l("Request a password reset email"), expect.ANYONE)
 def ask() -> str | Response:
     """Record a request for a new password. The queries and the response do not reveal whether the account exists.
 

@@ -14,6 +14,7 @@ from typing import Any, Final
 
 from flask import Blueprint, abort, flash, make_response, redirect, render_template, request, session, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -21,6 +22,8 @@ from engine import SYSTEM, UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.config.providers import Provider
 from web.core.http.preferences import safe_page_url
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public
 from web.organization.accounts import browser_session, identities
 from web.organization.accounts.account_log import log_link_use
@@ -42,6 +45,7 @@ from web.organization.accounts.models import Account, OneTimeLink
 from web.organization.accounts.security_log import log_security_event, log_security_warning
 
 blueprint = Blueprint("with_provider", __name__)
+set_access_heading(blueprint, "everybody")
 SIGN_IN = "sign_in"
 ACCEPT_LINK = "begin"
 LINK_IDENTITY = "tie"
@@ -56,6 +60,7 @@ _CANCELLED: Final = frozenset({"access_denied", "user_denied"})  # the standard 
 
 @blueprint.post("/sign-in/with/<key>")
 @public
+@describe_route(_l("Sign in with an identity provider"), expect.NO_PUBLIC_SAMPLE_RECORD)
 def start(key: str) -> Response:
     """Send the user to the provider. With the code of a one-time link, their work account will be linked."""
     provider = provider_or_404(key)
@@ -73,6 +78,7 @@ def start(key: str) -> Response:
 
 @blueprint.get(f"{CALLBACK_PATH}<key>")
 @public
+@describe_route(_l("Return from an identity provider"), expect.NO_PUBLIC_SAMPLE_RECORD)
 def back(key: str) -> Response:
     """Handle a user's return from the provider, according to why they were sent there."""
     provider = provider_or_404(key)
@@ -104,6 +110,7 @@ def back(key: str) -> Response:
 
 @blueprint.get("/sign-in/out-of/<key>")
 @public
+@describe_route(_l("Sign out of a provider, too"), expect.NO_PUBLIC_SAMPLE_RECORD)
 def leave(key: str) -> Response:
     """Redirect a user who has signed out here to the provider's sign-out page."""
     provider = provider_or_404(key)

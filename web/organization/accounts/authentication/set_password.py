@@ -5,11 +5,14 @@ from __future__ import annotations
 from typing import Final
 
 from flask import Blueprint, render_template, request, url_for
+from flask_babel import lazy_gettext as _l
 from flask_wtf.csrf import CSRFError
 from werkzeug.wrappers import Response
 
 from engine import SYSTEM, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public
 from web.core.runtime.cpu_slots import heavy_computation
 from web.core.task_forms import FormError
@@ -38,10 +41,12 @@ from web.organization.accounts.sign_in_names import format_login, sign_in_names_
 
 _MAX_CODE_LENGTH: Final = 64
 blueprint = Blueprint("beginning", __name__)
+set_access_heading(blueprint, "everybody")
 
 
 @blueprint.get("/begin")
 @public
+@describe_route(_l("One-time link page"), expect.ANYONE)
 def show() -> str:
     """Ask for the code of a link. The page fills it in automatically from the URL's fragment.
 
@@ -52,6 +57,7 @@ def show() -> str:
 
 @blueprint.post("/begin")
 @public
+@describe_route(_l("Set the password of the account that a one-time link is for"), expect.ANYONE.checked)
 def go_on() -> tuple[str, int] | Response:
     """Show whose password the link sets or, if a new password was submitted, set it and sign the person in."""
     password = request.form.get("new_password")

@@ -24,6 +24,8 @@ from web.core.composition import Reading, composition, directory, reading, trans
 from web.core.encryption import SealBroken, current_cipher
 from web.core.error_pages.error_handlers import SIGNED_OUT_TEXT_HOOK, ErrorText
 from web.core.http.preferences import resolve_sign_in_language, safe_page_url
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public, signed_in
 from web.core.runtime.cpu_slots import heavy_computation
 from web.core.users.directory_port import DemoUnit
@@ -63,6 +65,7 @@ _POSITION_ENDED_ERRORS: dict[EndReason | None, ErrorText] = {
 }
 
 blueprint = Blueprint("accounts", __name__)
+set_access_heading(blueprint, "everybody")
 blueprint.record_once(lambda state: state.app.extensions.update({SIGNED_OUT_TEXT_HOOK: position_ended_error}))
 
 
@@ -85,6 +88,7 @@ def browser_session_end_reason() -> EndReason | None:
 
 @blueprint.get("/sign-in")
 @public
+@describe_route(_l("Sign-in page"), expect.ANYONE)
 def sign_in() -> str:
     """Ask for name and password; in demo mode also list the demo people."""
     return _sign_in_page()
@@ -92,6 +96,7 @@ def sign_in() -> str:
 
 @blueprint.post("/sign-in")
 @public
+@describe_route(_l("Sign in"), expect.ANYONE.checked)
 def sign_in_submit() -> tuple[str, int] | Response:
     """Check name and password.
 
@@ -135,6 +140,7 @@ def sign_in_submit() -> tuple[str, int] | Response:
 
 @blueprint.get("/sign-in/code")
 @public
+@describe_route(_l("Two-factor sign-in page"), expect.ANY_USER)
 def second_step() -> str | Response:
     """Ask for the code of the authenticator."""
     with reading() as read:
@@ -145,6 +151,7 @@ def second_step() -> str | Response:
 
 @blueprint.post("/sign-in/code")
 @public
+@describe_route(_l("Verify a two-factor code"), expect.ANY_USER)
 def second_step_submit() -> tuple[str, int] | str | Response:
     """Check the code of the authenticator, or a recovery code."""
     settings = composition().settings
@@ -188,6 +195,7 @@ def second_step_submit() -> tuple[str, int] | str | Response:
 
 @blueprint.get("/sign-out")
 @public
+@describe_route(_l("Sign-out page"), expect.ANYONE)
 def ask_sign_out() -> str:
     """Show a sign-out button. A GET request does not sign out, so a link from somebody else cannot either."""
     return render_template("accounts/sign_out.html")
@@ -195,6 +203,7 @@ def ask_sign_out() -> str:
 
 @blueprint.post("/sign-out")
 @public
+@describe_route(_l("Sign out"), expect.ANYONE)
 def sign_out() -> Response:
     """End this session."""
     if current_user.is_authenticated:
@@ -208,6 +217,7 @@ def sign_out() -> Response:
 
 @blueprint.post("/capacity")
 @signed_in
+@describe_route(_l("Switch to another of your positions"), expect.POSITION_HOLDER, heading="account")
 def capacity() -> Response:
     """Switch to another of the user's positions. The session gets a new token, because its rights change."""
     chosen = next((option for option in current_user.capacities if option.id == request.form.get("capacity")), None)
@@ -226,6 +236,7 @@ def capacity() -> Response:
 
 @blueprint.post("/demo/switch")
 @public
+@describe_route(_l("Sign in as a demo user (demo mode only)"), expect.ANYONE)
 def demo_switch() -> Response:
     """Sign in as a demo person. This works only in demo mode, and only from the local machine."""
     if not is_demo_visitor():

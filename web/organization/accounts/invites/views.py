@@ -28,6 +28,8 @@ from web.core.display.qr_codes import qr_code_svg
 from web.core.http.submitted_forms import TRANSIENT_FIELDS
 from web.core.outbound.host_resolution import is_local_only_url
 from web.core.pagination import UncountedPage, page_number
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import background, requires_role
 from web.core.text.template_texts import language
@@ -67,6 +69,7 @@ HINDRANCES: Final[dict[Hindrance, LazyString]] = {
     Hindrance.SHARED_ADDRESS: _l("shares the address with others"),
 }
 blueprint = Blueprint("inviting", __name__, url_prefix="/users/invite")
+set_access_heading(blueprint, "administration")
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,6 +161,7 @@ class InviteeFilter:
 @blueprint.get("")
 @requires_role(ADMINISTRATOR)
 @requires_reauthentication
+@describe_route(_l("The people who can be invited"), expect.ADMINS)
 def show() -> str:
     """List who can be invited, office by office."""
     with reading() as read:
@@ -167,6 +171,7 @@ def show() -> str:
 @blueprint.post("")
 @requires_role(ADMINISTRATOR)
 @requires_reauthentication
+@describe_route(_l("Invite people by email or on paper"), expect.ADMINS)
 def send() -> str | Response:
     """Invite the ticked people or everybody in the list, either by email or with slips that are shown for printing."""
     if question := confirm_local_links():
@@ -261,6 +266,7 @@ def slips_page(issued_links: Sequence[IssuedLink], *, template: str = "accounts/
 @blueprint.get("/letters")
 @requires_role(ADMINISTRATOR)
 @background
+@describe_route(_l("Invitation delivery progress"), expect.ADMINS)
 def letters() -> str:
     """Return the fragment that shows how many invitation emails have been sent so far."""
     with reading() as read:

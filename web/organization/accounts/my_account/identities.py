@@ -7,12 +7,15 @@ from __future__ import annotations
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.http.preferences import safe_page_url
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import open_during_two_factor_setup, signed_in
 from web.organization.accounts import browser_session, identities, service
 from web.organization.accounts.authentication.provider_sign_in import (
@@ -27,10 +30,12 @@ from web.organization.accounts.security_log import log_security_warning
 from workflows.core.database.ids import MAX_ID
 
 blueprint = Blueprint("own_identities", __name__, url_prefix="/account")
+set_access_heading(blueprint, "account")
 
 
 @blueprint.get("/office-accounts")
 @signed_in
+@describe_route(_l("Your linked accounts"), expect.ANY_USER)
 def show() -> str:
     """List the installation's providers, each with the user's linked work account."""
     with reading() as read:
@@ -49,6 +54,7 @@ def show() -> str:
 @blueprint.post("/office-accounts/tie/<key>")
 @signed_in
 @requires_reauthentication
+@describe_route(_l("Link a work account"), expect.NO_SAMPLE_RECORD)
 def tie(key: str) -> Response:
     """Send the user to a provider to link a work account."""
     return redirect_to_provider(provider_or_404(key), {"for": LINK_IDENTITY, "account": current_user.account_id})
@@ -57,6 +63,7 @@ def tie(key: str) -> Response:
 @blueprint.post("/office-accounts/take-off")
 @signed_in
 @requires_reauthentication
+@describe_route(_l("Unlink your work account"), expect.ANY_USER)
 def take_off() -> Response:
     """Unlink a work account, unless the user could no longer sign in without it."""
     submitted_id = request.form.get("identity", "")
@@ -91,6 +98,7 @@ def take_off() -> Response:
 @blueprint.post("/confirm/<key>")
 @signed_in
 @open_during_two_factor_setup
+@describe_route(_l("Confirm your identity with a provider"), expect.NO_SAMPLE_RECORD)
 def confirm(key: str) -> Response:
     """Send the user to a provider to be authenticated again."""
     intent = {"for": CONFIRM, "account": current_user.account_id, "next": safe_page_url(request.form.get("next"), "")}

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.http.preferences import safe_page_url
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import open_during_password_setup, open_during_two_factor_setup, signed_in
 from web.core.runtime.cpu_slots import heavy_computation
 from web.core.task_forms import FormError
@@ -25,11 +28,13 @@ from web.organization.accounts.invites.link_emails import has_mail
 from web.organization.accounts.security_log import log_security_event
 
 blueprint = Blueprint("own_password", __name__, url_prefix="/account")
+set_access_heading(blueprint, "account")
 
 
 @blueprint.get("/password")
 @signed_in
 @open_during_password_setup
+@describe_route(_l("Password change form"), expect.ANY_USER)
 def show() -> str:
     """Ask for the current and the new password."""
     return _password_page([])
@@ -38,6 +43,7 @@ def show() -> str:
 @blueprint.post("/password")
 @signed_in
 @open_during_password_setup
+@describe_route(_l("Change your password"), expect.ANY_USER.checked)
 def change() -> tuple[str, int] | Response:
     """Change the password. All other sessions end, and this one gets a new token.
 
@@ -73,6 +79,7 @@ def change() -> tuple[str, int] | Response:
 @blueprint.get("/confirm")
 @signed_in
 @open_during_two_factor_setup
+@describe_route(_l("Identity confirmation form"), expect.ANY_USER)
 def confirm() -> str:
     """Ask the user to confirm their identity."""
     return reauthentication.confirm_page("", safe_page_url(request.args.get("next"), ""))
@@ -81,6 +88,7 @@ def confirm() -> str:
 @blueprint.post("/confirm")
 @signed_in
 @open_during_two_factor_setup
+@describe_route(_l("Confirm your identity"), expect.ANY_USER.checked)
 def confirm_submit() -> tuple[str, int] | Response:
     """Check the password or code, and return the user to the page that they came from."""
     typed = request.form.get("code") or request.form.get("password", "")

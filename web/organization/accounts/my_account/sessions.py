@@ -11,6 +11,8 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.organization.accounts.credentials import sessions
 from web.organization.accounts.credentials.sessions import EndReason
@@ -19,6 +21,7 @@ from web.organization.accounts.security_log import log_security_event
 from workflows.core.database.ids import MAX_ID
 
 blueprint = Blueprint("own_sessions", __name__)
+set_access_heading(blueprint, "account")
 MAX_LISTED_ENDED_SESSIONS = 10
 END_REASON_LABELS: dict[EndReason, LazyString] = {
     EndReason.SIGNED_OUT: _l("signed out"),
@@ -37,6 +40,7 @@ END_REASON_LABELS: dict[EndReason, LazyString] = {
 
 @blueprint.get("/sessions")
 @signed_in
+@describe_route(_l("Your active sessions"), expect.ANY_USER)
 def show() -> str:
     """List the open sessions of this account, and the last ones that ended."""
     settings = composition().settings
@@ -59,6 +63,7 @@ def show() -> str:
 @blueprint.post("/sessions/end")
 @signed_in
 @requires_reauthentication
+@describe_route(_l("End one of your sessions"), expect.FOREIGN_RECORD_IGNORED)
 def end() -> Response:
     """End one session of this account, or all others."""
     submitted_id = request.form.get("session", "")

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -16,6 +17,8 @@ from web.core.composition import composition, reading, transact
 from web.core.display.qr_codes import qr_code_svg
 from web.core.encryption import SealBroken, current_cipher
 from web.core.http.preferences import safe_page_url
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import open_during_two_factor_setup, signed_in
 from web.organization.accounts import browser_session
 from web.organization.accounts.credentials import sessions, two_factor
@@ -26,11 +29,13 @@ from web.organization.accounts.reauthentication import requires_reauthentication
 from web.organization.accounts.security_log import log_security_event, log_security_warning
 
 blueprint = Blueprint("own_factor", __name__, url_prefix="/account/second-factor")
+set_access_heading(blueprint, "account")
 
 
 @blueprint.get("")
 @signed_in
 @open_during_two_factor_setup
+@describe_route(_l("Your two-factor authentication settings"), expect.ANY_USER)
 def show() -> str:
     """Show whether two-factor authentication is enabled, and the actions that are available."""
     with reading() as read:
@@ -51,6 +56,7 @@ def show() -> str:
 @signed_in
 @open_during_two_factor_setup
 @requires_reauthentication
+@describe_route(_l("QR code for your authenticator"), expect.ANY_USER)
 def set_up() -> str:
     """Show a new secret as a QR code and as text. Nothing is stored until the user enters a matching code."""
     return _set_up_page(two_factor.new_secret())
@@ -60,6 +66,7 @@ def set_up() -> str:
 @signed_in
 @open_during_two_factor_setup
 @requires_reauthentication
+@describe_route(_l("Set up your two-factor authentication"), expect.ANY_USER)
 def set_up_submit() -> str | tuple[str, int] | Response:
     """Check the first code, enable two-factor authentication, and show the recovery codes once."""
     account_id = current_user.account_id
@@ -93,6 +100,7 @@ def set_up_submit() -> str | tuple[str, int] | Response:
 @blueprint.post("/codes")
 @signed_in
 @requires_reauthentication
+@describe_route(_l("Generate new recovery codes"), expect.ANY_USER)
 def new_codes() -> str | Response:
     """Replace all recovery codes, and show the new ones once."""
     account_id = current_user.account_id
@@ -113,6 +121,7 @@ def new_codes() -> str | Response:
 @blueprint.post("/off")
 @signed_in
 @requires_reauthentication
+@describe_route(_l("Turn off your two-factor authentication"), expect.ANY_USER)
 def turn_off() -> Response:
     """Turn off two-factor authentication, unless the user's role requires it."""
     if _is_needed():

@@ -22,6 +22,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.forms.people_picker import heads_country
 from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import may_open, signed_in
 from web.core.text.areas import area_name
@@ -236,6 +238,7 @@ class StaffImporter(TableImporter):
 
 @blueprint.get("/people/import/<province>")
 @signed_in
+@describe_route(_l("The form for a staff list of a province"), expect.OFFICE_HEADS)
 def list_form(province: str) -> str:
     """Show the upload form for a staff list."""
     return pages.upload_page(_importer(province))
@@ -244,6 +247,7 @@ def list_form(province: str) -> str:
 @blueprint.post("/people/import/<province>")
 @signed_in
 @takes_files
+@describe_route(_l("Upload a staff list"), expect.OFFICE_HEADS.checked)
 def list_submit(province: str) -> tuple[str, int] | Response:
     """Read an uploaded list, for the province of the form or else that of the URL."""
     importer = _importer(province)
@@ -252,6 +256,7 @@ def list_submit(province: str) -> tuple[str, int] | Response:
 
 @blueprint.get("/people/import/<province>/<int:list_id>")
 @signed_in
+@describe_route(_l("What a staff list would change, or has changed"), expect.OFFICE_HEADS)
 def list_show(province: str, list_id: int) -> str:
     """Show the preview of an import, or its result."""
     return pages.import_page(_importer(province), list_id)
@@ -259,6 +264,7 @@ def list_show(province: str, list_id: int) -> str:
 
 @blueprint.post("/people/import/<province>/<int:list_id>")
 @signed_in
+@describe_route(_l("Review and import a staff list"), expect.OFFICE_HEADS)
 def list_change(province: str, list_id: int) -> Response:
     """Save the answers, and import the list if it was previewed with them."""
     # A pressed button's value comes last.
@@ -269,6 +275,7 @@ def list_change(province: str, list_id: int) -> Response:
 
 @blueprint.get("/people/import/<province>/<int:list_id>/returned")
 @signed_in
+@describe_route(_l("Rows that were not imported"), expect.OFFICE_HEADS)
 def list_returned(province: str, list_id: int) -> Response:
     """Send the rejected rows."""
     return pages.rejected_rows(_importer(province), list_id)

@@ -14,6 +14,8 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import (
     Choice,
@@ -79,6 +81,7 @@ class MemberForm(CandidateForm):
 
 @blueprint.get("/offices/<unit>/people/new")
 @signed_in
+@describe_route(_l("The form for a new staff member"), expect.OFFICE_HEADS)
 def new_member(unit: str) -> str:
     """Show the form that adds a staff member to an office."""
     with reading() as read:
@@ -89,6 +92,7 @@ def new_member(unit: str) -> str:
 
 @blueprint.post("/offices/<unit>/people/new")
 @signed_in
+@describe_route(_l("Add a staff member to an office"), expect.OFFICE_HEADS)
 def add_member(unit: str) -> str | tuple[str, int] | Response:
     """Appoint a person from the register, or a new person, to a position in an office."""
     with reading() as read:

@@ -5,9 +5,12 @@ from __future__ import annotations
 from typing import Final
 
 from flask import render_template, request
+from flask_babel import lazy_gettext as _l
 
 from web.core.composition import directory, reading
 from web.core.pagination import PAGE_SIZE, UncountedPage, offset_page, page_number
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.template_texts import language
 from web.organization.staffing.offices import get_headed_unit
@@ -26,6 +29,7 @@ MAX_MATCHES: Final = 5_000
 
 @blueprint.get("/offices/<unit>/people")
 @signed_in
+@describe_route(_l("Search for a person"), expect.OFFICE_HEADS)
 def people(unit: str) -> str:
     """Show the search form with the people of the unit already listed."""
     return _page(unit, "")
@@ -33,6 +37,7 @@ def people(unit: str) -> str:
 
 @blueprint.post("/offices/<unit>/people")
 @signed_in
+@describe_route(_l("People search results"), expect.OFFICE_HEADS)
 def found_people(unit: str) -> str:
     """Show the search results. The query is posted so that names do not appear in URLs."""
     return _page(unit, request.form.get("text", "")[:MAX_QUERY_LENGTH])

@@ -18,6 +18,8 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import (
     Checklist,
@@ -112,6 +114,7 @@ class SuccessorForm(CandidateForm):
 
 @blueprint.get("/positions/<position>/successor")
 @signed_in
+@describe_route(_l("The form for a successor"), expect.OFFICE_HEADS)
 def successor(position: str) -> str:
     """Show the form for the successor to a position and their first day."""
     with reading() as read:
@@ -122,6 +125,7 @@ def successor(position: str) -> str:
 
 @blueprint.post("/positions/<position>/successor")
 @signed_in
+@describe_route(_l("Name a position's successor"), expect.OFFICE_HEADS)
 def follow(position: str) -> str | tuple[str, int] | Response:
     """Appoint the successor to a position."""
     with reading() as read:

@@ -11,6 +11,7 @@ from typing import Any, Final
 
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -18,6 +19,8 @@ from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import submit_change
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.confirmations import submit_and_confirm
@@ -62,6 +65,7 @@ AT_ONCE: Final = "at_once"
 
 @blueprint.get("/people/<person_id>")
 @signed_in
+@describe_route(_l("A person with every position"), expect.PERSON_READERS)
 def person(person_id: str) -> str:
     """Show a person with every position, and the forms for changing it."""
     with reading() as read:
@@ -70,6 +74,7 @@ def person(person_id: str) -> str:
 
 @blueprint.post("/people/<person_id>")
 @signed_in
+@describe_route(_l("Edit a person, or record a transfer or departure"), expect.OFFICE_HEADS)
 def change_person(person_id: str) -> str | tuple[str, int] | Response:
     """Correct a person's details, transfer them, record their departure, or undo a mistake."""
     action = request.form.get("act", "")

@@ -8,10 +8,13 @@ from __future__ import annotations
 
 from flask import flash, make_response, redirect
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.typed_text import validate_text_length
 from web.participation.opinions.blueprint import blueprint
@@ -32,6 +35,7 @@ from workflows.plans.models import Opinion
 
 @blueprint.post(f"{GROUP_PATH}/name")
 @signed_in
+@describe_route(_l("Rename the topic"), expect.DRAFT_EDITORS.checked)
 def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Rename a topic."""
     round_page = _load_editable_round(cycle, unit, number)
@@ -51,6 +55,7 @@ def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
 
 @blueprint.post(f"{GROUP_PATH}/strike")
 @signed_in
+@describe_route(_l("Redact personal data"), expect.PLAN_DRAFTERS.checked)
 def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Redact personal data in an answer, even if it is published."""
     round_page = _load_editable_round(cycle, unit, number, or_ended=True)
@@ -61,6 +66,7 @@ def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
 
 @blueprint.post(f"{GROUP_PATH}/out")
 @signed_in
+@describe_route(_l("Remove opinions from a topic"), expect.DRAFT_EDITORS)
 def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Remove the opinions with a particular text from a topic."""
     round_page = _load_editable_round(cycle, unit, number)
@@ -74,6 +80,7 @@ def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
 
 @blueprint.post(f"{GROUP_PATH}/merge")
 @signed_in
+@describe_route(_l("Merge into another topic"), expect.DRAFT_EDITORS.checked)
 def merge(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Merge a topic into another."""
     round_page = _load_editable_round(cycle, unit, number)
@@ -93,6 +100,7 @@ def merge(cycle: str, unit: str, number: int, group_id: int) -> Response:
 
 @blueprint.post(f"{GROUP_PATH}/remove")
 @signed_in
+@describe_route(_l("Remove the topic"), expect.DRAFT_EDITORS)
 def remove(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Remove a topic; its opinions stay."""
     round_page = _load_editable_round(cycle, unit, number)
@@ -106,6 +114,7 @@ def remove(cycle: str, unit: str, number: int, group_id: int) -> Response:
 
 @blueprint.post(f"{GROUP_PATH}/office")
 @signed_in
+@describe_route(_l("Assign to an office"), expect.DRAFT_EDITORS.checked)
 def give(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Assign a topic to an office to answer."""
     with reading() as read:
@@ -126,6 +135,7 @@ def give(cycle: str, unit: str, number: int, group_id: int) -> Response:
 
 @blueprint.post(f"{GROUP_PATH}/back")
 @signed_in
+@describe_route(_l("Recall the topic"), expect.DRAFT_EDITORS)
 def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Withdraw a topic's assignment to an office."""
     round_page = _load_editable_round(cycle, unit, number)
@@ -140,6 +150,7 @@ def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
 
 @blueprint.post(f"{GROUP_PATH}/reply")
 @signed_in
+@describe_route(_l("Save the reply"), expect.PLAN_DRAFTERS)
 def reply(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Record the reply of the office to which a topic was forwarded."""
     round_page = _load_editable_round(cycle, unit, number, or_ended=True)

@@ -11,12 +11,15 @@ from typing import Final
 
 from flask import flash, make_response, redirect
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
@@ -53,6 +56,7 @@ _MAX_HISTORY_ENTRIES: Final = 20
 
 @blueprint.get(GROUP_PATH)
 @signed_in
+@describe_route(_l("A topic with its opinions; also for the office that was given it"), expect.PLAN_STAFF_AND_REVIEWERS)
 def group(cycle: str, unit: str, number: int, group_id: int) -> str:
     """Show the opinions of a topic above its answer."""
     with reading() as read:
@@ -61,6 +65,7 @@ def group(cycle: str, unit: str, number: int, group_id: int) -> str:
 
 @blueprint.post(GROUP_PATH)
 @signed_in
+@describe_route(_l("Answer a topic; also by the office that was given it"), expect.DRAFT_EDITORS.checked)
 def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Answer all opinions of a topic, and redirect to the next unanswered topic."""
     with reading() as read:
@@ -94,6 +99,7 @@ def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
 
 @blueprint.get(_OPINION_PATH)
 @signed_in
+@describe_route(_l("Answer individually"), expect.DRAFT_EDITORS)
 def single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
     """Show one opinion with the answer form, or redirect to its topic if it has one."""
     with reading() as read:
@@ -107,6 +113,7 @@ def single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
 
 @blueprint.post(_OPINION_PATH)
 @signed_in
+@describe_route(_l("Answer individually"), expect.DRAFT_EDITORS.checked)
 def answer_single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
     """Answer one opinion as a topic of its own, and redirect to the next opinion without a topic."""
     with reading() as read:

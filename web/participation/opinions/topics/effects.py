@@ -10,12 +10,15 @@ from typing import Final
 
 from flask import flash, redirect, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug import Response
 
 from engine import TaskFilter, fold, sought_words
 from web.core.composition import Reading, reading, transact
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_for_editing
@@ -48,6 +51,7 @@ _MAX_CHOICES: Final = 20
 
 @blueprint.get(f"{ROUND}/effects")
 @signed_in
+@describe_route(_l("Effects on the plan"), expect.PLAN_DRAFTERS)
 def effects(cycle: str, unit: str, number: int) -> str:
     """List the accepted topics, first those without an effect or without a reason for a lost one."""
     with reading() as read:
@@ -80,6 +84,7 @@ def effects(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.get(f"{GROUP_PATH}/effects")
 @signed_in
+@describe_route(_l("See or change the effects"), expect.PLAN_DRAFTERS)
 def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
     """Offer the draft's changes as effects of a topic, starting with the object that the topic is about.
 
@@ -133,6 +138,7 @@ def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
 
 @blueprint.post(f"{GROUP_PATH}/effects")
 @signed_in
+@describe_route(_l("Save this effect"), expect.PLAN_DRAFTERS.checked)
 def change_effects(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Add an effect to a topic, remove one, or explain why one was lost."""
     with reading() as read:

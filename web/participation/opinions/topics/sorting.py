@@ -14,12 +14,15 @@ from typing import Final
 
 from flask import flash, make_response, redirect, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, select
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_for_editing
@@ -57,6 +60,7 @@ _SortAction = Callable[[UnitOfWork, Round], tuple[str, list[int]]]  # returns a 
 
 @blueprint.get(f"{ROUND}/sort")
 @signed_in
+@describe_route(_l("Sort into topics"), expect.DRAFT_EDITORS)
 def sort(cycle: str, unit: str, number: int) -> str:
     """Show a page of unsorted texts, each with its likeliest topics."""
     with reading() as read:
@@ -65,6 +69,7 @@ def sort(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.post(f"{ROUND}/sort")
 @signed_in
+@describe_route(_l("Sort as chosen"), expect.DRAFT_EDITORS.checked)
 def sort_page(cycle: str, unit: str, number: int) -> Response:
     """Put each text into the topic that was selected or typed for it."""
     return _save(_load_editable_round(cycle, unit, number), "sort", _sort_texts, _sort_page)
@@ -72,6 +77,7 @@ def sort_page(cycle: str, unit: str, number: int) -> Response:
 
 @blueprint.post(f"{ROUND}/sort/undo")
 @signed_in
+@describe_route(_l("Undo this sorting"), expect.DRAFT_EDITORS)
 def undo_sorting(cycle: str, unit: str, number: int) -> Response:
     """Undo the most recent sorting."""
     round_page = _load_editable_round(cycle, unit, number)
@@ -89,6 +95,7 @@ def undo_sorting(cycle: str, unit: str, number: int) -> Response:
 
 @blueprint.get(f"{ROUND}/copies")
 @signed_in
+@describe_route(_l("Sets of near-duplicates"), expect.DRAFT_EDITORS)
 def near_copies(cycle: str, unit: str, number: int) -> str:
     """Show the clusters of near-duplicates, with their differences highlighted."""
     with reading() as read:
@@ -97,6 +104,7 @@ def near_copies(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.post(f"{ROUND}/copies")
 @signed_in
+@describe_route(_l("Group selected"), expect.DRAFT_EDITORS.checked)
 def join_copies(cycle: str, unit: str, number: int) -> Response:
     """Put the ticked duplicates of a cluster into a topic, or keep them apart."""
     return _save(_load_editable_round(cycle, unit, number), "near_copies", _join_cluster, _copies_page)
@@ -104,6 +112,7 @@ def join_copies(cycle: str, unit: str, number: int) -> Response:
 
 @blueprint.post(f"{GROUP_PATH}/copies")
 @signed_in
+@describe_route(_l("Group selected"), expect.DRAFT_EDITORS)
 def join_group(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Add near-duplicates to a topic from its own page, keeping the answer that is being typed."""
     round_page = _load_editable_round(cycle, unit, number)
@@ -126,6 +135,7 @@ def join_group(cycle: str, unit: str, number: int, group_id: int) -> Response:
 
 @blueprint.get(f"{ROUND}/copies/progress")
 @signed_in
+@describe_route(_l("Sets of near-duplicates"), expect.DRAFT_EDITORS)
 def comparing(cycle: str, unit: str, number: int) -> str:
     """Show the progress of the worker's comparison."""
     with reading() as read:
@@ -135,6 +145,7 @@ def comparing(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.post(f"{ROUND}/copies/progress")
 @signed_in
+@describe_route(_l("Compare now"), expect.DRAFT_EDITORS)
 def compare_now(cycle: str, unit: str, number: int) -> Response:
     """Compare a batch of opinions in this request, without waiting for the worker."""
     round_page = _load_editable_round(cycle, unit, number)

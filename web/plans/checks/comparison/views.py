@@ -11,11 +11,14 @@ from typing import Any
 
 from flask import flash, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import false
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, composition, current_or_new_reading, reading
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.read_permissions import readable_content, readable_contents
@@ -38,6 +41,7 @@ from workflows.plans.queries.remarks import ObservationView
 
 @blueprint.get("/plans/<cycle>/<unit>/compare")
 @signed_in
+@describe_route(_l("What has changed in a working copy"), expect.PLAN_STAFF)
 def compare_newest(cycle: str, unit: str) -> Response:
     """Redirect a reader of the working copy to the comparison for its newest edition."""
     with reading() as read:
@@ -51,6 +55,7 @@ def compare_newest(cycle: str, unit: str) -> Response:
 
 @blueprint.get("/plans/<cycle>/<unit>/files/<int:file_id>/content/compare")
 @signed_in
+@describe_route(_l("What has changed"), expect.EDITION_READERS, trace=_l("File access is logged."))
 def compare(cycle: str, unit: str, file_id: int) -> Response:
     """Show the changes since the baseline `since`, to a user who may read both versions.
 

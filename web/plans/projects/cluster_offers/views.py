@@ -11,10 +11,13 @@ from typing import Final
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import composition, reading, transact
 from web.core.http.submitted_forms import form_source_url
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, signed_in
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.duplicates import duplicates_of
@@ -49,6 +52,7 @@ blueprint.record_once(lambda state: state.app.jinja_env.globals.update(offer_wor
 
 @blueprint.get("/offers")
 @signed_in
+@describe_route(_l("Offers to the cluster"), expect.PLAN_STAFF)
 def offers(cycle: str, unit: str) -> str:
     """List the offers that a cluster received, or the projects that a province has offered or could offer."""
     with reading() as read:
@@ -66,6 +70,7 @@ def offers(cycle: str, unit: str) -> str:
 @blueprint.get("/offers/duplicates")
 @signed_in
 @background
+@describe_route(_l("Duplicate search progress"), expect.PLAN_STAFF)
 def duplicates_progress(cycle: str, unit: str) -> Response:
     """Answer a page's poll, with an event once the search for duplicates has finished."""
     with reading() as read:
@@ -79,6 +84,7 @@ def duplicates_progress(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/offers/duplicates")
 @signed_in
+@describe_route(_l("Search now"), expect.PLAN_STAFF)
 def seek_duplicates(cycle: str, unit: str) -> Response:
     """Queue the search for duplicates.
 
@@ -99,6 +105,7 @@ def seek_duplicates(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/offers")
 @signed_in
+@describe_route(_l("Offer the ticked projects"), expect.PROVINCE_DRAFT_EDITORS.checked)
 def send_offers(cycle: str, unit: str) -> Response:
     """Offer the ticked projects."""
     key = _writable_plan_key(cycle, unit)
@@ -128,6 +135,7 @@ def send_offers(cycle: str, unit: str) -> Response:
 
 @blueprint.get("/offers/<int:offer_id>")
 @signed_in
+@describe_route(_l("One offer, with likely duplicates"), expect.PLAN_STAFF.not_found)
 def show_offer(cycle: str, unit: str, offer_id: int) -> str:
     """Show an offer as it was sealed, with its answer. The cluster also sees its likely duplicates."""
     with reading() as read:
@@ -140,6 +148,7 @@ def show_offer(cycle: str, unit: str, offer_id: int) -> str:
 
 @blueprint.post("/offers/<int:offer_id>")
 @signed_in
+@describe_route(_l("Send the answer to the province"), expect.DRAFT_EDITORS.not_found)
 def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
     """Accept, merge or decline an offer.
 
@@ -172,6 +181,7 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
 
 @blueprint.post("/offers/<int:offer_id>/withdraw")
 @signed_in
+@describe_route(_l("Withdraw the offer"), expect.DRAFT_EDITORS.not_found)
 def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response:
     """Withdraw an offer that has not been answered."""
     key = _writable_plan_key(cycle, unit)

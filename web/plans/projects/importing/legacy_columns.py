@@ -4,10 +4,13 @@ from __future__ import annotations
 
 from flask import redirect, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.imports import flow, pages
 from web.imports.importer import current_user_office
@@ -24,6 +27,7 @@ from workflows.imports.store import stored_cells_of
 
 @blueprint.get("/import/<int:sent_id>/columns")
 @signed_in
+@describe_route(_l("Map columns"), expect.DRAFT_EDITORS.not_found)
 def list_columns(cycle: str, unit: str, sent_id: int) -> str:
     """Show the preview."""
     return pages.import_page(ListImporter.at(cycle, unit), sent_id)
@@ -31,6 +35,7 @@ def list_columns(cycle: str, unit: str, sent_id: int) -> str:
 
 @blueprint.post("/import/<int:sent_id>/columns")
 @signed_in
+@describe_route(_l("Map columns"), expect.DRAFT_EDITORS.not_found)
 def list_map(cycle: str, unit: str, sent_id: int) -> tuple[str, int] | Response:
     """Read a list again with the meanings in the fields `column-N`, and remember them."""
     importer = ListImporter.at(cycle, unit)

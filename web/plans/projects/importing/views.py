@@ -29,6 +29,8 @@ from web.core.composition import Reading, current_or_new_reading, reading
 from web.core.http.downloads import download
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import open_stored
 from web.core.text.imports.spreadsheets import describe_row_location
@@ -214,6 +216,7 @@ class ListImporter(PlanImporter, TableImporter):
 
 @blueprint.get("/import")
 @signed_in
+@describe_route(_l("Import a list"), expect.DRAFT_EDITORS)
 def list_form(cycle: str, unit: str) -> str:
     """Show the form for uploading a list."""
     return pages.upload_page(ListImporter.at(cycle, unit))
@@ -222,6 +225,7 @@ def list_form(cycle: str, unit: str) -> str:
 @blueprint.post("/import")
 @signed_in
 @takes_files
+@describe_route(_l("Preview the list"), expect.DRAFT_EDITORS.checked)
 def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
     """Read an uploaded list, or one that an office has attached to its task."""
     with reading() as read:
@@ -235,6 +239,7 @@ def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
 
 @blueprint.get("/import/<int:sent_id>")
 @signed_in
+@describe_route(_l("Preview a list import"), expect.DRAFT_EDITORS.not_found)
 def list_show(cycle: str, unit: str, sent_id: int) -> str:
     """Show the preview or the result of a list import."""
     return pages.import_page(ListImporter.at(cycle, unit), sent_id)
@@ -242,6 +247,7 @@ def list_show(cycle: str, unit: str, sent_id: int) -> str:
 
 @blueprint.post("/import/<int:sent_id>")
 @signed_in
+@describe_route(_l("Import into the plan"), expect.DRAFT_EDITORS.not_found)
 def list_take(cycle: str, unit: str, sent_id: int) -> Response:
     """Import a list as it was shown, or only its rows without warnings."""
     return flow.apply(ListImporter.at(cycle, unit), sent_id)
@@ -249,6 +255,7 @@ def list_take(cycle: str, unit: str, sent_id: int) -> Response:
 
 @blueprint.get("/import/<int:sent_id>/returned")
 @signed_in
+@describe_route(_l("Rows to fix, with reasons (Excel)"), expect.DRAFT_EDITORS.not_found)
 def list_returned(cycle: str, unit: str, sent_id: int) -> Response:
     """Download a workbook of the rows to fix."""
     return pages.rejected_rows(ListImporter.at(cycle, unit), sent_id)
@@ -256,6 +263,7 @@ def list_returned(cycle: str, unit: str, sent_id: int) -> Response:
 
 @blueprint.get("/export")
 @signed_in
+@describe_route(_l("Projects and indicators as Excel"), expect.PLAN_STAFF)
 def list_export(cycle: str, unit: str) -> Response:
     """Download the working copy's projects and indicators as a workbook that can be imported again."""
     with reading() as read:

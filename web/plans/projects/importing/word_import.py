@@ -20,6 +20,8 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, composition
 from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.imports.word_documents import describe_unreadable_document
 from web.imports import flow, pages
@@ -127,6 +129,7 @@ def _parse_targets(values: Sequence[str]) -> dict[int, str]:
 
 @blueprint.get("/import/text")
 @signed_in
+@describe_route(_l("Import text from Word"), expect.DRAFT_EDITORS)
 def text_form(cycle: str, unit: str) -> str:
     """Show the form for uploading a document."""
     return pages.upload_page(TextImporter.at(cycle, unit))
@@ -135,6 +138,7 @@ def text_form(cycle: str, unit: str) -> str:
 @blueprint.post("/import/text")
 @signed_in
 @takes_files
+@describe_route(_l("Preview by chapter"), expect.DRAFT_EDITORS.checked)
 def text_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
     """Read an uploaded document."""
     return flow.upload(TextImporter.at(cycle, unit))
@@ -142,6 +146,7 @@ def text_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
 
 @blueprint.get("/import/text/<int:sent_id>")
 @signed_in
+@describe_route(_l("Preview a document import"), expect.DRAFT_EDITORS.not_found)
 def text_show(cycle: str, unit: str, sent_id: int) -> str:
     """Show the preview or the result of a document import."""
     return pages.import_page(TextImporter.at(cycle, unit), sent_id)
@@ -149,6 +154,7 @@ def text_show(cycle: str, unit: str, sent_id: int) -> str:
 
 @blueprint.post("/import/text/<int:sent_id>")
 @signed_in
+@describe_route(_l("Import the text into the plan"), expect.DRAFT_EDITORS.not_found)
 def text_take(cycle: str, unit: str, sent_id: int) -> Response:
     """Import a document as it was shown."""
     return flow.apply(TextImporter.at(cycle, unit), sent_id)

@@ -15,10 +15,13 @@ from typing import Final, NamedTuple
 
 from flask import flash, jsonify, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
 from web.core.composition import current_access, current_or_new_reading, reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.periods import period_label
 from web.core.text.plan_content import GAPS
@@ -175,6 +178,7 @@ class Picker:
 
 @blueprint.get("/live")
 @signed_in
+@describe_route(_l("Chart, map or table from data"), expect.PLAN_STAFF)
 def live_block(cycle: str, unit: str) -> Response:
     """Return the preview of a query for the editor. With `pick`, return the picker's choices too."""
     arguments = request.args
@@ -219,6 +223,7 @@ def _render_preview(
 
 @blueprint.post("/draft")
 @signed_in
+@describe_route(_l("Draft the data chapter from the catalogue"), expect.DRAFT_EDITORS)
 def draft_chapters(cycle: str, unit: str) -> Response:
     """Append the catalogue's measures, or the answers to tasks, to their chapters."""
     key = visible_plan_key(cycle, unit)

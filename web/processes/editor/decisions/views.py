@@ -13,6 +13,7 @@ from typing import Final
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
@@ -31,6 +32,8 @@ from engine import (
 from web.core.composition import Reading, composition, reading
 from web.core.forms.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm, TaskForm
 from web.processes.blueprint import blueprint
@@ -82,6 +85,7 @@ class DecisionFileRow:
 
 @blueprint.get("/processes/drafts/<int:draft_id>/decisions")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("The decisions of a draft"), expect.RECORD_ADMINS)
 def draft_decisions(draft_id: int) -> str:
     """List the decisions of a draft, with the steps that call them."""
     return _render_list(draft_id)
@@ -89,6 +93,7 @@ def draft_decisions(draft_id: int) -> str:
 
 @blueprint.get("/processes/drafts/<int:draft_id>/decision")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("The table of a decision"), expect.RECORD_ADMINS)
 def draft_decision(draft_id: int) -> ViewResult:
     """Show a decision as a grid."""
     with reading() as read:
@@ -99,6 +104,7 @@ def draft_decision(draft_id: int) -> ViewResult:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decision")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Change or try the table of a decision"), expect.RECORD_ADMINS)
 def save_decision(draft_id: int) -> ViewResult:
     """Save a table's submitted values, and optionally change its rules and columns or try it."""
     form_data = request.form
@@ -160,6 +166,7 @@ def save_decision(draft_id: int) -> ViewResult:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decisions")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Create a table"), expect.RECORD_ADMINS)
 def begin_decision(draft_id: int) -> ViewResult:
     """Create a decision table, and assign it to the step from which the user came."""
     origin_params = read_origin_params()
@@ -202,6 +209,7 @@ def begin_decision(draft_id: int) -> ViewResult:
 @blueprint.post("/processes/drafts/<int:draft_id>/decisions/import")
 @requires_role(ADMINISTRATOR)
 @takes_files
+@describe_route(_l("Import decisions into a draft"), expect.RECORD_ADMINS)
 def import_decisions(draft_id: int) -> ViewResult:
     """Import decision files into a draft. A file with the same name is replaced, which can be undone."""
     upload = read_upload(request.files.getlist("files"), newest_seen_id=0, config=composition().engine.config)
@@ -218,6 +226,7 @@ def import_decisions(draft_id: int) -> ViewResult:
 
 @blueprint.get("/processes/drafts/<int:draft_id>/decisions/file")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("A decision file of a draft"), expect.RECORD_ADMINS)
 def decision_file(draft_id: int) -> Response:
     """Download a decision file of a draft, by default the first."""
     with reading() as read:
@@ -228,6 +237,7 @@ def decision_file(draft_id: int) -> Response:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decisions/remove")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Remove a decision from a draft"), expect.RECORD_ADMINS.checked)
 def remove_decision(draft_id: int) -> ViewResult:
     """Remove a decision file from a draft, unless a step uses it."""
     name = request.form.get("name", "")

@@ -14,10 +14,13 @@ from typing import Any, Final
 
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import DraftNotEditable, DraftState, form_ids
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm, DifferentLine
 from web.processes.blueprint import blueprint
@@ -48,6 +51,7 @@ _EMPTY_FORM: Final = {"type": "default", "schemaVersion": 17, "components": []}
 
 @blueprint.get("/processes/drafts/<int:draft_id>/forms")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("The forms of a draft"), expect.RECORD_ADMINS)
 def draft_forms(draft_id: int) -> str:
     """List the forms of a draft, with the steps that use them."""
     return _render_list(draft_id)
@@ -55,6 +59,7 @@ def draft_forms(draft_id: int) -> str:
 
 @blueprint.get("/processes/drafts/<int:draft_id>/form")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("A form of a draft, and how people see it"), expect.RECORD_ADMINS)
 def draft_form(draft_id: int) -> str:
     """Show the form editor with a preview."""
     with reading() as read:
@@ -63,6 +68,7 @@ def draft_form(draft_id: int) -> str:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/form/preview")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Test a form"), expect.RECORD_ADMINS)
 def preview_form(draft_id: int) -> Response:
     """Report which fields of the preview are hidden for the entered values. Nothing is stored."""
     with reading() as read:
@@ -72,6 +78,7 @@ def preview_form(draft_id: int) -> Response:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/form")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Change the fields of a form"), expect.RECORD_ADMINS)
 def save_form(draft_id: int) -> ViewResult:
     """Save the open field's settings, and apply any action on the list of fields."""
     submission = read_submission()
@@ -138,6 +145,7 @@ def save_form(draft_id: int) -> ViewResult:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/forms")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Create a form"), expect.RECORD_ADMINS)
 def begin_form(draft_id: int) -> ViewResult:
     """Create a form, and assign it to the step from which the user came."""
     form = FormName()
@@ -167,6 +175,7 @@ def begin_form(draft_id: int) -> ViewResult:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/form/about")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Rename a form"), expect.RECORD_ADMINS)
 def name_form(draft_id: int) -> ViewResult:
     """Save a form's name and submit texts. Renaming also updates the steps that use the form."""
     with reading() as read:
@@ -197,6 +206,7 @@ def name_form(draft_id: int) -> ViewResult:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/form/remove")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Remove a form from a draft"), expect.RECORD_ADMINS.checked)
 def remove_form(draft_id: int) -> ViewResult:
     """Remove a form from a draft, unless a step uses it."""
     name = request.form.get("form", "")

@@ -10,6 +10,8 @@ from engine import (
     DiagramSteps,
 )
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.editor.steps.actions import REFUSALS, FormData, StepAction, save_step_change
@@ -19,6 +21,7 @@ from workflows.organization.roles import ADMINISTRATOR
 
 @blueprint.get("/processes/drafts/<int:draft_id>/condition")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("View a path's condition"), expect.RECORD_ADMINS)
 def draft_condition(draft_id: int) -> Response | str:
     """Show the form for a condition. If the condition no longer exists, redirect to its step."""
     condition_id = request.args.get("condition", "")
@@ -35,6 +38,7 @@ def draft_condition(draft_id: int) -> Response | str:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/condition")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Set a path's condition"), expect.RECORD_ADMINS)
 def save_condition(draft_id: int) -> Response | tuple[str, int]:
     """Save a condition. If the user added a variable, reopen the page to ask for its comparison."""
     form_data = request.form.to_dict()

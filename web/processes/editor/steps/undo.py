@@ -6,6 +6,7 @@ from typing import Final
 
 from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -14,6 +15,8 @@ from engine import (
     form_ids,
 )
 from web.core.composition import reading, transact
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.changes.drafts import describe_draft_changes, summarise_changes
@@ -29,6 +32,7 @@ _RETURN_ENDPOINTS: Final = {
 
 @blueprint.post("/processes/drafts/<int:draft_id>/undo")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Undo the latest change from the list"), expect.RECORD_ADMINS)
 def undo_step(draft_id: int) -> Response:
     """Undo the latest change that was made from the list, or on another page about the draft's files."""
     revision = request.form.get("revision", 0, type=int)

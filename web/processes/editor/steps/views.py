@@ -10,6 +10,8 @@ from engine import (
     DiagramSteps,
 )
 from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.file_pages import autosave_response, is_background_request
@@ -29,6 +31,7 @@ from workflows.organization.roles import ADMINISTRATOR
 
 @blueprint.get("/processes/drafts/<int:draft_id>/steps")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("The steps of a draft as a list"), expect.RECORD_ADMINS)
 def draft_steps(draft_id: int) -> str:
     """List the steps of a draft in the order in which they come."""
     with reading() as read:
@@ -37,6 +40,7 @@ def draft_steps(draft_id: int) -> str:
 
 @blueprint.get("/processes/drafts/<int:draft_id>/step")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("A step of a draft"), expect.RECORD_ADMINS)
 def draft_step(draft_id: int) -> str:
     """Show one step with everything that can be changed about it."""
     with reading() as read:
@@ -46,6 +50,7 @@ def draft_step(draft_id: int) -> str:
 
 @blueprint.post("/processes/drafts/<int:draft_id>/step")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Set a step's assignee and due date"), expect.RECORD_ADMINS)
 def save_step(draft_id: int) -> Response | tuple[str, int]:
     """Save a step's name, assignment, form and due date.
 
@@ -91,6 +96,7 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
 
 @blueprint.post(f"/processes/drafts/<int:draft_id>/steps/<any({', '.join(STEP_ACTIONS)}):act>")
 @requires_role(ADMINISTRATOR)
+@describe_route(_l("Add, move, connect or remove steps"), expect.RECORD_ADMINS)
 def change_steps(draft_id: int, act: str) -> Response | tuple[str, int]:
     """Change which steps there are and how they follow each other."""
     return save_step_change(draft_id, {**request.form.to_dict(), "act": act}, STEP_ACTIONS[act])

@@ -14,6 +14,7 @@ from contextlib import suppress
 import structlog
 from flask import flash, redirect, render_template, request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
@@ -38,6 +39,8 @@ from web.core.forms.confirm_questions import GO_BACK, Questions, read_answers
 from web.core.http.post_redirect_get import keep_page
 from web.core.http.prefetch import prefetches
 from web.core.http.request_limits import takes_long_form
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.task_forms import BoundForm, TaskForm
@@ -90,6 +93,7 @@ blueprint.add_app_template_global(is_irreversible)
 @prefetches(lambda read, task_id: read.tasks.prefetch(task_id))
 @takes_long_form
 @signed_in
+@describe_route(_l("Complete a task"), expect.TASK_WORKERS)
 def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     """Claim and complete a task, and open the next one. A submission that does not complete it still claims it."""
     try:

@@ -13,6 +13,7 @@ from typing import Final
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -31,6 +32,8 @@ from web.core.forms.page_forms import (
     schema,
     text_field,
 )
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.task_forms import BoundForm, Field, TaskForm, told
@@ -76,6 +79,7 @@ class DecisionCorrectionView:
 
 @blueprint.get("/tasks/<task_id>/correction")
 @signed_in
+@describe_route(_l("Ask whether what a body has recorded can be corrected"), expect.TASK_VIEWERS)
 def ask_correction(task_id: str) -> str:
     """Show the form that corrects the decision recorded for one plan."""
     with reading() as read:
@@ -85,6 +89,7 @@ def ask_correction(task_id: str) -> str:
 
 @blueprint.post("/tasks/<task_id>/correction")
 @signed_in
+@describe_route(_l("Correct or withdraw your committee's decision"), expect.TASK_VIEWERS.conflict)
 def make_correction(task_id: str) -> tuple[str, int] | Response:
     """Record a new version of a decision, or withdraw the decision."""
     is_withdrawal = "recall" in request.form

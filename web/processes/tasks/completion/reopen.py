@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -15,6 +16,8 @@ from web.core.composition import Reading, composition, directory, reading
 from web.core.forms.confirm_effects import NotShown, sent_again, told_effects, transact_shown
 from web.core.forms.confirm_questions import GO_BACK
 from web.core.http.post_redirect_get import keep_page
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.text import labels
@@ -41,6 +44,7 @@ class ReopenStatus:
 
 @blueprint.get("/tasks/<task_id>/take-back")
 @signed_in
+@describe_route(_l("Check whether a completed task can be reopened"), expect.TASK_VIEWERS)
 def ask_take_back(task_id: str) -> str:
     """Ask for the reason for reopening a completed task."""
     with reading() as read:
@@ -50,6 +54,7 @@ def ask_take_back(task_id: str) -> str:
 
 @blueprint.post("/tasks/<task_id>/take-back")
 @signed_in
+@describe_route(_l("Reopen a task you completed"), expect.TASK_VIEWERS.conflict)
 def take_back(task_id: str) -> str | tuple[str, int] | Response:
     """Show how reopening a task affects other users or, once confirmed, reopen it."""
     reason = validate_text_length(request.form.get("reason", "").strip(), MAX_REASON_LENGTH)
