@@ -8,6 +8,7 @@ colleague's newer report can be detected.
 from __future__ import annotations
 
 import datetime as dt
+import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
@@ -20,7 +21,7 @@ from web.core.record_forms.versions import digest
 from web.core.task_forms.numbers import BAHT, normalize_numbers, with_commas
 from web.core.task_forms.values import RawInputs
 from web.core.task_forms.widgets import WidgetState
-from web.core.text.years import reader_year
+from web.core.text.years import format_years_in, reader_year, uses_common_era
 from workflows.budget.monitoring.reports import form_input
 from workflows.budget.monitoring.reports.money_input import money_inputs
 from workflows.budget.monitoring.reports.queries import ProjectProgress, all_progress, projects_for_request
@@ -29,6 +30,7 @@ from workflows.budget.monitoring.signals.commands import ACT_ON_WARNING, WARNING
 from workflows.budget.monitoring.visits.models import Photo
 from workflows.budget.monitoring.visits.queries import report_photos
 from workflows.core.calendar.local_time import day_of
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.form_values import mapping, text
 from workflows.core.money import format_baht
 from workflows.core.short_names import short_names
@@ -209,14 +211,23 @@ class ReportWidget:
             for field_name in parts
             if (input_text := state.text(self.name(row.project.id, field_name)))
         }
+        if "expected_end" in answers and uses_common_era():
+            answers["expected_end"] = _in_buddhist_era(answers["expected_end"])
         for field_name in money_inputs(row.activities) if changed else ():
             if (name := self.name(row.project.id, field_name)) in state.inputs:
                 answers[field_name] = normalize_numbers(state.text(name)[:100], BAHT)
         return answers
 
 
+def _in_buddhist_era(date: str) -> str:
+    """Return a date such as 30/9/2027 as it is stored, whatever the language of the form was."""
+    return re.sub(r"(?<=/)20[0-9]{2}$", lambda year: str(to_buddhist_year(int(year[0]))), date)
+
+
 def _input_fingerprint(field_name: str, value: str) -> str:
-    """Return a fingerprint of an input's value that ignores spaces and thousands separators."""
+    """Return a fingerprint of an input's value that ignores spaces, thousands separators and the era."""
+    if field_name == "expected_end":
+        value = _in_buddhist_era(value)
     return f"{field_name}={digest(''.join(value.replace(',', '').split()))}"
 
 
@@ -224,7 +235,7 @@ def _answer_texts(row: ProjectProgress, answers: Mapping[str, str]) -> Iterator[
     yield str(labels.MILESTONES.get(answers.get("milestone", ""), ""))
     if "percent" in answers:
         yield f"{answers['percent'].rstrip('% ')}%"
-    yield answers.get("expected_end", "")
+    yield format_years_in(answers.get("expected_end", ""))
     for field_name, (_activity, name) in money_inputs(row.activities).items():
         if answers.get(field_name):
             yield f"{labels.AMOUNTS[name]}: {with_commas(answers[field_name])}"
