@@ -51,21 +51,11 @@ def installed_areas() -> tuple[WebArea, ...]:
     )
 
 
-def load_error_messages() -> None:
-    """Load the error messages of all areas. A command that has no application calls this before it shows an error."""
-    from web.core.error_pages.error_messages import add_error_messages
-
-    for area in installed_areas():
-        for messages in area.error_messages:
-            add_error_messages(messages)
-
-
 def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) -> Flask:
     """Create the application, with the API if the settings turn it on."""
     from web.core.composition import EXTENSION
     from web.core.declarations.assembly import assemble
 
-    load_error_messages()
     app = assemble(installed_areas(), settings, engine=engine, people=people)
     if settings.api or settings.demo:
         from web.api.mounting import mount_api

@@ -15,7 +15,6 @@ from tests.support.plans.drafting import open_drafting, prepare_drafting
 from tests.support.product import Product
 from tests.support.speedups.scenario_cache import known_ways
 from tests.support.web import GOVERNOR, PLANNERS, Browser, Office
-from web import load_error_messages
 
 __all__ = ["known_ways"]
 
@@ -88,7 +87,6 @@ def stuck(office: Office) -> tuple[str, int]:
 @pytest.fixture
 def english() -> Iterator[None]:
     """A request in English, for what speaks without any page."""
-    load_error_messages()
     app = Flask(__name__)
     Babel(app, default_locale="en")
     with app.test_request_context():

@@ -1,7 +1,6 @@
 """Declares the pages for audit, privacy and operations to the web application.
 
-A navigation page's `key` is its
-keyboard shortcut.
+A navigation page's `key` is its keyboard shortcut.
 """
 
 from __future__ import annotations
@@ -17,8 +16,6 @@ from web.administration.operations import blueprint as operations_blueprint
 from web.administration.operations.healthz import blueprint as healthz_blueprint
 from web.administration.operations.metrics import blueprint as metrics_blueprint
 from web.administration.privacy import blueprint as privacy_blueprint
-from web.administration.privacy.error_messages import MESSAGES as PRIVACY_MESSAGES
-from web.administration.service_accounts.error_messages import MESSAGES as SERVICE_ACCOUNTS_MESSAGES
 from web.administration.service_accounts.views import blueprint as service_accounts_blueprint
 from web.administration.subpages import SUBPAGES
 from web.core.declarations.web_area import WebArea
@@ -108,5 +105,4 @@ AREA: Final = WebArea(
             template="privacy/index.html",
         ),
     ),
-    error_messages=(PRIVACY_MESSAGES, SERVICE_ACCOUNTS_MESSAGES),
 )

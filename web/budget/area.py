@@ -9,7 +9,6 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.budget.action_plans.error_messages import MESSAGES as ACTION_PLANS_MESSAGES
 from web.budget.action_plans.ministries import blueprint as ministries_blueprint
 from web.budget.action_plans.ministries import install_panels as install_ministries_panels
 from web.budget.action_plans.ministries.answers import blueprint as ministry_answers_blueprint
@@ -23,14 +22,11 @@ from web.budget.action_plans.rules.views import blueprint as action_plan_rules_b
 from web.budget.action_plans.rules.views import install_panels as install_action_plan_rules_panels
 from web.budget.action_plans.screening import blueprint as screening_blueprint
 from web.budget.action_plans.screening import install_panels as install_screening_panels
-from web.budget.evaluation.error_messages import MESSAGES as EVALUATION_MESSAGES
 from web.budget.evaluation.next_plan import blueprint as next_plan_blueprint
 from web.budget.evaluation.task_page import install_panels as install_evaluation_panels
 from web.budget.evaluation.views import blueprint as evaluation_blueprint
-from web.budget.ledger.error_messages import MESSAGES as LEDGER_MESSAGES
 from web.budget.ledger.views import blueprint as ledger_blueprint
 from web.budget.ledger.views import install_panels as install_ledger_panels
-from web.budget.monitoring.error_messages import MESSAGES as MONITORING_MESSAGES
 from web.budget.monitoring.indicators.views import blueprint as indicators_blueprint
 from web.budget.monitoring.overview.views import blueprint as monitoring_overview_blueprint
 from web.budget.monitoring.progress_sheet.views import blueprint as progress_sheet_blueprint
@@ -47,7 +43,6 @@ from web.budget.monitoring.year_end.views import blueprint as year_end_blueprint
 from web.budget.monitoring.year_end.views import install_panels as install_year_end_panels
 from web.budget.project_changes import blueprint as project_changes_blueprint
 from web.budget.project_changes import install_panels as install_project_changes_panels
-from web.budget.project_changes.error_messages import MESSAGES as PROJECT_CHANGES_MESSAGES
 from web.budget.search import SOURCES as SEARCH_SOURCES
 from web.budget.statements.views import blueprint as statements_blueprint
 from web.budget.subpages import SUBPAGES
@@ -119,13 +114,6 @@ AREA: Final = WebArea(
         Ordered(170, install_proposals_panels),
         Ordered(220, install_evaluation_panels),
         Ordered(230, install_ledger_panels),
-    ),
-    error_messages=(
-        ACTION_PLANS_MESSAGES,
-        MONITORING_MESSAGES,
-        EVALUATION_MESSAGES,
-        LEDGER_MESSAGES,
-        PROJECT_CHANGES_MESSAGES,
     ),
     set_up=(lambda _app: describe_submissions(),),
     search=(*SEARCH_SOURCES, *SUBPAGES),

@@ -9,7 +9,6 @@ from flask_babel import lazy_gettext as _l
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import DATA, NavigationPage
 from web.data.editing.views import blueprint as editing_blueprint
-from web.data.error_messages import MESSAGES as DATA_MESSAGES
 from web.data.imports import blueprint as imports_blueprint
 from web.data.pages import blueprint as pages_blueprint
 from web.data.releases.bulk import blueprint as bulk_releases_blueprint
@@ -47,6 +46,5 @@ AREA: Final = WebArea(
             template="data/index.html",
         ),
     ),
-    error_messages=(DATA_MESSAGES,),
     search=(*SEARCH_SOURCES, *SUBPAGES),
 )

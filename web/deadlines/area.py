@@ -14,7 +14,6 @@ from web.core.declarations.web_area import WebArea
 from web.core.navigation import DEADLINES, NavigationPage
 from web.deadlines.analytics import blueprint as analytics_blueprint
 from web.deadlines.due_dates import blueprint as due_dates_blueprint
-from web.deadlines.error_messages import MESSAGES as DEADLINES_MESSAGES
 from web.deadlines.escalation import blueprint as escalation_blueprint
 from web.deadlines.holidays import blueprint as holidays_blueprint
 from web.deadlines.overview import blueprint as deadlines_blueprint
@@ -118,5 +117,4 @@ AREA: Final = WebArea(
             template="ladders/index.html",
         ),
     ),
-    error_messages=(DEADLINES_MESSAGES,),
 )

@@ -5,10 +5,8 @@ from __future__ import annotations
 from typing import Final
 
 from web.core.declarations.web_area import WebArea
-from web.imports.error_messages import MESSAGES as IMPORTS_MESSAGES
 from web.imports.views import blueprint as imports_blueprint
 
 AREA: Final = WebArea(
     blueprints=(imports_blueprint,),
-    error_messages=(IMPORTS_MESSAGES,),
 )

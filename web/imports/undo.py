@@ -13,8 +13,8 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, trying
 from web.core.display.change_authors import describe_command_line_author
-from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.error_pages.field_errors import specific_error_message
+from web.core.error_pages.user_messages import user_message
 from web.core.forms.change_commands import (
     presentation_of,
     register_change_command,
@@ -68,7 +68,7 @@ def confirmation_page(importer: Importer, import_id: int) -> str:
             context["warnings"] = importer.undo_warnings(trial_run, stored)
             context["offers_withdrawal"] = command.with_withdrawal(trial_run) is not None
         except ImportInUse as error:
-            context = {"refusal": ERROR_MESSAGES[error.code], "dependencies": dependency_sentences(error)}
+            context = {"refusal": user_message(error), "dependencies": dependency_sentences(error)}
         except DomainError as error:
             context = {"refusal": specific_error_message(error)}
     return render_template("imports/undo.html", command=command, back_url=importer.url(import_id), **context)
@@ -92,7 +92,7 @@ def undo_status(read: Reading, stored: StoredImport) -> str:
     if stored.is_preview:
         return ""
     if stored.undo is None:
-        return str(ERROR_MESSAGES[UndoUnavailable.code])
+        return user_message(UndoUnavailable)
     if stored.state == ImportState.UNDONE:
         undo_record = parse(stored.undo)
         name = (

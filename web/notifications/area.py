@@ -11,7 +11,6 @@ from web.core.navigation import INCIDENTS, SETUP, NavigationPage
 from web.notifications.calendar_feeds import blueprint as feeds_blueprint
 from web.notifications.channel_settings import blueprint as addresses_blueprint
 from web.notifications.delivery_log import blueprint as deliveries_blueprint
-from web.notifications.error_messages import MESSAGES as NOTIFICATIONS_MESSAGES
 from web.notifications.preferences import blueprint as settings_blueprint
 from web.notifications.subpages import SUBPAGES
 from web.notifications.template_editor import blueprint as message_texts_blueprint
@@ -49,5 +48,4 @@ AREA: Final = WebArea(
             template="notifications/texts.html",
         ),
     ),
-    error_messages=(NOTIFICATIONS_MESSAGES,),
 )

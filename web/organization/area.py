@@ -11,8 +11,6 @@ from web.core.navigation import PEOPLE, NavigationPage
 from web.organization.accounts import BLUEPRINTS as ACCOUNTS_BLUEPRINTS
 from web.organization.accounts import install_accounts
 from web.organization.approvals import blueprint as approvals_blueprint
-from web.organization.approvals.error_messages import MESSAGES as APPROVALS_MESSAGES
-from web.organization.error_messages import MESSAGES as ORGANIZATION_MESSAGES
 from web.organization.search import SOURCES as SEARCH_SOURCES
 from web.organization.staffing import blueprint as staffing_blueprint
 from web.organization.subpages import SUBPAGES
@@ -53,7 +51,6 @@ AREA: Final = WebArea(
             template="accounts/users.html",
         ),
     ),
-    error_messages=(APPROVALS_MESSAGES, ORGANIZATION_MESSAGES),
     set_up=(install_accounts,),
     search=(*SEARCH_SOURCES, *SUBPAGES),
 )

@@ -12,27 +12,21 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import PARTICIPATION, PLANS, NavigationPage
-from web.participation.committees.error_messages import MESSAGES as COMMITTEES_MESSAGES
 from web.participation.committees.page import install_panels as install_committees_panels
 from web.participation.committees.views import blueprint as committees_blueprint
 from web.participation.invitations import blueprint as invitations_blueprint
 from web.participation.invitations import install_panels as install_invitations_panels
-from web.participation.invitations.error_messages import MESSAGES as INVITATIONS_MESSAGES
 from web.participation.next_action import meeting_action
 from web.participation.opinions import install_panels as install_opinions_panels
 from web.participation.opinions.blueprint import blueprint as opinions_blueprint
-from web.participation.opinions.error_messages import MESSAGES as OPINIONS_MESSAGES
-from web.participation.partnerships.error_messages import MESSAGES as PARTNERSHIPS_MESSAGES
 from web.participation.partnerships.panels import install_panels as install_partnerships_panels
 from web.participation.partnerships.views import blueprint as partnerships_blueprint
 from web.participation.search import SOURCES as SEARCH_SOURCES
-from web.participation.stakeholders.error_messages import MESSAGES as STAKEHOLDERS_MESSAGES
 from web.participation.stakeholders.invitees import install_panels as install_stakeholders_panels
 from web.participation.stakeholders.views import blueprint as stakeholders_blueprint
 from web.participation.subpages import SUBPAGES
 from web.participation.surveys import install_panels as install_surveys_panels
 from web.participation.surveys.blueprint import blueprint as surveys_blueprint
-from web.participation.surveys.error_messages import MESSAGES as SURVEYS_MESSAGES
 from web.plans.plan_page.next_action import MEETING_ACTION
 from workflows.core.ordering import Ordered
 
@@ -74,14 +68,6 @@ AREA: Final = WebArea(
         Ordered(250, install_opinions_panels),
         Ordered(260, install_partnerships_panels),
         Ordered(270, install_committees_panels),
-    ),
-    error_messages=(
-        OPINIONS_MESSAGES,
-        INVITATIONS_MESSAGES,
-        COMMITTEES_MESSAGES,
-        PARTNERSHIPS_MESSAGES,
-        STAKEHOLDERS_MESSAGES,
-        SURVEYS_MESSAGES,
     ),
     search=(*SEARCH_SOURCES, *SUBPAGES),
     provides=(MEETING_ACTION.provided_by(meeting_action),),

@@ -16,18 +16,12 @@ from web.data.uses import CITING_USES, MEASURE_USES
 from web.plans.attachments.agency_files import agency_files_panel
 from web.plans.checks import install_panels as install_checks_panels
 from web.plans.checks.blueprint import blueprint as checks_blueprint
-from web.plans.checks.error_messages import MESSAGES as CHECKS_MESSAGES
 from web.plans.cycles import blueprint as cycles_blueprint
-from web.plans.cycles.error_messages import MESSAGES as CYCLES_MESSAGES
-from web.plans.data_requests.error_messages import MESSAGES as DATA_REQUESTS_MESSAGES
 from web.plans.data_requests.task_page import install_panels as install_data_requests_panels
 from web.plans.data_requests.views import blueprint as data_requests_blueprint
 from web.plans.documents import blueprint as documents_blueprint
 from web.plans.documents import install_panels as install_documents_panels
-from web.plans.documents.error_messages import MESSAGES as DOCUMENTS_MESSAGES
 from web.plans.editions.measure_uses import citing_uses, measure_uses
-from web.plans.error_messages import MESSAGES as PLANS_MESSAGES
-from web.plans.exchange.error_messages import MESSAGES as EXCHANGE_MESSAGES
 from web.plans.exchange.task_panel import exchange_slots
 from web.plans.exchange.views import blueprint as exchange_blueprint
 from web.plans.needs.views import blueprint as needs_blueprint
@@ -41,23 +35,18 @@ from web.plans.panels.task_panels import register as register_task_panels
 from web.plans.panels.texts_for_partners import register as register_texts_for_partners
 from web.plans.paper_records import blueprint as paper_records_blueprint
 from web.plans.paper_records import install_panels as install_paper_records_panels
-from web.plans.paper_records.error_messages import MESSAGES as PAPER_RECORDS_MESSAGES
 from web.plans.projects import install_panels as install_projects_panels
 from web.plans.projects.blueprint import blueprint as projects_blueprint
 from web.plans.projects.blueprint import sealed as sealed_projects_blueprint
-from web.plans.projects.error_messages import MESSAGES as PROJECTS_MESSAGES
 from web.plans.references import blueprint as references_blueprint
 from web.plans.registration import blueprint as registration_blueprint
-from web.plans.registration.error_messages import MESSAGES as REGISTRATION_MESSAGES
 from web.plans.required_files import blueprint as required_files_blueprint
 from web.plans.routes import blueprint as plans_blueprint
-from web.plans.seals.error_messages import MESSAGES as SEALS_MESSAGES
 from web.plans.seals.views import blueprint as seals_blueprint
 from web.plans.search import SOURCES as SEARCH_SOURCES
 from web.plans.subpages import SUBPAGES
 from web.plans.writing import blueprint as writing_blueprint
 from web.plans.writing import install_panels as install_writing_panels
-from web.plans.writing.error_messages import MESSAGES as WRITING_MESSAGES
 from workflows.core.ordering import Ordered
 
 
@@ -191,19 +180,6 @@ AREA: Final = WebArea(
         Ordered(190, install_projects_panels),
         Ordered(200, _install_plans_panels),
         Ordered(210, install_data_requests_panels),
-    ),
-    error_messages=(
-        PAPER_RECORDS_MESSAGES,
-        EXCHANGE_MESSAGES,
-        PLANS_MESSAGES,
-        DATA_REQUESTS_MESSAGES,
-        CYCLES_MESSAGES,
-        WRITING_MESSAGES,
-        REGISTRATION_MESSAGES,
-        PROJECTS_MESSAGES,
-        CHECKS_MESSAGES,
-        DOCUMENTS_MESSAGES,
-        SEALS_MESSAGES,
     ),
     provides=(MEASURE_USES.provided_by(measure_uses), CITING_USES.provided_by(citing_uses)),
     search=(*SEARCH_SOURCES, *SUBPAGES),

@@ -14,7 +14,6 @@ from web.core.declarations.web_area import WebArea
 from web.core.navigation import PEOPLE, PROCESSES, WORK, NavigationPage
 from web.core.task_panels.registry import Panels
 from web.organization.approvals.refusals import MARK_REFUSAL
-from web.processes.error_messages import MESSAGES as PROCESSES_MESSAGES
 from web.processes.instances.case_status import case_status_slots
 from web.processes.instances.earlier_answers import earlier_answers_panel
 from web.processes.routes import blueprint as processes_blueprint
@@ -68,7 +67,6 @@ AREA: Final = WebArea(
         ),
     ),
     task_panels=(Ordered(240, _install_processes_panels),),
-    error_messages=(PROCESSES_MESSAGES,),
     provides=(MARK_REFUSAL.provided_by(attach_error_to_form),),
     search=(*SEARCH_SOURCES, *SUBPAGES),
 )

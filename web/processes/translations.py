@@ -14,7 +14,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.pagination import CursorPage, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -105,7 +105,7 @@ def _validation_error(row: TranslationRow) -> str:
     try:
         custom.check_translation(row.source, row.english)
     except DomainError as error:
-        return str(ERROR_MESSAGES[error.code])
+        return user_message(error)
     return ""
 
 

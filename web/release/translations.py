@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from babel.messages.catalog import Catalog
-from babel.messages.extract import extract_from_dir
+from babel.messages.extract import extract_from_dir, extract_from_file
 from babel.messages.frontend import parse_mapping_cfg
 from babel.messages.mofile import write_mo
 from babel.messages.pofile import read_po, write_po
@@ -24,9 +24,10 @@ from web.processes.text.parser_reasons import REASONS
 from workflows.processes.deploy_rules.validation import DOMAIN_RULES
 
 HERE = Path(__file__).resolve().parents[1]
+WORKFLOWS = HERE.parent / "workflows"
 MAPPING = HERE / "babel.cfg"
 TRANSLATIONS = HERE / "translations"
-KEYWORDS = {"_": None, "_l": None, "gettext": None, "ngettext": (1, 2), "lazy_gettext": None}
+KEYWORDS = {"_": None, "_l": None, "N_": None, "gettext": None, "ngettext": (1, 2), "lazy_gettext": None}
 _CALL_IN_BRACES = re.compile(r"\{[^{}\n]*(?:\b_l?|gettext)\(")
 
 
@@ -97,7 +98,7 @@ def collect() -> Catalog:
     extracted = extract_from_dir(str(HERE), methods, options, keywords=KEYWORDS, comment_tags=("Translators:",))
     for _file, _line, message, comments, context in extracted:
         catalogue.add(message, None, auto_comments=comments, context=context)
-    for message in in_f_strings(HERE):
+    for message in (*in_f_strings(HERE), *_marked_texts(WORKFLOWS)):
         catalogue.add(message, None)
     for rule in (*GATE_RULES.values(), *DOMAIN_RULES.values()):  # the pages translate their messages
         catalogue.add(rule.message, None)
@@ -105,6 +106,14 @@ def collect() -> Catalog:
     for text in (*TEXTS, *REASONS):  # the editor's labels and the parsers' error reasons
         catalogue.add(text, None)
     return catalogue
+
+
+def _marked_texts(folder: Path) -> Iterator[str | tuple[str, ...]]:
+    """Yield the texts that the Python files of a folder mark with `N_`."""
+    for path in sorted(folder.rglob("*.py")):
+        if "N_(" in path.read_text(encoding="utf-8"):
+            for _line, message, _comments, _context in extract_from_file("python", path, keywords={"N_": None}):
+                yield message
 
 
 def in_f_strings(folder: Path) -> Iterator[str | tuple[str, ...]]:

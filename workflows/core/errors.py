@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import ClassVar
 
+from workflows.core.translatable import N_
+
 
 class DomainError(Exception):
     """The domain rejected the action; nothing has changed.
@@ -12,6 +14,8 @@ class DomainError(Exception):
     """
 
     code: ClassVar[str] = "domain_error"
+    user_message: ClassVar[str] = ""
+    """Tells the user what is wrong and what to do. Mark it with `N_`, so that pages can translate it."""
 
     def __init__(self, message: str | None = None, **facts: object) -> None:
         self.message = message or (type(self).__doc__ or "").strip().splitlines()[0]
@@ -23,3 +27,6 @@ class ValueRefused(DomainError):
     """Expected a value of the planning domain, but got something else."""
 
     code = "value_refused"
+    user_message = N_(
+        "An answer has the wrong type for this step. Check dates, numbers and the outcome, or tell the administrator."
+    )

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
 
 
@@ -12,6 +13,7 @@ class QuestionsOpen(DomainError):
     """Expected a file without open questions, but it has some; nothing has changed."""
 
     code = "import_questions_open"
+    user_message = N_("Nothing was imported. Answer the question about the file first.")
     questions: Sequence[InterpretationQuestion] = ()
 
 
@@ -19,6 +21,7 @@ class PreviewOutdated(DomainError):
     """Expected the import as it was previewed, but it or its target has changed. The fact `target` says which."""
 
     code = "import_preview_outdated"
+    user_message = N_("This import has changed since the page was opened. Review it again.")
 
 
 def require_answered(interpretation: Interpretation) -> None:

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from sqlalchemy import delete
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.imports.codec import dump
 from workflows.imports.models import ImportState, RememberedChoice, StoredImport
 
@@ -122,6 +123,7 @@ class ImportInUse(DomainError):
     """Expected an import on which no later work depends. `dependencies` names the first of `count` pieces."""
 
     code = "import_in_use"
+    user_message = N_("This import cannot be undone, because later work depends on it.")
     dependencies: Sequence[Dependency] = ()
     count = 0
 
@@ -130,18 +132,24 @@ class AlreadyUndone(DomainError):
     """Expected an import that is in effect, but it has been undone."""
 
     code = "import_already_undone"
+    user_message = N_("This import has already been undone. You can import the file again.")
 
 
 class NothingToUndo(DomainError):
     """Expected an import with changes that are in effect, but it has none."""
 
     code = "import_nothing_to_undo"
+    user_message = N_("This import has no changes to undo.")
 
 
 class UndoUnavailable(DomainError):
     """Expected a record of what the import changed, but an earlier release kept none or it has been deleted."""
 
     code = "import_undo_unavailable"
+    user_message = N_(
+        "This import cannot be undone here. It was made with an earlier release, or the record of its changes has "
+        "been deleted. Correct the items individually."
+    )
 
 
 def require_unused(dependencies: Iterable[Dependency]) -> None:

@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address, Mute, Preference
 from workflows.notifications.muting import cancel_muted_deliveries
@@ -29,12 +30,14 @@ class MuteRefused(DomainError):
     """Expected a plan, a reason and an end within three months, but something is missing."""
 
     code = "mute_refused"
+    user_message = N_("A plan can be muted for at most three months. Enter the plan, a reason and an end date.")
 
 
 class TooManyAddresses(DomainError):
     """Expected at most ten addresses for messages, but there is no room for another."""
 
     code = "too_many_addresses"
+    user_message = N_("You can have at most ten addresses. Remove one first.")
 
 
 def get_preferences(session: Session, person: str) -> NotificationPreferences:

@@ -6,6 +6,7 @@ import re
 from typing import Final
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 DIGEST: Final = "digest"
 NEW_TASKS: Final = "new_tasks"
@@ -26,6 +27,7 @@ class InvalidTemplate(DomainError):
     """Expected a message template that can be filled in. The facts `field` and `why` say what to correct."""
 
     code = "invalid_template"
+    user_message = N_("The message template is not valid. Check its length and placeholders.")
 
 
 def check_template(subject: str, body: str) -> None:

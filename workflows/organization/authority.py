@@ -16,6 +16,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
+from workflows.core.translatable import N_
 from workflows.organization.assignees import (
     CYCLE_PROCESSES,
     choosing_positions,
@@ -86,6 +87,7 @@ class OwnWork(NotAuthorized):
     """Expected the signer to be someone other than the writer, but they are the same person."""
 
     code = "own_work"
+    user_message = N_("You cannot sign what you wrote. Reassign the task to someone else.")
 
 
 def positions_allowed_to(action: str) -> frozenset[str]:

@@ -3,66 +3,84 @@
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class UnknownUnit(DomainError):
     """Expected the code of a unit, but there is none with it."""
 
     code = "unknown_unit"
+    user_message = N_("This unit is not in the register. Choose one from the list.")
 
 
 class OfficeExists(DomainError):
     """Expected an office that is not there yet, but the province has one of this name."""
 
     code = "office_exists"
+    user_message = N_("The province has an office of this name already. Use that one, or give another name.")
 
 
 class OfficeRefused(DomainError):
     """Expected an open office of a province, with a name, but got something else."""
 
     code = "office_refused"
+    user_message = N_(
+        "Only an open office of a province, with a name, can be used here. Check its name and whether it is closed."
+    )
 
 
 class UnknownRole(DomainError):
     """Expected a role of the table of roles, but found another."""
 
     code = "unknown_role"
+    user_message = N_("This unit has no such position. Choose one from the list.")
 
 
 class UnknownPerson(DomainError):
     """Expected a person of the register, but there is none with this id."""
 
     code = "unknown_person"
+    user_message = N_("This person is not in the register. Search for the name again.")
 
 
 class UnknownRecord(DomainError):
     """Expected an existing appointment or acting order, but there is none with this number."""
 
     code = "unknown_record"
+    user_message = N_("This term, order or absence is not in the register. Reload the page, and choose again.")
 
 
 class PeriodRefused(DomainError):
     """Expected a period that ends after it begins, but it does not."""
 
     code = "period_refused"
+    user_message = N_("The last day must not be before the first. Correct one of them.")
 
 
 class PositionTaken(DomainError):
     """Expected a position that is free in this period, but somebody holds it."""
 
     code = "position_taken"
+    user_message = N_("Somebody holds this position in that period. Choose other days, or end their term first.")
 
 
 class OrderRefused(DomainError):
     """Expected an acting order that can take effect, but this one cannot."""
 
     code = "order_refused"
+    user_message = N_(
+        "An acting order needs its number, and a person who may act in the position and is not in it yet. Check "
+        "number, person and days."
+    )
 
 
 class AbsenceRefused(DomainError):
     """Expected an absence with a substitute, but it is invalid; the facts say why."""
 
     code = "absence_refused"
+    user_message = N_(
+        "An absence must not be in the past or overlap another, and the substitute must be available. Check both."
+    )
 
 
 class AdministratorNeeded(DomainError):
@@ -78,3 +96,4 @@ class StaffingRefused(DomainError):
     """Expected somebody who may appoint people to this position, but you may not in this capacity."""
 
     code = "staffing_refused"
+    user_message = N_("Only the head of the office or an administrator can fill this position. Ask one of them.")

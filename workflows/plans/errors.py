@@ -7,6 +7,7 @@ committee or official who decides on it, and an observation is a body's remark f
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class PlanNotFound(DomainError):
@@ -22,42 +23,58 @@ class CycleRefused(DomainError):
     """Expected a cycle that can be opened, but its settings are invalid."""
 
     code = "cycle_refused"
+    user_message = N_(
+        "A cycle can only be opened once, and new units can only join while it is in progress. Check its years, units "
+        "and status."
+    )
 
 
 class CycleOutdated(DomainError):
     """Expected a cycle that accepts more units, but it runs on earlier versions; migrate it to the current ones."""
 
     code = "cycle_outdated"
+    user_message = N_(
+        "This cycle uses an earlier version that does not support adding units. Ask an administrator to migrate it to "
+        "the current one."
+    )
 
 
 class CalendarRefused(DomainError):
     """Expected a due date for every step of the calendar, but some are missing or wrong."""
 
     code = "calendar_refused"
+    user_message = N_("Every step needs its date. Fill in those that are missing.")
 
 
 class EditionFrozen(DomainError):
     """Expected a draft, but the edition was submitted or decided and does not change any more; make a new one."""
 
     code = "edition_frozen"
+    user_message = N_("This edition has been submitted and is read-only. Start a new edition.")
 
 
 class NotUploaded(DomainError):
     """Expected a file that people upload, but this one is written from the plan's content; change that."""
 
     code = "not_uploaded"
+    user_message = N_(
+        "The system writes this file from the plan content, so it cannot be replaced or removed. Change the content "
+        "instead."
+    )
 
 
 class PlanClosed(DomainError):
     """Expected a plan that is being worked on, but it was published, kept unchanged or rejected."""
 
     code = "plan_closed"
+    user_message = N_("The work on this plan has ended, so nothing in it can be changed.")
 
 
 class ReasonRequired(DomainError):
     """Expected a reason for this outcome, but there is none."""
 
     code = "reason_required"
+    user_message = N_("This outcome requires a reason.")
 
 
 class NotTheEndingBody(DomainError):
@@ -73,54 +90,72 @@ class ObservationRequired(DomainError):
     """Expected an observation with an approval "with observations", but there is none."""
 
     code = "observation_required"
+    user_message = N_(
+        "An outcome “with observations” needs at least one observation. Write it, or choose another outcome."
+    )
 
 
 class NotCorrectable(DomainError):
     """Expected a decision that can be corrected, but later work depends on it or another version has replaced it."""
 
     code = "not_correctable"
+    user_message = N_("Someone has already acted on or corrected this decision. Check the current status.")
 
 
 class ProofRequired(DomainError):
     """Expected the proof that an observation was answered, but there is none."""
 
     code = "proof_required"
+    user_message = N_("Say where and how the remark is answered.")
 
 
 class ObservationClosed(DomainError):
     """Expected an open remark, but somebody has closed it; the first proof is kept."""
 
     code = "observation_closed"
+    user_message = N_("Someone has already closed this remark. Their evidence is kept.")
 
 
 class ObservationNotDue(DomainError):
     """Expected a remark that is due in a plan in progress, but it is due in a later edition."""
 
     code = "observation_not_due"
+    user_message = N_("This remark is no longer due here. Answer it in the edition in which it is due.")
 
 
 class EditionCannotAnswer(DomainError):
     """Expected an edition written after the remark and not returned, but got another; choose a later one."""
 
     code = "edition_cannot_answer"
+    user_message = N_(
+        "This edition was sent back or is older than a remark, so it cannot answer it. Send a later edition, or carry "
+        "the remark over with a reason."
+    )
 
 
 class InputTooLate(DomainError):
     """Expected an edition in progress that can include a late input, but the cluster has signed its plan."""
 
     code = "input_too_late"
+    user_message = N_("The cluster has signed: this input cannot go into this edition. Keep it for the next one.")
 
 
 class NothingSent(DomainError):
     """Expected an edition to decide on, but its writers have sent none; return the plan to them."""
 
     code = "nothing_sent"
+    user_message = N_(
+        "No edition has been submitted for a decision. Return the plan so that its writers can submit one."
+    )
 
 
 class IntakeOpen(DomainError):
     """Expected a closed intake in a running cycle, but it is already open or all plans have arrived."""
 
     code = "intake_open"
+    user_message = N_(
+        "An intake can only be reopened when it is closed and plans are missing. Check the current status."
+    )
 
 
 class AgendasChanged(DomainError):
@@ -145,3 +180,4 @@ class LetterRequired(DomainError):
     """Expected a letter that a second person has confirmed, but the task was completed without one."""
 
     code = "letter_required"
+    user_message = N_("Record the letter to complete this task.")

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import re
 
-from flask import Flask
+from flask import Blueprint, Flask
 
 from tests.support.security.permissions import PermissionSite
 from tests.support.security.route_requests import rule_of
 from tests.support.web_areas import ROUTES, routes_by_key
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, described_routes, set_access_heading
 from web.core.permissions.access_terms import (
     EVERYBODY,
     VISIBLE_TO,
     AccessTarget,
     ExpectedResponse,
 )
+from web.core.permissions.route_guards import AccessLevel, declared_access
 
 
 def methods_of(app: Flask) -> set[tuple[str, str]]:
@@ -29,7 +32,9 @@ def methods_of(app: Flask) -> set[tuple[str, str]]:
 def test_every_method_of_every_address_stands_in_the_table(permission_site: PermissionSite) -> None:
     known = methods_of(permission_site.product.app)
 
-    assert {f"{method} {endpoint}" for method, endpoint in known - routes_by_key().keys()} == set(), "without a row"
+    assert {f"{method} {endpoint}" for method, endpoint in known - routes_by_key().keys()} == set(), (
+        "needs @describe_route and a heading"
+    )
     assert {f"{method} {endpoint}" for method, endpoint in routes_by_key().keys() - known} == set(), "no such address"
 
 
@@ -59,3 +64,28 @@ def test_the_table_says_of_plans_what_it_says_of_their_lists() -> None:
     assert {line.target: line.answers[ExpectedResponse.YES] for line in seen.lines if line.target in VISIBLE_TO} == {
         line.target: VISIBLE_TO[line.target] for line in seen.lines if line.target in VISIBLE_TO
     }
+
+
+def test_a_description_gives_a_row_for_each_method_and_grants_no_access() -> None:
+    blueprint = Blueprint("notes", __name__)
+    set_access_heading(blueprint, "plans")
+
+    @blueprint.route("/notes", methods=["GET", "POST"])
+    @describe_route("Notes", expect.ANYONE, post=expect.ANYONE.checked, post_label="Save a note")
+    def edit():
+        return ""
+
+    app = Flask(__name__)
+    app.register_blueprint(blueprint)
+
+    rows = [
+        (route.method, route.description, route.heading, route.lines[0].answer("governor"))
+        for route in described_routes(app)
+        if route.endpoint == "notes.edit"
+    ]
+
+    assert rows == [
+        ("GET", "Notes", "plans", ExpectedResponse.YES),
+        ("POST", "Save a note", "plans", ExpectedResponse.CHECKED),
+    ]
+    assert declared_access(app, "notes.edit").kind is AccessLevel.CLOSED

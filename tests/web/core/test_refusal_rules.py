@@ -12,8 +12,9 @@ import pytest
 import web
 from engine import EngineError
 from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.error_messages import ERROR_MESSAGES as RULES
 from web.core.error_pages.field_errors import describe_form_refusal
+from web.core.error_pages.user_messages import ENGINE_MESSAGES, user_message
+from web.release.translations import catalogue_files, read_catalogue
 from workflows.core.errors import DomainError
 
 ROOT = Path(web.__file__).parents[1]
@@ -68,6 +69,22 @@ def test_each_code_has_its_rule_or_is_named_here_with_why_it_needs_none() -> Non
 
     assert without == NOT_FROM_A_PAGE | NO_REFUSAL | TOLD_BY_ITS_VIEW | SAID_BY_STATUS | SOMEBODY_WAS_FASTER
     assert all(told[code].is_outdated for code in SOMEBODY_WAS_FASTER)
-    assert set(RULES) <= set(found)
+    assert {error.code for error in ENGINE_MESSAGES} <= set(found)
     assert told["role_name_taken"].message == "Another role has this name. Give another one."
     assert told["task_already_claimed"].message.startswith("Someone else has claimed this task.")
+
+
+@pytest.mark.usefixtures("english")
+def test_errors_with_the_same_code_have_the_same_message() -> None:
+    errors_by_code = refusals()
+
+    for error_class in (*kinds_of(DomainError), *kinds_of(EngineError)):
+        assert user_message(error_class) == user_message(errors_by_code[error_class.code]), error_class
+
+
+@pytest.mark.usefixtures("english")
+def test_every_user_message_is_translated() -> None:
+    messages = {user_message(error) for error in refusals().values()} - {""}
+
+    for path in catalogue_files():
+        assert messages <= {message.id for message in read_catalogue(path) if message.string}

@@ -17,6 +17,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import (
+    DecidedByOthers,
     Incident,
     IncidentState,
     InstanceState,
@@ -36,7 +37,7 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.display.diagrams import find_instance_position, steps_of
 from web.core.display.incident_links import rescue_url
 from web.core.display.instance_labels import element_names, stuck_elements
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.forms.repair_fields import MAX_NAME_LENGTH, TypedRepair
 from web.core.pagination import int_cursor
 from web.core.permissions import expect
@@ -125,7 +126,7 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
         else:
             instance_values.check(read, form)
             if not form.errors and not instance_values.are_unprotected(form.changes):
-                form.refuse("name", str(ERROR_MESSAGES["decided_by_others"]))
+                form.refuse("name", user_message(DecidedByOthers))
     form.check_reason()
     if not form.errors and instance_id is not None and (response := _save_repair(incident_id, instance_id, form)):
         return response

@@ -21,6 +21,7 @@ from web.administration.privacy.person import DataSubject, PersonUnknown
 from web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
 from workflows.core.errors import DomainError
 from workflows.core.search.indexing import remove_name_from_index
+from workflows.core.translatable import N_
 from workflows.organization.name_order import name_order
 from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
@@ -51,18 +52,23 @@ class StillActing(DomainError):
     """Expected somebody who has left, but the person holds a position or has open tasks."""
 
     code = "still_acting"
+    user_message = N_(
+        "Only people who have left can be anonymised. End their positions and reassign their tasks first."
+    )
 
 
 class NothingToErase(DomainError):
     """Expected personal data, but there is none, or it was already erased."""
 
     code = "nothing_to_erase"
+    user_message = N_("There is no more data to remove for this person. Check that you have chosen the right one.")
 
 
 class ReasonNeeded(DomainError):
     """Expected a reason, but there is none."""
 
     code = "reason_required"
+    user_message = N_("This outcome requires a reason.")
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,7 +12,6 @@ from typing import NamedTuple
 import click
 from flask_babel import gettext as _
 
-from web import load_error_messages
 from web.cli.importing.read import findings_as_json
 from web.cli.output import print_line
 from web.core.error_pages.field_errors import specific_error_message
@@ -56,7 +55,6 @@ def failure_report(file: str, error: DomainError) -> FileReport:
     elif isinstance(error, QuestionsOpen):
         message = _("Nothing was imported. Answer the question about the file first.")
     else:
-        load_error_messages()
         message = specific_error_message(error) or error.message
     return FileReport(file, code=error.code, error=message)
 

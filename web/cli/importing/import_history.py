@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web import load_error_messages
 from web.cli.language import language_option, use_language
 from web.cli.output import print_as_json, print_line, print_table
 
@@ -79,7 +78,6 @@ def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) 
                     else []
                 )
                 print_as_json({"id": import_id, "done": False, "code": error.code, "dependencies": dependencies})
-            load_error_messages()
             raise click.ClickException(specific_error_message(error) or error.message) from error
         if as_json:
             print_as_json({"id": import_id, "done": not dry_run, "changes": count})

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web import load_error_messages
 from web.cli.importing.choice_options import choice_options_without, question_lines
 from web.cli.language import use_language
 from workflows.core.fiscal_years import to_common_year
@@ -183,7 +182,6 @@ def _to_cli_error(error: DomainError) -> click.ClickException:
             lines = [lines[0], *(f"  --choose-indicators {answer}" for answer in answers)]
         click.echo("\n".join(lines), err=True)
     option = f"--{field.replace('_', '-')}: " if field else ""
-    load_error_messages()
     message = describe_registration_error(error) if "file_name" in error.facts else error.message
     remedy = f" To supersede it, add --supersedes {earlier}" if earlier else ""
     return click.ClickException(f"{option}{message}{remedy} [{error.code}]")

@@ -5,12 +5,11 @@ An area is a feature package, such as plans or budget. Areas are layered, and on
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from flask import Blueprint, Flask
-from flask_babel import LazyString
 
 from web.core.navigation import NavigationPage
 from web.core.search.sources import SearchSource
@@ -32,7 +31,6 @@ class WebArea:
         task_panels: Functions that add to the task page. The order decides between contributions that have the same
             order in `Panels.contribute`, and between those that have none.
         search: The kinds of record that the global search finds.
-        error_messages: The `MESSAGES` of each feature's `error_messages.py`.
         provides: The functions behind the hooks of lower areas.
         set_up: Functions that add anything else, such as error handlers and template globals. They run after the
             blueprints of all areas are registered.
@@ -42,7 +40,6 @@ class WebArea:
     navigation: Sequence[NavigationPage] = ()
     task_panels: Sequence[Ordered[Callable[[Panels], None]]] = ()
     search: Sequence[SearchSource[Any]] = ()
-    error_messages: Sequence[Mapping[str, LazyString]] = ()
     provides: Sequence[Provider[Any]] = ()
     set_up: Sequence[Callable[[Flask], None]] = ()
 

@@ -14,7 +14,7 @@ from werkzeug.exceptions import RequestEntityTooLarge
 
 from engine import EngineError, ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded
 from web.core.error_pages.error_handlers import CSRF_TEXT, ERROR_TEXTS_BY_STATUS, request_too_large_text
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.forms.form_dates import notice_period_message
 from web.core.forms.page_forms import last_administrator_message
 from web.core.text.formatting import long_date
@@ -89,7 +89,7 @@ def specific_error_message(error: DomainError | EngineError) -> str:
         )
         return str(opinions_message)
     if isinstance(error, ImportInUse):
-        return " ".join([str(ERROR_MESSAGES[error.code]), *dependency_sentences(error)])
+        return " ".join([user_message(error), *dependency_sentences(error)])
     if error.code == "administrator_needed":
         return last_administrator_message()
     if error.code == "not_the_ending_body":
@@ -101,7 +101,7 @@ def specific_error_message(error: DomainError | EngineError) -> str:
         )
         # `closed_up` removes the spaces around the committee's Thai name.
         return closed_up(message, body)
-    rule = str(ERROR_MESSAGES.get(error.code, ""))
+    rule = user_message(error)
     limit = error.facts.get("limit")
     if "missing_step" in error.facts:
         rule = rule.replace("%(step)s", translated(str(error.facts["missing_step"])))

@@ -1,6 +1,6 @@
 """Collects the access table, which states the response that each kind of user should get from each route.
 
-Each view declares its label and its expectation with `@describe_route`. The route guards never read them, so the tests in
+Each view declares its label and expectation with `@describe_route`. The route guards never read them, so the tests in
 tests/security/access/test_access_table.py, which request every line as every user, are an independent check.
 """
 

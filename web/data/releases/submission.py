@@ -13,7 +13,7 @@ from flask import flash, render_template, request
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.forms.confirm_effects import sent_again
 from web.core.pagination import Page, offset_page
 from web.data.releases import labels
@@ -44,11 +44,11 @@ class MeasureSubmission:
         try:
             proposal, preview = propose_release(session, measure, typed[field], typed.get(f"unit{suffix}", ""), terms)
         except (InvalidField, MeasureExists, NothingToRelease, ReleaseTooLarge, RowsAreIndividuals) as error:
-            self._form.add_error(field, f"{measure.name}: {ERROR_MESSAGES[error.code]}")
+            self._form.add_error(field, f"{measure.name}: {user_message(error)}")
             return
         identity = (measure.catalogue, name_key(proposal.name, proposal.unit))
         if self._proposals.setdefault(identity, proposal) != proposal:
-            self._form.add_error(field, str(ERROR_MESSAGES[MeasureExists.code]))
+            self._form.add_error(field, user_message(MeasureExists))
         page = offset_page(f"page{suffix}", len(preview.values), values=request.form)
         self._previews.append((replace(preview, values=page.slice(preview.values)), page))
         # The confirmation carries the derived terms, so that sending it twice gives the same release.

@@ -21,6 +21,7 @@ from web.organization.accounts.credentials import two_factor
 from web.organization.accounts.invites.invitations import IssuedLink, issue_links
 from web.organization.accounts.models import Account
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.notifications.kinds import AccountChangeKind
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
@@ -35,6 +36,7 @@ class AccountChangeRefused(DomainError):
     """Expected a change that applies to the account as it is now. The fact `why` names what does not."""
 
     code = "account_change_refused"
+    user_message = N_("This change does not apply to the account any more. Open its page again.")
 
 
 def closing_actions(read: UnitOfWork, account: Account, *, closes: bool) -> Sequence[str]:

@@ -14,7 +14,7 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
 from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.pagination import CursorPage, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -88,7 +88,7 @@ def confirm(number: int) -> Response | tuple[str, int]:
     except RequestAnswered:
         raise
     except requests.ReplacedValuesChanged as error:
-        return _page(number, conflict=str(ERROR_MESSAGES[error.code])), 409
+        return _page(number, conflict=user_message(error)), 409
     except NotAuthorized:
         if queries.is_from_system(approval_request):
             return _page(number, problem=_("The sender's service account has expired or was revoked.")), 409

@@ -14,13 +14,13 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import composition, present_user, reading
+from web.core.error_pages.user_messages import user_message
 from web.core.http.request_limits import ordinary_limit, takes_files
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.plans.documents.views import blueprint
 from web.plans.seals import labels as seal_labels
-from web.plans.seals.error_messages import MESSAGES
 from workflows.core.thai import canonical
 from workflows.plans.documents.print_orders import CODE_LENGTH
 from workflows.plans.documents.queries import find_editions_by_code
@@ -60,7 +60,7 @@ def check_seal() -> tuple[str, int]:
                 found=find_editions_by_code(read.session, sealed.statement.edition_hash) if sealed and is_ours else (),
                 sealed=sealed,
                 refusal=refusal,
-                refusal_message=MESSAGES[refusal.code] if refusal else "",
+                refusal_message=user_message(refusal) if refusal else "",
                 seal_labels=seal_labels,
                 entered_code="",
             )

@@ -17,6 +17,7 @@ from flask_login import current_user
 
 from engine import ConcurrentUpdate, UnitOfWork
 from web.core.composition import Reading, composition, current_or_new_reading, reading, transact, trying
+from web.core.error_pages.user_messages import user_message
 from web.core.http.downloads import download
 from web.core.http.post_redirect_get import keep_page
 from web.core.http.request_limits import takes_files
@@ -28,7 +29,6 @@ from web.core.permissions.route_guards import background, signed_in
 from web.core.text.exchange_files import incoming_label, outgoing_label
 from web.organization.approvals.forms import send_for_confirmation
 from web.plans.editions.object_descriptions import describe_object
-from web.plans.exchange.error_messages import job_failure
 from web.plans.exchange.forms import ImportForm, IssueForm
 from web.plans.exchange.preview import describe_import
 from web.plans.plan_page.page import may_draft, visible_document
@@ -44,6 +44,7 @@ from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.editions.lifecycle import get_document, includes_planner_group
 from workflows.plans.models import Document
 from workflows.plans.paper_records.exchange import issuing, queries
+from workflows.plans.paper_records.exchange.errors import NoOfficeKey, PackageTooLarge
 from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
 from workflows.plans.paper_records.exchange.unsent import is_outdated, unsent_offers
 from workflows.plans.paper_records.task_letters import waiting_letter_task
@@ -223,7 +224,7 @@ def _issued_files(read: Reading, document: Document) -> dict[str, Any]:
         "is_planner": _is_planner(document),
         "letter_is_due": any(waiting_letter_task(read, document, cluster) for cluster in clusters),
         "outgoing_label": outgoing_label,
-        "job_failure": job_failure,
+        "job_failure": _job_failure,
     }
 
 
@@ -235,3 +236,11 @@ def _authorised_plan(read: Reading, cycle: str, unit: str, *, as_planner: bool =
 
 def _is_planner(document: Document) -> bool:
     return includes_planner_group(current_user.actor.groups, document.level, document.unit)
+
+
+def _job_failure(error_name: str) -> str:
+    """Return why a file was not printed."""
+    for error in (NoOfficeKey, PackageTooLarge):
+        if error.__name__ == error_name:
+            return user_message(error)
+    return str(_("The file could not be printed. Create it again, or tell the administrator."))

@@ -23,7 +23,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.http.request_limits import takes_long_form
 from web.core.pagination import offset_page
 from web.core.permissions import expect
@@ -243,7 +243,7 @@ def save(cycle: str, unit: str, uid: str) -> Response:
     except (ChapterTooLarge, ImageUnavailable) as error:
         if not is_script:
             raise
-        return make_response(jsonify(title=str(ERROR_MESSAGES[error.code])), HTTPStatus.UNPROCESSABLE_ENTITY)
+        return make_response(jsonify(title=user_message(error)), HTTPStatus.UNPROCESSABLE_ENTITY)
     if outcome is None:
         return removed_object_response(cycle, unit, submitted, is_script=is_script)
     if not is_script and outcome.clashes:

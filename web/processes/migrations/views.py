@@ -40,7 +40,7 @@ from engine import (
 )
 from web.core.composition import Reading, reading, transact
 from web.core.display.instance_labels import distinct_element_names, element_names
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.forms.repair_fields import reason_problem
 from web.core.http.double_submit import submission_key
 from web.core.permissions import expect
@@ -192,7 +192,7 @@ def undo_migration(instance_id: str) -> Response:
         transact(lambda uow: uow.migrations.undo(instance_id))
         flash(_("The case is back in the previous version, with all its dates."), "done")
     except VersionGetsStuck as error:
-        flash(str(ERROR_MESSAGES[error.code]), "late")
+        flash(user_message(error), "late")
     except StateConflict:
         flash(_("The case has moved on since, or is back already: nothing was changed."), "late")
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)

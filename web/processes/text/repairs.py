@@ -15,7 +15,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import Obstacle, ObstacleCode, RepairAct, RepairPlan
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.text.areas import area_name
 from web.core.text.formatting import short_date
 from web.core.text.labels import label
@@ -85,8 +85,8 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ),
     ObstacleCode.NOT_ALONE: _l("Ending the case cannot be combined with other actions."),
 }
-_PRECONDITION_CODES: Final = {error.__name__: error.code for error in (EffectsMissing, OpinionsUnanswered, WindowOpen)}
-"""The codes of precondition errors, by the class name with which a failed job's message begins."""
+_PRECONDITION_ERRORS: Final = {error.__name__: error for error in (EffectsMissing, OpinionsUnanswered, WindowOpen)}
+"""The precondition errors, by the class name with which a failed job's message begins."""
 _WAIT_KIND_LABELS: Final[dict[str, LazyString]] = {
     "user_task": _l("task"),
     "job": _l("automatic step"),
@@ -106,8 +106,8 @@ ValueDescriber = Callable[[Mapping[str, object]], str]
 def describe_repair_obstacle(obstacle: Obstacle, names: Names) -> str:
     """Return why a repair cannot be done, and what can be done instead."""
     element = obstacle.element_id or obstacle.to
-    if error_code := _PRECONDITION_CODES.get(obstacle.message.partition(":")[0]):
-        return str(ERROR_MESSAGES[error_code])
+    if error := _PRECONDITION_ERRORS.get(obstacle.message.partition(":")[0]):
+        return user_message(error)
     return str(OBSTACLES[obstacle.code]) % {"step": names.get(element, element)}
 
 

@@ -12,7 +12,7 @@ from werkzeug import Response
 from engine import SYSTEM
 from web.core.composition import composition, reading, transact
 from web.core.display.qr_codes import qr_code_svg
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.http.extensions import csrf
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -76,7 +76,7 @@ def answer_invitation(code: str) -> Response:
     except MeetingClosed:
         return _render_invitation(code, form, HTTPStatus.CONFLICT)
     except (InvalidEntry, TooManyComments) as error:
-        form.errors[str(error.facts["field"])] = str(ERROR_MESSAGES[error.code])
+        form.errors[str(error.facts["field"])] = user_message(error)
     return _render_invitation(code, form, HTTPStatus.UNPROCESSABLE_ENTITY)
 
 

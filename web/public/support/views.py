@@ -19,7 +19,7 @@ from werkzeug import Response
 
 from engine import SYSTEM, UnitOfWork
 from web.core.composition import composition, reading, transact
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.http.extensions import csrf
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -84,7 +84,7 @@ def offer_support(unit: str, about: str) -> Response:
                 url_for("public.support_project", unit=unit, about=about, sent=reference), HTTPStatus.SEE_OTHER
             )
         except TooManyOffers as error:
-            form.errors["text"] = str(ERROR_MESSAGES[error.code])
+            form.errors["text"] = user_message(error)
     return private_response(_render_project(unit, about, form), HTTPStatus.UNPROCESSABLE_ENTITY)
 
 
@@ -126,7 +126,7 @@ def _read_offer_fields(form: Form) -> dict[str, str | int]:
         form.errors["text"] = _("Describe what you can offer.")
     amount = parse_typed_money(amount_text or "0") if len(amount_text) <= _MAX_LINE_LENGTH else None
     if amount is None or not 0 <= amount <= MAX_SATANG:
-        form.errors["amount"] = str(ERROR_MESSAGES[InvalidAmount.code])
+        form.errors["amount"] = user_message(InvalidAmount)
     return {"organisation": organisation, "contact": contact, "text": text, "amount": amount or 0}
 
 

@@ -7,8 +7,7 @@ import re
 from collections.abc import Iterator
 from typing import Final
 
-from web import load_error_messages
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import ENGINE_MESSAGES
 from web.release.reference.sources import meanings, source_texts
 from web.release.reference.tables import code, table
 
@@ -18,9 +17,8 @@ _API_CODE: Final = re.compile(r'ApiProblem\(\s*[\w.]+,\s*"(\w+)"')
 
 def markdown() -> str:
     """Return the table of error codes."""
-    load_error_messages()
     errors = dict(_error_classes())
-    errors |= {name: re.sub(r"%\((\w+)\)s", r"*\1*", str(message)) for name, message in ERROR_MESSAGES.items()}
+    errors |= {error.code: message for error, message in ENGINE_MESSAGES.items()}
     api_codes = {name for text in source_texts() for name in _API_CODE.findall(text)}
     errors |= meanings("api_errors", api_codes - set(errors))
     return table(("Code", "Message or meaning"), ((code(name), text) for name, text in sorted(errors.items())))
@@ -30,4 +28,12 @@ def _error_classes() -> Iterator[tuple[str, str]]:
     for text in filter(_CLASS_CODE.search, source_texts()):
         for node in ast.parse(text).body:
             if isinstance(node, ast.ClassDef) and (declared := _CLASS_CODE.search(ast.unparse(node))):
-                yield declared[1], (ast.get_docstring(node) or "").rpartition("\n\n")[2]
+                yield declared[1], _message_or_meaning(node)
+
+
+def _message_or_meaning(error_class: ast.ClassDef) -> str:
+    for statement in error_class.body:
+        match statement:
+            case ast.Assign([ast.Name("user_message")], ast.Call(args=[ast.Constant(str(message))])):
+                return re.sub(r"%\((\w+)\)s", r"*\1*", message)
+    return (ast.get_docstring(error_class) or "").rpartition("\n\n")[2]

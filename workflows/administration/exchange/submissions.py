@@ -17,6 +17,7 @@ from typing_extensions import override
 from engine import Actor, UnitOfWork
 from workflows.administration.service_accounts.authentication import Caller, require_caller
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.approvals import requests
 from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
 from workflows.organization.approvals.lifecycle import RequestNotFound
@@ -32,18 +33,21 @@ class InvalidSubmission(DomainError):
     """Expected entries that can be recorded. The message names the one to correct."""
 
     code = "invalid_submission"
+    user_message = N_("The submission no longer fits the records. Ask the sender for a new one.")
 
 
 class SubmissionKeyReused(DomainError):
     """Expected a new idempotency key, but this one was used for different content."""
 
     code = "submission_key_reused"
+    user_message = N_("This key was used for another submission. Use a new key.")
 
 
 class TooManySubmissions(DomainError):
     """Expected fewer than 20 waiting submissions. Withdraw one, or ask the planning office to answer them."""
 
     code = "too_many_submissions"
+    user_message = N_("Too many submissions are waiting. Confirm or return them first.")
 
 
 class Submission(Command):

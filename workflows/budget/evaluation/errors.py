@@ -3,21 +3,25 @@
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class EvaluationChanged(DomainError):
     """Someone else changed the text, or removed what it is about."""
 
     code = "evaluation_changed"
+    user_message = N_("Someone else changed this entry in the meantime. Compare the texts and save again.")
 
 
 class EvaluationConcluded(DomainError):
     """The evaluation must be reopened before it can change."""
 
     code = "evaluation_concluded"
+    user_message = N_("The evaluation is concluded. Reopen it to change it.")
 
 
 class InvalidText(DomainError):
     """A text is missing or too long. The fact `field` names it."""
 
     code = "evaluation_text_invalid"
+    user_message = N_("Enter a text of at most 4,000 characters.")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class BudgetNotFound(DomainError):
@@ -15,39 +16,50 @@ class InvalidEntry(DomainError):
     """A value is empty, too long, repeated or out of range. The fact `field` names it."""
 
     code = "budget_entry_invalid"
+    user_message = N_("An entry is missing, too long or out of range. Correct it and try again.")
 
 
 class TotalMismatch(DomainError):
     """The lines do not add up to the total that the document states."""
 
     code = "budget_total_mismatch"
+    user_message = N_("The lines do not add up to the document's total. Check the amounts.")
 
 
 class SharesExceedLine(DomainError):
     """The shares of a line add up to more than the line."""
 
     code = "budget_shares_exceed_line"
+    user_message = N_("The shares add up to more than the budget line. Reduce one of them.")
 
 
 class InsufficientFunds(DomainError):
     """The money is not available. The facts `name` and `missing` say where, and how many satang are missing."""
 
     code = "budget_funds_insufficient"
+    user_message = N_("Not enough money is available. Reduce the amount or choose another source.")
 
 
 class FundsInUse(DomainError):
     """The command would take away money that is already reserved or moved."""
 
     code = "budget_funds_in_use"
+    user_message = N_("This money is reserved, moved, returned or lapsed. Withdraw or reverse that first.")
 
 
 class BudgetChanged(DomainError):
     """Someone else changed or withdrew this record in the meantime."""
 
     code = "budget_changed"
+    user_message = N_("Someone else changed this budget record in the meantime. Review it and save again.")
 
 
 class AlreadyRecorded(DomainError):
     """An allotment letter with this number is already recorded."""
 
     code = "budget_letter_recorded"
+    user_message = N_(
+        "The totals already include a letter with this number, even if it was later withdrawn or renumbered. To "
+        "change its amounts, open the latest allotment and choose “Correct this statement”. If this is a different "
+        "letter, add its year in brackets after the number."
+    )

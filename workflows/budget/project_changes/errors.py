@@ -3,57 +3,73 @@
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class NothingChanged(DomainError):
     """The request changes nothing."""
 
     code = "project_change_empty"
+    user_message = N_("The request changes nothing. Edit a detail or an amount, or choose a project to fund.")
 
 
 class ChangePending(DomainError):
     """Another change to this project is pending."""
 
     code = "project_change_pending"
+    user_message = N_("Another change to this project is pending. Wait for its result, or withdraw it first.")
 
 
 class SkipUnexplained(DomainError):
     """A Y2 project of a higher rank still needs funds."""
 
     code = "project_change_skips"
+    user_message = N_("A Y2 project of a higher rank still needs funds. Choose it, or give a reason for skipping it.")
 
 
 class FormOutdated(DomainError):
     """The project or its route changed while this form was open."""
 
     code = "project_change_form_outdated"
+    user_message = N_(
+        "The project or its route changed while this form was open. Review the request again before you send it."
+    )
 
 
 class ChangeOutdated(DomainError):
     """The project or its budget is no longer what was decided on."""
 
     code = "project_change_outdated"
+    user_message = N_(
+        "The project or its budget is no longer what was decided on. Withdraw the request and send it again."
+    )
 
 
 class ChangeClosed(DomainError):
     """This request is closed or at another step."""
 
     code = "project_change_closed"
+    user_message = N_("This request is closed or at another step. Check its page.")
 
 
 class DecisionMissing(DomainError):
     """An earlier opinion or approval is not on record."""
 
     code = "project_change_decision_missing"
+    user_message = N_(
+        "This request has no approval from the step “%(step)s”. Ask an administrator to return it to that step."
+    )
 
 
 class NoAuthorityRule(DomainError):
     """The decision table names no body for this case."""
 
     code = "project_change_no_rule"
+    user_message = N_("The decision table names no body for this case. Ask an administrator to correct the table.")
 
 
 class NotCompensable(DomainError):
     """The contract has not lapsed, is already compensated, or lost less than the amount."""
 
     code = "project_change_not_compensable"
+    user_message = N_("A contract can be compensated once, up to the lapsed amount. Check the contract and the amount.")

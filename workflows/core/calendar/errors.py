@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class PeriodTooLong(DomainError):
     """Expected a period within the calendar's range, but it is too long."""
 
     code = "period_too_long"
+    user_message = N_("A period is at most a hundred years long and ends within the calendar. Enter a shorter one.")
 
 
 class HolidayNotFound(DomainError):
@@ -24,9 +26,11 @@ class HolidayRefused(DomainError):
     """Expected a named holiday that is not in the calendar yet, but this one is invalid or a duplicate."""
 
     code = "holiday_refused"
+    user_message = N_("A holiday needs a name and a date, and must not be a duplicate. Check both.")
 
 
 class YearUnknown(DomainError):
     """Expected a year of the Buddhist era, but no calendar has it."""
 
     code = "year_unknown"
+    user_message = N_("This year is not valid. Enter a year of the Buddhist era, such as 2570.")

@@ -6,6 +6,7 @@ from enum import StrEnum
 from typing import Final
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class SubscriptionFailureCode(StrEnum):
@@ -50,6 +51,7 @@ class CatalogueFailed(DomainError):
     """Expected data from a CKAN catalogue, but could not get it."""
 
     code = "ckan_failed"
+    user_message = N_("The catalogue could not be read. Check the address, or try again later.")
 
     def __init__(self, failure: SubscriptionFailureCode, detail: str = "", *, retry_after: int = 0) -> None:
         super().__init__(failure=failure.value)
@@ -62,3 +64,4 @@ class SubscriptionNotFound(DomainError):
     """The subscription does not exist in a catalogue that this person manages."""
 
     code = "subscription_not_found"
+    user_message = N_("This subscription does not exist, or it has been ended.")

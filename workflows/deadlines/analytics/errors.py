@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class UnknownFilter(DomainError):
     """A filter names a version, cycle, region or unit that does not exist."""
 
     code = "analytics_filter_unknown"
+    user_message = N_("This version, cycle, region or unit does not exist. Choose one from the list.")

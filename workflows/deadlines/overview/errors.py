@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class DeadlineNotFound(DomainError):
@@ -18,15 +19,22 @@ class AlreadyReminded(DomainError):
     """Expected a due date of which nobody was reminded today, but somebody was."""
 
     code = "already_reminded"
+    user_message = N_("A reminder has already been sent today. You can send another tomorrow.")
 
 
 class NobodyToRemind(DomainError):
     """Expected an owner, but the position is held by nobody and none is above it."""
 
     code = "nobody_to_remind"
+    user_message = N_(
+        "Nobody is in this position or above it, so nobody can be reminded. Ask an administrator to fill it."
+    )
 
 
 class CauseRefused(DomainError):
     """Expected a late step and one of the known causes, with a note if the cause is "other"."""
 
     code = "cause_refused"
+    user_message = N_(
+        "A cause can only be recorded for a late step. Choose one from the list, or describe another cause."
+    )

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from enum import StrEnum
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.interpretation.model import Interpretation
 from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
@@ -33,6 +34,7 @@ class FileUnreadable(DomainError):
     """Expected a list, but the file cannot be read as one; nothing has changed."""
 
     code = "list_unreadable"
+    user_message = N_("This file cannot be read as a list. Save it as .xlsx or .csv, and choose it again.")
     causes: Sequence[ReaderFinding] = ()
     """Findings about the parts of the file that were not read and may contain the list."""
     interpretation: Interpretation | None = None

@@ -18,6 +18,7 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.core.calendar import moment_of
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS
 from workflows.notifications.models import WAITING, Delivery, Notification
@@ -51,12 +52,16 @@ class StillOnItsWay(DomainError):
     """Expected a delivery that has ended, but this one still waits for its scheduled time or its next attempt."""
 
     code = "still_on_its_way"
+    user_message = N_("This message is still being sent. Wait for the result before resending it.")
 
 
 class NothingEnclosed(DomainError):
     """Expected a message that can be resent, but its link was not stored: a new link is sent instead."""
 
     code = "nothing_enclosed"
+    user_message = N_(
+        "The link in this email is not stored, so it cannot be sent again. Send a new link from the person's account."
+    )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -20,6 +20,7 @@ from engine import InvalidArgument, NotAuthorized
 from workflows.core.calendar import day_of
 from workflows.core.database.running_command import applying_command
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.approvals.commands import COMMANDS_BY_KIND, ChangeCommand, command_of, payload_of
 from workflows.organization.approvals.differences import (
     ApprovalDifference,
@@ -47,12 +48,14 @@ class RequesterNotAuthorized(DomainError):
     """Expected the requester to have the permission still, but they have lost it. Somebody else must submit it."""
 
     code = "requester_not_authorized"
+    user_message = N_("The requester no longer has the permission. Someone else must submit the change.")
 
 
 class DifferencesNotSeen(DomainError):
     """Expected the fingerprint of the current differences. Review the request, then approve it again."""
 
     code = "differences_not_seen"
+    user_message = N_("Nothing has changed yet. Review the changes below, then approve them again.")
 
 
 @dataclass(frozen=True, slots=True)

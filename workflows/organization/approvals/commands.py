@@ -18,6 +18,7 @@ from engine import SYSTEM, NotAuthorized
 from workflows.core.database.payloads import dump_payload, load_payload
 from workflows.core.errors import DomainError
 from workflows.core.files.store import StoredFile
+from workflows.core.translatable import N_
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
 from workflows.organization.approvals.models import ApprovalRequest, ChangeRequest
 from workflows.organization.authority import administers
@@ -32,6 +33,7 @@ class InvalidChange(DomainError):
     """Expected a valid value in every field of a command. The fact `field` names the one to correct."""
 
     code = "invalid_change"
+    user_message = N_("A value is missing or not allowed. Check your entries.")
 
 
 def require_valid(**fields: object) -> None:

@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, InvalidArgument, NotAuthorized
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.approvals.models import Request, RequestState
 from workflows.organization.approvals.notices import (
     NOTIFY_OF_REQUEST,
@@ -49,12 +50,14 @@ class RequestAnswered(DomainError):
     """Expected a waiting request, but it has been answered or withdrawn."""
 
     code = "request_answered"
+    user_message = N_("This request has been answered or withdrawn. Check the current status.")
 
 
 class RequestOutdated(DomainError):
     """Expected the request to change what it showed, but the data has changed since. Submit it again."""
 
     code = "request_outdated"
+    user_message = N_("Someone has changed this item since the request was made.")
 
 
 def load_request(session: Session, table: type[R], number: int) -> R:

@@ -13,6 +13,7 @@ from typing_extensions import override
 
 from engine import SYSTEM
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.approvals.authors import lacks_independent_check
 from workflows.organization.approvals.commands import ApprovalTarget, Command, command_of, payload_of
 from workflows.organization.approvals.lifecycle import RequestQueue, as_requester
@@ -35,18 +36,24 @@ class AlreadyRequested(DomainError):
     """Expected no other request about this, but one is waiting. Confirm, refuse or withdraw that one first."""
 
     code = "already_requested"
+    user_message = N_("Another record of this is waiting. Confirm, return or withdraw that one first.")
 
 
 class NoteRequired(DomainError):
     """Expected a reason of at most 1,000 characters for the refusal."""
 
     code = "refusal_note_required"
+    user_message = N_("Say what needs correcting, in at most 1,000 characters.")
 
 
 class ReplacedValuesChanged(DomainError):
     """Expected the values that the page showed, but somebody has changed what the request replaces."""
 
     code = "replaced_values_changed"
+    user_message = N_(
+        "Nothing was recorded, because someone changed these values after you opened the page. Compare them below, "
+        "then confirm or return the record."
+    )
 
 
 class _ConfirmationQueue(RequestQueue[ApprovalRequest]):

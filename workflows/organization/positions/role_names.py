@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, fold
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.errors import UnknownRole
 from workflows.organization.models import RoleName
 from workflows.organization.roles import ROLES, Role, find_role
@@ -38,6 +39,7 @@ class RoleNameTaken(DomainError):
     """Expected a name that no other role has, but one has it."""
 
     code = "role_name_taken"
+    user_message = N_("Another role has this name. Give another one.")
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.models import SubstituteRule
 from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames, role_names
 from workflows.organization.roles import IN_PROVINCES, UnitKind, role_of
@@ -77,6 +78,9 @@ class SubstitutesRefused(DomainError):
     """Expected roles of the same office or the one above it, each named once, but got others."""
 
     code = "substitutes_refused"
+    user_message = N_(
+        "Only roles of the same office or the one above it act for a role, each named once. Choose again."
+    )
 
 
 def possible_substitute_roles(role: str, names: RoleNames = SHIPPED_ROLE_NAMES) -> tuple[str, ...]:

@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized
 from workflows.core.database.running_command import running_actions
+from workflows.core.translatable import N_
 from workflows.organization.models import SecondPersonRule
 from workflows.organization.safeguards.last_administrator import (
     administrators,
@@ -72,6 +73,7 @@ class SecondPersonNeeded(NotAuthorized):
     """Expected another person to approve this first, as the rule of this installation says."""
 
     code = "second_person_needed"
+    user_message = N_("This takes effect only when a second person has approved it. Ask for their approval first.")
 
 
 def set_single_administrator(engine: ProcessEngine, *, enabled: bool) -> None:

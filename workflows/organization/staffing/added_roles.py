@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.authority import administers
 from workflows.organization.models import Position, RoleName
 from workflows.organization.positions.role_names import require_unused_role_name, role_names
@@ -25,6 +26,7 @@ class RoleInvalid(DomainError):
     """Expected a name and a level for the new role, but the value named by `field` is not valid."""
 
     code = "role_invalid"
+    user_message = N_("Enter a role name of at most 120 characters without braces, and choose where the role exists.")
 
 
 def add_role(session: Session, name_th: str, name_en: str = "", *, level: str, actor: Actor, now: dt.datetime) -> str:

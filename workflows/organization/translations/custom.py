@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.authority import may_perform
 from workflows.organization.positions.role_names import role_names
 from workflows.organization.roles import is_custom_role
@@ -30,12 +31,16 @@ class TranslationInvalid(DomainError):
     """Expected plain text of limited length, but the translation is too long or has control characters."""
 
     code = "translation_invalid"
+    user_message = N_("Use at most 4,000 characters, and remove any invisible control characters.")
 
 
 class TranslationChangesFormula(DomainError):
     """Expected the formulas of the source text, but the translation has others."""
 
     code = "translation_changes_formula"
+    user_message = N_(
+        "Copy the formulas of the Thai text unchanged. Translate only the words around them and in quotation marks."
+    )
 
 
 def current_catalogue(session: Session) -> Catalogue:

@@ -3,39 +3,48 @@
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class MeetingClosed(DomainError):
     """The minutes are recorded, or the consultation has ended."""
 
     code = "invitation_meeting_closed"
+    user_message = N_(
+        "This meeting is recorded or has ended. To correct its attendance, reopen the task for the minutes."
+    )
 
 
 class InvalidEntry(DomainError):
     """A name is missing or too long, or a choice is unknown. The fact `field` names it."""
 
     code = "invitation_entry_invalid"
+    user_message = N_("This entry is missing or too long. Fill it in, with at most 300 characters.")
 
 
 class InvalidEmail(DomainError):
     """The text is not exactly one email address."""
 
     code = "invitation_email_invalid"
+    user_message = N_("Enter an email address such as office@example.go.th, or several with commas.")
 
 
 class AlreadyInvited(DomainError):
     """An invitee has this name."""
 
     code = "invitation_exists"
+    user_message = N_("An invitee already has this name. Search for the name instead.")
 
 
 class TooManyComments(DomainError):
     """The invitee has sent as many comments as one link allows."""
 
     code = "invitation_comments_limit"
+    user_message = N_("One link takes up to 50 comments. Send further ones to the organisers.")
 
 
 class InvalidNumbers(DomainError):
     """The text is not a list of the printed list's numbers and ranges."""
 
     code = "invitation_numbers_invalid"
+    user_message = N_("These are not all numbers on the list. Enter them like this: 1-40, 43, 45.")

@@ -3,39 +3,48 @@
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class InvalidStakeholder(DomainError):
     """A value is empty, too long or unknown. The fact `field` names it."""
 
     code = "stakeholder_invalid"
+    user_message = N_("This entry is missing, too long or not valid. Correct it and save again.")
 
 
 class StakeholderExists(DomainError):
     """The register already has an organisation with this name. The fact `name` is its registered spelling."""
 
     code = "stakeholder_exists"
+    user_message = N_("This organisation is already registered. For a namesake, add its district to the name.")
 
 
 class StakeholderChanged(DomainError):
     """Someone else changed the entry in the meantime."""
 
     code = "stakeholder_changed"
+    user_message = N_("This was changed in the meantime. Review it and save again.")
 
 
 class OfficeManaged(DomainError):
     """Only the head of the provincial office may rename or reopen this office."""
 
     code = "stakeholder_office_managed"
+    user_message = N_("Ask the head of the provincial office to rename or reopen this office.")
 
 
 class InviteesFixed(DomainError):
     """The invitation is already submitted for signature or sent."""
 
     code = "invitees_fixed"
+    user_message = N_("The invitees can be chosen only while the meeting is being planned. Check the plan's status.")
 
 
 class MergeRefused(DomainError):
     """The two entries are the same, lie in different provinces, or the one that stays cannot take over the work."""
 
     code = "stakeholder_merge_refused"
+    user_message = N_(
+        "Choose another entry of the same province. Only a public body can take over data or commitments."
+    )

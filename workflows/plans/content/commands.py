@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Generic, TypeVar, cast
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.plans.content.errors import ContentHasParts
 from workflows.plans.content.objects.codec import validated_body
 from workflows.plans.content.objects.kinds import Body
@@ -35,6 +36,7 @@ class StaleRevision(DomainError):
     """Expected the revision that the change began from, but somebody has saved another; compare both."""
 
     code = "stale_revision"
+    user_message = N_("Somebody has changed this part in the meantime. Compare both texts, and save again.")
 
     def __init__(self, uid: str, *, theirs: Item[Body] | None, yours: Body | None) -> None:
         super().__init__(uid=uid, revision=theirs.revision if theirs is not None else None)

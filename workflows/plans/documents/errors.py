@@ -6,6 +6,7 @@ from enum import StrEnum
 from typing import Final
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class PrintProblem(StrEnum):
@@ -52,6 +53,7 @@ class NotPrinted(DomainError):
     """Expected a form, but it could not be printed."""
 
     code = "not_printed"
+    user_message = N_("The forms could not be printed. Try again, or tell the administrator.")
 
     def __init__(self, trouble: PrintProblem, detail: str, line: int | None = None) -> None:
         source = "layout" if trouble in LAYOUT_ERROR_PREFIXES else "template"
@@ -72,39 +74,46 @@ class PapersNotReady(DomainError):
     """Expected the edition's documents before a decision on it, but they are not ready; wait, or return it."""
 
     code = "papers_not_ready"
+    user_message = N_("The forms of this edition are not ready yet. Decide when they are, or return it.")
 
 
 class PapersSettled(DomainError):
     """Expected documents that failed to generate, but they are ready or in progress; check their status."""
 
     code = "papers_settled"
+    user_message = N_("The forms are ready, or are being generated. Check the current status.")
 
 
 class FormsChanged(DomainError):
     """Expected the versions of the forms that the page showed, but somebody else has added one."""
 
     code = "forms_changed"
+    user_message = N_("Somebody has changed some of this in the meantime. Review it again, then save.")
 
 
 class FontRefused(DomainError):
     """Expected a TrueType or OpenType font, but got another file."""
 
     code = "font_refused"
+    user_message = N_("This file is not a font. Choose a TrueType or OpenType file (.ttf, .otf).")
 
 
 class EmblemRefused(DomainError):
     """Expected a PNG or JPEG picture of at most 500 KB and 4,000 pixels a side, but got another file."""
 
     code = "emblem_refused"
+    user_message = N_("This image cannot be printed. Choose a PNG or JPEG file of at most 500 KB.")
 
 
 class LetterNumberRefused(DomainError):
     """The text is not the number of a letter."""
 
     code = "letter_number_refused"
+    user_message = N_("Enter the number that the registry gave, such as 0017.2/1234.")
 
 
 class LetterNumberChanged(DomainError):
     """The letter has changed since its page was opened."""
 
     code = "letter_number_changed"
+    user_message = N_("A colleague has changed this letter. Check its number above before you save again.")

@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
 from workflows.core.files.kinds import PDF
+from workflows.core.translatable import N_
 from workflows.plans.editions.lifecycle import files_of
 from workflows.plans.models import Edition, PlanFile
 from workflows.plans.states import EditionState, FileRole
@@ -22,6 +23,7 @@ class NamedTwice(DomainError):
     """Expected one file of a kind and name in an edition, but there are more; take the others out."""
 
     code = "named_twice"
+    user_message = N_("An edition can have only one file with the same type and name. Remove the others.")
 
     def __init__(self, names: Sequence[str]) -> None:
         super().__init__(names=list(names))

@@ -19,6 +19,7 @@ from sqlalchemy.orm import Session
 from engine import Actor, Prepared
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.assignees import ACTION_PLAN
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
@@ -118,6 +119,7 @@ class EnclosuresMissing(DomainError):
     """Expected all files that the step asks for, but some are missing; add them, or say why where that is enough."""
 
     code = "enclosures_missing"
+    user_message = N_("Required files are missing. Add them and submit again.")
 
     def __init__(self, missing: Mapping[FileRole, Demand], level: str) -> None:
         super().__init__(missing=[str(role) for role in missing])

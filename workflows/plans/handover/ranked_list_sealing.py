@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 import engine
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.generated_files import generated_file_errors
 from workflows.plans.editions.lifecycle import files_of, last_edition, latest_edition_status, seal_edition
@@ -35,6 +36,7 @@ class NoProjects(DomainError):
     """Expected at least one project in the action plan, but it has none. Add or import proposals first."""
 
     code = "no_projects"
+    user_message = N_("The action plan has no projects yet. Add or import them under Proposals first.")
 
 
 def is_in_meeting(session: Session, document: Document) -> bool:

@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 from engine import TaskNotActive, UnitOfWork
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.plans import commands
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
@@ -49,6 +50,7 @@ class DateFollowed(DomainError):
     """Expected a date change that has had no effect yet, but it has had one; re-issue the date instead."""
 
     code = "date_followed"
+    user_message = N_("This date change has already been acted on and cannot be undone. Reschedule it instead.")
 
     def __init__(self, followed: ReschedulingConsequence) -> None:
         super().__init__(what=str(followed.event_kind), name=followed.name)

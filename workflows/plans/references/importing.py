@@ -18,6 +18,7 @@ from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.geography import NATION
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import get_unit
@@ -35,6 +36,7 @@ class TreeRefused(DomainError):
     """Expected a tree of codes as nested JSON, but got something else; nothing was imported."""
 
     code = "tree_refused"
+    user_message = N_("This file is not a valid code hierarchy. Correct it, and import it again.")
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,6 +12,7 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Pin
 
 MAX_PINS: Final = 300
@@ -21,12 +22,14 @@ class NothingToPin(DomainError):
     """Expected an open task in which a national body decides on a plan with content, but this is another."""
 
     code = "nothing_to_pin"
+    user_message = N_("Remarks are pinned only while a national body decides on a plan with content.")
 
 
 class TooManyPins(DomainError):
     """Expected no more remarks on one edition than a register can show, but there would be more; join some."""
 
     code = "too_many_pins"
+    user_message = N_("This edition has too many remarks. Combine some of them.")
 
 
 def find_pending_pins(session: Session, document: Document, edition: int, body: str) -> Sequence[Pin]:

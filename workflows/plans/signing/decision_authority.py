@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, DecidedByOthers
 from workflows.core.form_values import text
+from workflows.core.translatable import N_
 from workflows.organization.bodies import DecisionBody
 from workflows.organization.geography import NATION
 from workflows.organization.models import Person
@@ -28,6 +29,10 @@ class NoAuthority(DecidedByOthers):
     """Expected a person who acts for the deciding body, but the task was given to somebody else."""
 
     code = "no_authority"
+    user_message = N_(
+        "Your position has no authority for this resolution or signature. Ask an administrator to restore this step's "
+        "role in the process and migrate the plan to that version."
+    )
 
 
 def deciding_position(session: Session, body: DecisionBody, document: Document | None) -> str:

@@ -7,12 +7,14 @@ from dataclasses import dataclass
 
 from engine import DeploymentRejected, DiagramSteps, Step, form_ids
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class StepEditRefused(DomainError):
     """Expected valid settings for the new step, but the one named by `field` is not valid."""
 
     code = "step_edit_refused"
+    user_message = N_("The step cannot be inserted. Check its name, role, due date and where returned work goes.")
 
 
 @dataclass(frozen=True, slots=True)

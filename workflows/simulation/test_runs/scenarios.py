@@ -20,6 +20,7 @@ from sqlalchemy.orm import Session
 from engine import Draft, DraftState, UnitOfWork
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.simulation.test_runs.environment import (
     TrialRunEnvironment,
     environment_for_draft,
@@ -133,6 +134,7 @@ class ScenarioNameTaken(DomainError):
     """Expected a name that is free or the person's own, but somebody else saved a scenario under it."""
 
     code = "scenario_name_taken"
+    user_message = N_("Somebody else has saved a scenario with this name. Choose another name.")
 
 
 def save_scenario(

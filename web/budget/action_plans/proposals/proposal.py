@@ -18,7 +18,7 @@ from engine import UnitOfWork
 from web.budget.action_plans.proposals.forms import ProposalForm, changed_fields, ministries_in
 from web.budget.action_plans.proposals.loading import blueprint, load_proposal_workspace, writable_plan_key
 from web.core.composition import composition, reading, transact
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.forms.confirm_questions import amount_question
 from web.core.http.request_limits import takes_files
 from web.core.http.uploads import UploadProblem, describe_file_refusal, receiving
@@ -74,9 +74,9 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
         original = form.show_conflict(conflict, original)
         status = 409
     except editing.AdministrationToMinistry as error:
-        form.refuse("ministry", str(ERROR_MESSAGES[error.code]))
+        form.refuse("ministry", user_message(error))
     except editing.TooMuchEvidence as error:
-        form.refuse("evidence", str(ERROR_MESSAGES[error.code]))
+        form.refuse("evidence", user_message(error))
     except FileRefused as error:
         form.refuse("evidence", describe_file_refusal(error, ""))
     if form.errors:

@@ -25,7 +25,7 @@ from web.budget.action_plans.proposals.loading import (
     writable_plan_key,
 )
 from web.core.composition import reading, transact
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.http.uploads import UploadProblem
 from web.core.pagination import offset_page
 from web.core.permissions import expect
@@ -96,7 +96,7 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
         try:
             transact(lambda uow: edit_requests(uow, key, uids, replace(edit, shown_requests=originals)))
         except RequestChanged as conflict:
-            form.refuse("proposals", str(ERROR_MESSAGES[conflict.code]))
+            form.refuse("proposals", user_message(conflict))
             return _list_page(document_id, form.errors), 409
         flash(_("The projects are saved."), "done")
     search_text = request.args.get("q") or None

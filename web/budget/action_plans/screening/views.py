@@ -22,7 +22,7 @@ from web.budget.action_plans.screening import labels
 from web.budget.action_plans.screening.imports import ScreeningImporter, may_record, plan_to_screen
 from web.budget.action_plans.screening.labels import PROBLEMS
 from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.http.downloads import download
 from web.core.http.request_limits import takes_files, takes_long_form
 from web.core.pagination import PAGE_SIZE, offset_page
@@ -197,7 +197,7 @@ def save(document_id: int) -> Response | tuple[str, int]:
         form.add_problem_errors(error.problems)
         return _render_screening(document_id, form), 409
     except SourceMissing as error:
-        form.errors["source"] = str(ERROR_MESSAGES[error.code])
+        form.errors["source"] = user_message(error)
         return _render_screening(document_id, form, revision), 422
     flash(_("Screening results saved: %(count)s.", count=f"{count:,}"), "done")
     return redirect(url_for(".page", document_id=document_id, page=request.args.get("page", type=int)), code=303)

@@ -18,7 +18,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.budget.monitoring.spending import page
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.record_forms import EditForm, FormField, Text
 from web.core.record_forms.versions import VERSION_PREFIX
 from web.core.task_forms import Field
@@ -89,5 +89,5 @@ def _may_be_edited(name: str) -> bool:
 def _read_percent(text: str) -> Decimal:
     percent = read_number(text.strip(" %"))
     if percent is None:
-        raise Wrong(str(ERROR_MESSAGES[InvalidTarget.code]))
+        raise Wrong(user_message(InvalidTarget))
     return percent

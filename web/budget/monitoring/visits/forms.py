@@ -16,7 +16,7 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.budget.monitoring.visits.labels import VERDICTS
 from web.core.composition import Reading, directory, present_user
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.forms.page_forms import ISSUED_DATE_LIMITS, limit_years_from_today
 from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text
 from web.core.task_forms.date_limits import TODAY
@@ -64,7 +64,7 @@ class VisitFields(Form):
     @override
     def show_refusal(self, error: DomainError) -> None:
         if isinstance(error, CheckNotOpen):
-            self.add_error("verdict", str(ERROR_MESSAGES[error.code]))
+            self.add_error("verdict", user_message(error))
         else:
             super().show_refusal(error)
 

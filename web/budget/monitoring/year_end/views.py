@@ -18,7 +18,7 @@ from engine import Task, UnitOfWork
 from web.budget.layout import YearFrame, add_project_section, load_readable_year, load_writable_year
 from web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm, ReversalForm
 from web.core.composition import Reading, current_access, reading, transact
-from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.error_pages.user_messages import user_message
 from web.core.http.request_limits import takes_long_form
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -85,7 +85,7 @@ class YearEndForm:
         """Attach an error to the row of the activity that it names, or else to the input `name`."""
         if "activity_id" in error.facts:
             name = f"reason-{error.facts['activity_id'] or 0}"
-        self.problems[name] = str(ERROR_MESSAGES[error.code])
+        self.problems[name] = user_message(error)
 
     def _read_row(self, row: SettlementRow) -> None:
         key = row.key or 0

@@ -17,6 +17,7 @@ from engine import NotAuthorized
 from workflows.budget.action_plans.proposals.initial_content import lock_for_proposals
 from workflows.core.errors import DomainError
 from workflows.core.files.store import StoredFile
+from workflows.core.translatable import N_
 from workflows.plans.commands import ensure_within_quota
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.errors import ContentRefused
@@ -41,18 +42,21 @@ class RequestChanged(DomainError):
     """Expected the value that the page showed, but a colleague has saved another in `field`; see `stored`."""
 
     code = "request_changed"
+    user_message = N_("This record has changed since you opened it. Check it, and save again.")
 
 
 class AdministrationToMinistry(DomainError):
     """Expected either the administration budget or a request to a ministry, but got both; clear one."""
 
     code = "administration_to_ministry"
+    user_message = N_("The administration budget cannot be requested from a ministry. Clear one.")
 
 
 class TooMuchEvidence(DomainError):
     """Expected at most 40 pieces of evidence for a project, but got more; remove some."""
 
     code = "too_much_evidence"
+    user_message = N_("A project can have 40 pieces of evidence. Remove some first.")
 
 
 @dataclass(frozen=True, slots=True)

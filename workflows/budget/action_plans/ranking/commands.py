@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from engine import Actor, TaskFilter
 from workflows.core.errors import DomainError
 from workflows.core.money import SATANG_PER_BAHT
+from workflows.core.translatable import N_
 from workflows.plans.content.annual.ranked_list import RankedList, RankedProject, ranked_list
 from workflows.plans.content.annual.requests import is_requested, request_of
 from workflows.plans.content.history import undo as content_undo
@@ -38,24 +39,28 @@ class RankingChanged(DomainError):
     """Expected the list that the page showed, but it has changed; review it and try again."""
 
     code = "ranking_changed"
+    user_message = N_("The list has changed in the meantime. Review it and try again.")
 
 
 class RankingSealed(DomainError):
     """Expected a list that is being ranked, but it is sealed; it can change if the plan is returned."""
 
     code = "ranking_sealed"
+    user_message = N_("The resolution has sealed this list. You can change it if the plan is returned.")
 
 
 class RankInvalid(DomainError):
     """Expected a rank within the list, but got another; the fact `count` is the last one."""
 
     code = "rank_invalid"
+    user_message = N_("Enter a whole number between 1 and the last rank.")
 
 
 class RankingAmountInvalid(DomainError):
     """Expected an amount of zero or more, but got something else; the fact `field` names the activity."""
 
     code = "ranking_amount_invalid"
+    user_message = N_("Enter an amount in baht, such as 2,500,000, or 0.")
 
 
 class MoveResult(NamedTuple):

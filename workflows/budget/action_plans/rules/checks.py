@@ -22,6 +22,7 @@ from workflows.budget.action_plans.rules.versions import (
     sealed_rule_results,
 )
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.plans.content.checks import blocking_rules
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import ContentObject
@@ -44,6 +45,7 @@ class RulesBlock(DomainError):
     """Some projects break a blocking rule. Change or remove them, or record an override."""
 
     code = "rules_block"
+    user_message = N_("Some projects do not meet the criteria. Change or remove them, or record an override.")
 
 
 def edition_checks(

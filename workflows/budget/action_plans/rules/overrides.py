@@ -17,6 +17,7 @@ from workflows.budget.action_plans.rules.results import OVERRIDE
 from workflows.budget.action_plans.rules.versions import load_rule_tables, pinned_version
 from workflows.core.calendar import BANGKOK
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.checks.finding_responses import FindingGone
 from workflows.plans.content.errors import ContentRefused
@@ -37,6 +38,7 @@ class AnswersIncomplete(DomainError):
     """Select at least one project and the main kind of work."""
 
     code = "answers_incomplete"
+    user_message = N_("Select at least one project and the main kind of work.")
 
 
 def may_override(uow: UnitOfWork, document: Document, actor: Actor | None = None) -> bool:

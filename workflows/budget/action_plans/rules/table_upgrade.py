@@ -17,6 +17,7 @@ from workflows.budget.action_plans.rules.checks import check_projects
 from workflows.budget.action_plans.rules.results import ProjectCheck
 from workflows.budget.action_plans.rules.versions import RuleTables, load_rule_tables, pinned_version
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.authority import may_perform
 from workflows.organization.positions.capacities import Directory
 from workflows.plans.content.live.draft_hash import refresh_draft
@@ -38,6 +39,7 @@ class TablesChanged(DomainError):
     """Another version of the tables was deployed after the preview. Review it before adopting it."""
 
     code = "tables_changed"
+    user_message = N_("The criteria have changed again. Review the latest version before you adopt it.")
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from enum import StrEnum
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class ScreeningProblem(StrEnum):
@@ -39,18 +40,21 @@ class NotSubmitted(DomainError):
     """Expected the edition of an action plan that was submitted last."""
 
     code = "action_plan_not_submitted"
+    user_message = N_("This needs the plan's latest submitted edition. Check the plan's status.")
 
 
 class SourceMissing(DomainError):
     """Expected the number of the letter that states the results, in at most 300 characters."""
 
     code = "screening_source_missing"
+    user_message = N_("Enter the number of the letter, in at most 300 characters.")
 
 
 class InvalidResults(DomainError):
     """Expected valid screening results."""
 
     code = "screening_invalid"
+    user_message = N_("Some screening results are not valid. Correct them in the grid.")
 
     def __init__(self, problems: Mapping[str, ScreeningProblem]) -> None:
         super().__init__()

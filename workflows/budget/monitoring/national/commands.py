@@ -33,6 +33,7 @@ from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.errors import DomainError
 from workflows.core.fiscal_years import fiscal_month_end
+from workflows.core.translatable import N_
 from workflows.organization.geography import NATION
 from workflows.organization.models import Unit
 from workflows.organization.roles import group
@@ -45,6 +46,7 @@ class InvalidTarget(DomainError):
     """A target is not a percentage, or is lower than an earlier one. The fact `field` names it."""
 
     code = "spending_target_invalid"
+    user_message = N_("Enter a percentage from 0 to 100. Targets are cumulative, so they cannot fall.")
 
 
 def may_record(access: BudgetAccess, scope: str) -> bool:

@@ -25,6 +25,7 @@ from workflows.core.database.handler_context import ActorContext
 from workflows.core.errors import DomainError
 from workflows.core.fiscal_years import buddhist_year
 from workflows.core.jobs.scheduled import TimedDuty
+from workflows.core.translatable import N_
 from workflows.organization.assignees import PROGRESS_REPORT
 from workflows.organization.models import Unit
 from workflows.organization.permissions import OWNER_ROLES
@@ -62,6 +63,7 @@ class IncompleteReport(DomainError):
     """An answer is missing or invalid. The facts `project_id`, `field` and `problem` say which."""
 
     code = "progress_report_incomplete"
+    user_message = N_("A project has no valid answer. Open the report again and complete it.")
 
 
 class ReportTasks(TimedDuty):

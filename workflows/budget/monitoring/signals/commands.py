@@ -33,6 +33,7 @@ from workflows.core.calendar.local_time import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.database.handler_context import ActorContext
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.assignees import WARNING_ACTION
 from workflows.organization.models import Unit
 from workflows.organization.permissions import OWNER_ROLES
@@ -70,6 +71,7 @@ class InvalidDate(DomainError):
     """The date is not between tomorrow and one year from today."""
 
     code = "signal_date_invalid"
+    user_message = N_("Choose a date between tomorrow and one year from today.")
 
 
 def is_planner_or_leader(access: BudgetAccess, unit: str) -> bool:

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class IncompleteCheck(DomainError):
     """A check lacks its result or its finding."""
 
     code = "completion_check_incomplete"
+    user_message = N_("A project has no valid answer. Open the report again and complete it.")
 
 
 class CheckNotOpen(DomainError):
     """No check of the project can be recorded for that day."""
 
     code = "completion_check_not_open"
+    user_message = N_("No check is open for that date. Change the date, or save without a result.")

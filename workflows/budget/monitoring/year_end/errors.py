@@ -3,39 +3,48 @@
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class NotLeftover(DomainError):
     """The activity has no contract or payment on record."""
 
     code = "year_end_not_leftover"
+    user_message = N_("Enter an amount for an activity whose contract or payment is already imported.")
 
 
 class SpendingUnknown(DomainError):
     """Money would lapse although its payments or commitments are unknown."""
 
     code = "year_end_spending_unknown"
+    user_message = N_("Some payments or commitments are unknown. Import them, or confirm that they count as zero.")
 
 
 class AmountTooHigh(DomainError):
     """A row carries over and returns more than is unpaid, or returns committed money."""
 
     code = "year_end_amount_too_high"
+    user_message = N_("These amounts exceed the unpaid budget or return committed money. Lower them.")
 
 
 class ReasonRequired(DomainError):
     """A row differs from the suggestion without a reason."""
 
     code = "year_end_reason_required"
+    user_message = N_("Give a reason for changing the suggested amounts.")
 
 
 class CarryOverExpired(DomainError):
     """The carry-over period has ended."""
 
     code = "year_end_expired"
+    user_message = N_("The carry-over has ended. Record its extension first, or enter 0.")
 
 
 class AlreadyCompensated(DomainError):
     """A later year compensates the lapse that the command would reverse."""
 
     code = "year_end_compensated"
+    user_message = N_(
+        "A later year compensates this lapse. Check the spending, or withdraw that request if it is pending."
+    )

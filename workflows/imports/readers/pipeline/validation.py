@@ -12,6 +12,7 @@ from typing import Final
 from workflows.core.errors import DomainError
 from workflows.core.province_table import NATION, province_rows, region_code
 from workflows.core.thai import canonical, tidy
+from workflows.core.translatable import N_
 from workflows.imports.readers.interpretation.choices import Aspect, Choices, choice_key, split_key
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.sheets import MAX_COLUMNS, CellRange, OpenedFile, column_to_letters
@@ -58,6 +59,7 @@ class InvalidChoice(DomainError):
     """A choice has an unknown key, sheet or value."""
 
     code = "invalid_choice"
+    user_message = N_("This choice does not fit the file. Open the preview again and choose one of its options.")
 
     def __init__(self, key: str, given: str, expected: Sequence[str]) -> None:
         remedy = f"Valid examples: {', '.join(expected)}." if expected else "Correct it or leave it out."

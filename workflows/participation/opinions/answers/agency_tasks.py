@@ -22,6 +22,7 @@ from workflows.core.errors import DomainError
 from workflows.core.form_values import as_day
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.core.personal_data.masking import STAFF
+from workflows.core.translatable import N_
 from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
 from workflows.organization.roles import split_group
 from workflows.organization.units import get_unit
@@ -63,12 +64,19 @@ class GivingRefused(DomainError):
     """Expected an office in the plan's area, a future date and answers still open, but a condition is not met."""
 
     code = "giving_refused"
+    user_message = N_(
+        "Choose an office from the list and a date from today onwards. No office can be asked once the answers are "
+        "closed."
+    )
 
 
 class GroupsUnanswered(DomainError):
     """Expected an answer to each group of the office, but some have none; answer them, or say why they go back."""
 
     code = "groups_unanswered"
+    user_message = N_(
+        "Some topics of your office have no answer yet. Answer them, or tick that they go back and say why."
+    )
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
 from workflows.core.thai import tidy
+from workflows.core.translatable import N_
 from workflows.participation.opinions.answers.changed_lines import ChangedLine, changed_lines, money_line
 from workflows.participation.opinions.answers.groups import get_group
 from workflows.participation.opinions.errors import AnswersFinal, EffectsMissing
@@ -43,12 +44,17 @@ class EffectRefused(DomainError):
     """Expected an effect that the draft supports, but it does not; amend the draft first, or name another."""
 
     code = "effect_refused"
+    user_message = N_(
+        "Choose a changed part of the draft, or write at most 1,000 characters. Only accepted topics can have "
+        "effects, up to 20 each."
+    )
 
 
 class EffectOutdated(EffectRefused):
     """Expected a change that is in the draft, but it is not there; amend the draft, or choose another change."""
 
     code = "effect_outdated"
+    user_message = N_("This change is no longer in the draft. Amend the draft, or choose another change.")
 
 
 @dataclass(frozen=True, slots=True)

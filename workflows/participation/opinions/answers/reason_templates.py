@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
 from workflows.core.thai import tidy
+from workflows.core.translatable import N_
 from workflows.imports.readers.values.opinion_hashes import comparable_text
 from workflows.participation.opinions.models import ReasonTemplate
 from workflows.participation.opinions.rounds import Round, check_drafter
@@ -43,12 +44,16 @@ class TemplateRefused(DomainError):
     """Expected at most 500 characters and 30 templates, but a limit is not met; correct the text or remove one."""
 
     code = "reason_template_refused"
+    user_message = N_(
+        "A template can have at most 500 characters, and a unit at most 30 templates. Shorten it or remove one."
+    )
 
 
 class OnlyATemplate(DomainError):
     """Expected a reason about these opinions, but got only a template; add your own words."""
 
     code = "only_a_template"
+    user_message = N_("A template or the name of the result is not enough. Give the reason in your own words.")
 
 
 def unit_templates(session: Session, round_: Round) -> list[str]:

@@ -14,6 +14,7 @@ from sqlalchemy import select
 
 from engine import mended
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.participation.opinions.answers.changed_lines import ChangedLine
 from workflows.participation.opinions.answers.effects import effects_of
 from workflows.participation.opinions.answers.groups import get_group
@@ -34,6 +35,7 @@ class NothingStruck(DomainError):
     """Expected 2 to 100 characters from this answer, but got other text; copy them from the answer."""
 
     code = "nothing_struck"
+    user_message = N_("Copy 2 to 100 characters from this topic, but not its whole reason.")
 
 
 def redact_phrase(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) -> None:

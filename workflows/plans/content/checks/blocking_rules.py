@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 from engine import Actor, Prepared, UnitOfWork
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.plans.content.checks.alignment import load_reference_trees
@@ -77,6 +78,7 @@ class FindingsBlock(DomainError):
     """Expected content without findings that block this step, but it has some; fix them, or set them aside."""
 
     code = "findings_block"
+    user_message = N_("The content has findings that block this step. Fix or answer them in the plan's findings.")
 
 
 def rules_at(session: Session, step: SendingStep) -> dict[Gap, FileRequirement]:

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING
 
 from workflows.core.calendar import BANGKOK
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.plans.content.checks.alignment import alignment_ratings_for, load_reference_trees
 from workflows.plans.content.checks.cited_baselines import baseline_findings
 from workflows.plans.content.checks.cluster_findings import cluster_findings
@@ -34,12 +35,14 @@ class FindingGone(DomainError):
     """Expected the finding that the page showed, but it was fixed, changed or answered meanwhile."""
 
     code = "finding_gone"
+    user_message = N_("This finding was fixed, changed or answered in the meantime. Check the current list.")
 
 
 class NodeRefused(DomainError):
     """Expected a selectable node in a tree that applies to the plan, but got another."""
 
     code = "node_refused"
+    user_message = N_("This target cannot be chosen for the plan. Choose one from the list.")
 
 
 def answer_finding(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, likeness: Likeness | None = None) -> None:

@@ -7,6 +7,7 @@ from typing import NamedTuple
 from workflows.core.errors import DomainError
 from workflows.core.richtext.blocks import Block
 from workflows.core.richtext.grid import cell_key, grid
+from workflows.core.translatable import N_
 from workflows.plans.content.diff.blocks import TableAxis, TableIndex
 from workflows.plans.content.objects.kinds import Body, Section
 
@@ -15,6 +16,7 @@ class AnchorRefused(DomainError):
     """Expected a table, figure or cell of the chapter, but it was not found."""
 
     code = "anchor_refused"
+    user_message = N_("The chapter has no such table, figure or cell. Check the row and column, or clear them.")
 
 
 class AnchorTarget(NamedTuple):

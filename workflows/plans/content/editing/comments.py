@@ -18,6 +18,7 @@ from sqlalchemy.orm import Session
 from engine import Actor, NotAuthorized
 from workflows.core.errors import DomainError
 from workflows.core.thai import shortened
+from workflows.core.translatable import N_
 from workflows.notifications.approval_requests import settle_proposal
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
@@ -52,30 +53,35 @@ class CommentRefused(DomainError):
     """Expected text within the length limit, but it is empty or too long; the fact `field` says where."""
 
     code = "comment_refused"
+    user_message = N_("Enter a comment. Comments and replies can have at most 2,000 characters.")
 
 
 class OwnerRefused(DomainError):
     """Expected somebody who writes this object, but got another."""
 
     code = "owner_refused"
+    user_message = N_("Choose an assignee for the comment from the list.")
 
 
 class TooManyComments(DomainError):
     """Expected no more open comments than a plan may have, but there would be more; resolve some."""
 
     code = "too_many_comments"
+    user_message = N_("This plan has too many open comments. Resolve some first.")
 
 
 class CommentSettled(DomainError):
     """Expected an open comment, but somebody has resolved it; their answer is kept."""
 
     code = "comment_settled"
+    user_message = N_("Somebody has resolved this comment in the meantime. To add to it, write a new one.")
 
 
 class CommentsOpen(DomainError):
     """Expected every comment to be resolved before this step, but some are open."""
 
     code = "comments_open"
+    user_message = N_("Comments on the content are still open. Resolve them first; the link is above the form.")
 
 
 def readable_share(read: UnitOfWork, document: Document, content: Content, actor: Actor) -> OfficeShare | None:

@@ -7,57 +7,69 @@ accept first.
 from __future__ import annotations
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 
 
 class NothingOffered(DomainError):
     """Expected a project to offer, but none was chosen."""
 
     code = "nothing_offered"
+    user_message = N_("Tick the projects that are to be offered.")
 
 
 class GainUntold(DomainError):
     """Expected a description of the offer's joint benefit to the provinces, but it is empty."""
 
     code = "gain_untold"
+    user_message = N_("Describe the shared benefit of these projects to the provinces.")
 
 
 class OfferNameless(DomainError):
     """Expected projects with names, but one has none; name it first."""
 
     code = "offer_nameless"
+    user_message = N_("A project without a name cannot be offered. Name it first.")
 
 
 class TooManyOffers(DomainError):
     """Expected no more offers than a province may make to one plan, but there would be more."""
 
     code = "too_many_offers"
+    user_message = N_("The province has made as many offers to this plan as it can. Offer fewer projects.")
 
 
 class OfferChanged(DomainError):
     """Expected the offer as it was shown, but it has been answered, withdrawn or sent anew since."""
 
     code = "offer_changed"
+    user_message = N_("This offer was answered, withdrawn or sent again in the meantime. Check the current status.")
 
 
 class NoAnswerChosen(DomainError):
     """Expected an offer to be accepted, merged or declined, but got none of these."""
 
     code = "no_answer_chosen"
+    user_message = N_("Choose a decision.")
 
 
 class OfferNotAdmitted(DomainError):
     """Expected an offer that came in time or whose addendum was accepted, but it is neither."""
 
     code = "offer_not_admitted"
+    user_message = N_(
+        "This offer arrived after the cut-off. It can be added to the plan once its addendum is accepted."
+    )
 
 
 class OfferInThePlan(DomainError):
     """Expected an offer without a project, but its project is in the plan; remove that first."""
 
     code = "offer_in_the_plan"
+    user_message = N_("The project created from this offer is still in the plan. Remove it first.")
 
 
 class NothingToMergeInto(DomainError):
     """Expected a project of the cluster's plan to merge an offer into, but got none."""
 
     code = "nothing_to_merge_into"
+    user_message = N_("Choose the project of this plan into which it is merged.")

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from workflows.core.errors import DomainError
+from workflows.core.translatable import N_
 from workflows.plans.content.checks.blocking_rules import filter_blocking, strictest_rules
 from workflows.plans.content.checks.finding_responses import FindingGone
 from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap, all_findings
@@ -35,6 +36,7 @@ class FixRefused(DomainError):
     """Some values of a bulk fix are invalid. Correct them and save again."""
 
     code = "fix_refused"
+    user_message = N_("Some values are invalid. Correct them and save again.")
 
     def __init__(self, problems: Mapping[tuple[str, str], FixInputProblem]) -> None:
         super().__init__(count=len(problems))
