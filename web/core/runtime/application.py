@@ -12,6 +12,8 @@ from werkzeug.middleware.proxy_fix import ProxyFix
 
 from web.core.config.settings import Settings
 from web.core.runtime.compiled_templates import CompiledTemplates
+from web.core.runtime.html_attributes import html_attributes
+from web.core.runtime.template_whitespace import TrimIndentation
 from workflows.core.numbers import without_exponent
 
 
@@ -49,4 +51,6 @@ def configured_application(settings: Settings) -> Flask:
         hops = settings.trusted_proxies
         app.wsgi_app = ProxyFix(app.wsgi_app, x_for=hops, x_proto=hops, x_host=hops)  # type: ignore[method-assign]
     app.jinja_env.trim_blocks = app.jinja_env.lstrip_blocks = True
+    app.jinja_env.add_extension(TrimIndentation)
+    app.jinja_env.filters["attributes"] = html_attributes
     return app
