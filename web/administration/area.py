@@ -62,6 +62,7 @@ AREA: Final = WebArea(
             about=_l("Find and repair blocked work"),
             section=INCIDENTS,
             order=190,
+            tab_label=_l("Unresolved"),
             template="operations/index.html",
         ),
         NavigationPage(

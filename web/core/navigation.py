@@ -1,4 +1,4 @@
-"""Builds the navigation. Each role has a menu of at most six sections, whose pages are shown as tabs.
+"""Builds the navigation. A page belongs to one section for everyone, and a section shows its pages as tabs.
 
 Templates call the main menu the "rail". A user's `capacity` is the position in which they currently act.
 """
@@ -35,34 +35,36 @@ _MAX_FILTER_LENGTH: Final = 100
 
 @dataclass(frozen=True, slots=True, eq=False)
 class NavigationSection:
-    """An entry of the main navigation. If a menu lacks it, its pages become tabs of `fallback`."""
+    """An entry of the main navigation. Without `has_tabs`, its first page lists the others."""
 
     label: LazyString
     icon: str
-    fallback: NavigationSection | None = None
+    has_tabs: bool = True
 
 
 WORK: Final = NavigationSection(_l("My work"), "inbox")
 AUDIT: Final = NavigationSection(_l("Audit"), "shield-lock")
 PLANS: Final = NavigationSection(_l("Plans"), "journal-text")
-FISCAL_YEAR: Final = NavigationSection(_l("Fiscal year"), "table", PLANS)
-PARTICIPATION: Final = NavigationSection(_l("Participation"), "megaphone", PLANS)
-DATA: Final = NavigationSection(_l("Data"), "graph-up", PLANS)
-DEADLINES: Final = NavigationSection(_l("Deadlines"), "calendar-check", PLANS)
-PROCESSES: Final = NavigationSection(_l("Processes"), "diagram-3", PLANS)
-INCIDENTS: Final = NavigationSection(_l("Incidents"), "exclamation-triangle", PROCESSES)
-PEOPLE: Final = NavigationSection(_l("Staff"), "people", DATA)
-SETUP: Final = NavigationSection(_l("Setup"), "gear", PROCESSES)
+FISCAL_YEAR: Final = NavigationSection(_l("Fiscal year"), "table")
+PARTICIPATION: Final = NavigationSection(_l("Participation"), "megaphone")
+DATA: Final = NavigationSection(_l("Data"), "graph-up")
+DEADLINES: Final = NavigationSection(_l("Deadlines"), "calendar-check")
+PROCESSES: Final = NavigationSection(_l("Processes"), "diagram-3")
+INCIDENTS: Final = NavigationSection(_l("Incidents"), "exclamation-triangle")
+PEOPLE: Final = NavigationSection(_l("Staff"), "people")
+SETUP: Final = NavigationSection(_l("Setup"), "gear", has_tabs=False)
 
-_PLANNERS: Final = (WORK, PLANS, FISCAL_YEAR, PARTICIPATION, DATA, DEADLINES)
-_HEADS: Final = (WORK, PLANS, FISCAL_YEAR, DEADLINES, PARTICIPATION, PEOPLE)
-_SECRETARIES: Final = (WORK, PLANS, PARTICIPATION, FISCAL_YEAR, DEADLINES, PEOPLE)
-_OTHER_ROLES: Final = (WORK, PLANS, FISCAL_YEAR, DATA, DEADLINES, PEOPLE)
-MENUS: Final[Mapping[str, tuple[NavigationSection, ...]]] = {
-    "system_admin": (WORK, PROCESSES, DEADLINES, INCIDENTS, PEOPLE, SETUP),
-    "auditor": (AUDIT, PLANS, FISCAL_YEAR, PROCESSES, DEADLINES, PEOPLE),
-    "province_strategy": _PLANNERS,
-    "cluster_office": _PLANNERS,
+_PLANNING: Final = (WORK, PLANS, FISCAL_YEAR, PARTICIPATION, DATA, DEADLINES, PEOPLE)
+_ADMINISTRATION: Final = (PROCESSES, INCIDENTS, SETUP, AUDIT)
+_HEADS: Final = ((WORK, PLANS, FISCAL_YEAR, DEADLINES, PARTICIPATION, DATA, PEOPLE), _ADMINISTRATION)
+_SECRETARIES: Final = ((WORK, PLANS, PARTICIPATION, FISCAL_YEAR, DATA, DEADLINES, PEOPLE), _ADMINISTRATION)
+_OTHER_ROLES: Final = (_PLANNING, _ADMINISTRATION)
+MENUS: Final[Mapping[str, tuple[tuple[NavigationSection, ...], ...]]] = {
+    "system_admin": (
+        (WORK, PROCESSES, INCIDENTS, PEOPLE, SETUP),
+        (PLANS, FISCAL_YEAR, PARTICIPATION, DATA, DEADLINES, AUDIT),
+    ),
+    "auditor": ((AUDIT, *_PLANNING[1:]), (PROCESSES, INCIDENTS, SETUP)),
     "governor": _HEADS,
     "deputy_governor": _HEADS,
     "cluster_head": _HEADS,
@@ -70,7 +72,7 @@ MENUS: Final[Mapping[str, tuple[NavigationSection, ...]]] = {
     "province_committee": _SECRETARIES,
     "cluster_committee": _SECRETARIES,
 }
-"""The sections by role. A section is hidden from users who may open none of its pages."""
+"""Each role's groups of sections, daily work first. A section is hidden from users who may open none of its pages."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -81,6 +83,8 @@ class NavigationPage:
         key: The second key of the shortcut "g …", or an empty string.
         about: What a user does there.
         order: The position among the tabs of the section. Lower orders come first.
+        tab_label: A shorter name for the tab, if `label` is too long or repeats the section's name.
+        view_of: The endpoint of the tab whose toolbar offers this page, if it has no tab of its own.
         shared_filters: The query parameters that the tab takes over from the current page.
         national_only: Whether an installation for a single province or cluster hides the page.
         redirects_to: The endpoints that show the page, if `endpoint` only chooses among them.
@@ -95,6 +99,8 @@ class NavigationPage:
     about: LazyString
     section: NavigationSection
     order: int = field(kw_only=True)
+    tab_label: LazyString | None = None
+    view_of: str = ""
     shared_filters: tuple[str, ...] = ()
     national_only: bool = False
     redirects_to: tuple[str, ...] = ()
@@ -114,12 +120,31 @@ class MenuEntry(NamedTuple):
     pages: tuple[NavigationPage, ...]
     url: str
     is_current: bool
+    starts_group: bool
+
+
+class Link(NamedTuple):
+    """A breadcrumb, tab or view."""
+
+    label: LazyString
+    url: str
+    is_current: bool = False
+
+
+class Location(NamedTuple):
+    """What the layouts show of the navigation. A page that the navigation does not list has only breadcrumbs."""
+
+    title: LazyString | str = ""
+    heading: LazyString | str = ""
+    crumbs: Sequence[Link] = ()
+    tabs: Sequence[Link] = ()
+    views: Sequence[Link] = ()
 
 
 def install_navigation(app: Flask, declared: Sequence[NavigationPage]) -> None:
     """Give an application the pages that its areas declare, and let its templates show them."""
     app.extensions[_PAGES_EXTENSION] = declared
-    app.jinja_env.globals.update(section_tabs=section_tabs, rail_part=rail_part)
+    app.jinja_env.globals.update(current_location=current_location, rail_part=rail_part)
 
 
 def navigation_pages() -> Sequence[NavigationPage]:
@@ -130,27 +155,25 @@ def navigation_pages() -> Sequence[NavigationPage]:
 
 def build_menu(user: Any) -> tuple[MenuEntry, ...]:
     """Return the main navigation for the position in which a user acts."""
-    sections = MENUS.get(user.capacity.role if user.capacity else "", _OTHER_ROLES)
+    groups = MENUS.get(user.capacity.role if user.capacity else "", _OTHER_ROLES)
     app = present_app()
-    pages: dict[NavigationSection, list[NavigationPage]] = {section: [] for section in sections}
-    for page in sorted(navigation_pages(), key=lambda page: page.section not in sections):
-        section = _section_for(page, sections)
-        if section is not None and may_open(app, page.endpoint, user):
-            pages[section].append(page)
+    pages: dict[NavigationSection, list[NavigationPage]] = {}
+    for page in navigation_pages():
+        if may_open(app, page.endpoint, user):
+            pages.setdefault(page.section, []).append(page)
     current = _current_page()
-    return tuple(
-        MenuEntry(section, tuple(listed), cached_url_for(listed[0].endpoint), current in listed)
-        for section, listed in pages.items()
-        if any(page.section is section for page in listed)
-    )
-
-
-def _section_for(page: NavigationPage, sections: Sequence[NavigationSection]) -> NavigationSection | None:
-    section: NavigationSection | None = page.section
-    while section is not None and section not in sections:
-        # Administrators have no Plans entry. To them, plans are the cases of processes.
-        section = PROCESSES if section is PLANS else section.fallback
-    return section
+    menu: list[MenuEntry] = []
+    for group in groups:
+        for position, section in enumerate(section for section in group if section in pages):
+            entry = MenuEntry(
+                section,
+                tuple(pages[section]),
+                cached_url_for(pages[section][0].endpoint),
+                is_current=current is not None and current.section is section,
+                starts_group=bool(menu) and position == 0,
+            )
+            menu.append(entry)
+    return tuple(menu)
 
 
 def _current_menu() -> tuple[MenuEntry, ...]:
@@ -161,12 +184,40 @@ def _current_menu() -> tuple[MenuEntry, ...]:
     return menu
 
 
-def section_tabs() -> list[tuple[NavigationPage, str]]:
-    """Return the tabs above the current page with their URLs. A detail page or a section's only page has none."""
-    pages = next((entry.pages for entry in _current_menu() if entry.is_current), ())
-    if len(pages) == 1 or not any(page.is_requested for page in pages):
-        return []
-    return [(page, _tab_url(page)) for page in pages if not (page.national_only and own_unit())]
+def current_location() -> Location:
+    """Return the place of the requested page in the user's navigation."""
+    page = _current_page()
+    entry = next((entry for entry in _current_menu() if entry.is_current), None)
+    if page is None or entry is None:
+        return Location(page.label, page.label) if page else Location()
+    crumbs = [Link(entry.section.label, entry.url)]
+    is_further_page = page in entry.pages[1:]
+    if not page.is_requested:
+        if is_further_page:
+            crumbs.append(Link(page.label, _tab_url(page)))
+        return Location(heading=page.label, crumbs=crumbs)
+    if not entry.section.has_tabs:
+        return Location(page.label, page.label, crumbs if is_further_page else ())
+    return _tabbed_location(entry, page)
+
+
+def _tabbed_location(entry: MenuEntry, current: NavigationPage) -> Location:
+    pages_by_tab: dict[str, list[NavigationPage]] = {}
+    for page in entry.pages:
+        if page is current or not (page.national_only and own_unit()):
+            pages_by_tab.setdefault(page.view_of or page.endpoint, []).append(page)
+    tabs = [
+        Link(pages[0].tab_label or pages[0].label, _tab_url(pages[0]), current in pages)
+        for pages in pages_by_tab.values()
+    ]
+    siblings = pages_by_tab.get(current.view_of or current.endpoint, [])
+    views = [Link(page.label, _tab_url(page), page is current) for page in siblings]
+    return Location(
+        title=current.label,
+        heading=entry.section.label,
+        tabs=tabs if len(tabs) > 1 else (),
+        views=views if len(views) > 1 else (),
+    )
 
 
 def _tab_url(page: NavigationPage) -> str:

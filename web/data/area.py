@@ -35,6 +35,8 @@ AREA: Final = WebArea(
             about=_l("Statistics with their sources"),
             section=DATA,
             order=70,
+            shared_filters=("unit",),
+            tab_label=_l("Catalogue"),
             blueprints=(
                 "bulk_releases",
                 "data_editing",

@@ -37,6 +37,7 @@ AREA: Final = WebArea(
             about=_l("Who may be named in acting orders and for absences"),
             section=PEOPLE,
             order=250,
+            tab_label=_l("Acting"),
             template="substitutes/index.html",
         ),
         NavigationPage(

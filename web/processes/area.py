@@ -53,6 +53,7 @@ AREA: Final = WebArea(
             about=_l("Diagrams in use and their versions"),
             section=PROCESSES,
             order=160,
+            tab_label=_l("In use"),
             template="processes/index.html",
         ),
         NavigationPage(
