@@ -272,3 +272,12 @@ def write_date(form: Locator, legend: str, day: dt.date) -> None:
     group.locator("input.day").fill(str(day.day))
     group.locator("select.month").select_option(str(day.month))
     group.locator("input.year").fill(str(day.year + 543))
+
+
+def choose_action(page, name, *, exact=False):
+    """Click an entry of the toolbar, after opening the More menu if the entry is in it."""
+    entry = page.locator(".toolbar-actions").get_by_text(name, exact=exact)
+    entry.wait_for(state="attached")
+    if not entry.is_visible():
+        page.locator("[data-more-actions] > summary").click()
+    entry.click()

@@ -17,8 +17,8 @@ from web.core.permissions.access_terms import Route
 from web.core.search.sources import LANGUAGES, SearchRequest
 from workflows.core.search.terms import Rank
 
-_TITLE: Final = re.compile(r"<h1\b.*?</h1>|{% block title %}.*?{% endblock", re.DOTALL)
-_SECTION: Final = re.compile(r"<h[23]\b.*?</h[23]>", re.DOTALL)
+_TITLE: Final = re.compile(r"{%-? block (?:title|heading) -?%}.*?{%-? endblock", re.DOTALL)
+_SECTION: Final = re.compile(r"<h[23]\b.*?</h[23]>|ui\.panel\(\s*_\(.*?\"\)", re.DOTALL)
 _FIXED_TEXT: Final = re.compile(r'\b_\("([^"%]+)"\)')
 _INCLUDE: Final = re.compile(r'{%-? include "([^"]+\.html)"')
 
