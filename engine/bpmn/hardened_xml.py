@@ -156,7 +156,7 @@ def _parse_tree(text: str, file: str, limits: Limits, *, round_trip: bool) -> et
     # The declaration is blanked out because lxml would apply its encoding to text that is already decoded.
     declared = _ANY_DECLARATION.match(text)
     if declared and not _DECLARATION.fullmatch(declared[1]):
-        raise _malformed(file, "its XML declaration is none", 1, 1)
+        raise _malformed(file, "its XML declaration is invalid", 1, 1)
     body = _ANY_DECLARATION.sub(_as_blanks, text, count=1)
     parser = etree.XMLParser(
         encoding="utf-8",

@@ -49,6 +49,14 @@ def canonical(text: str) -> str:
     return to_arabic_digits(tidy(text))
 
 
+def comparison_key(name: str) -> str:
+    """Return the key by which names are compared. It ignores spaces, case, mistyped marks and the kind of digits.
+
+    Do not store it: a stored key needs a function of its own, whose results never change.
+    """
+    return canonical(name).casefold().replace(" ", "")
+
+
 def to_arabic_digits(text: str) -> str:
     """Replace Thai digits with the digits 0 to 9."""
     return text.translate(_DIGITS) if _HAS_DIGITS.search(text) else text

@@ -13,10 +13,11 @@ from openpyxl import Workbook
 from web.core.text.areas import find_area
 from workflows.core.calendar import HolidayKind, NonWorkingDay
 from workflows.core.calendar.queries import StoredHoliday
+from workflows.core.typed_values.dates import read_date
 from workflows.deadlines.holidays.exports import as_csv, as_icalendar
 from workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, read_lines, text_of_workbook
 from workflows.imports.readers.errors import FileUnreadable
-from workflows.imports.readers.values.holiday_dates import read_date, read_days, writes_month_first
+from workflows.imports.readers.values.holiday_dates import read_days, writes_month_first
 
 SONGKRAN = dt.date(2027, 4, 13)
 GOOGLE = """BEGIN:VCALENDAR\r

@@ -5,9 +5,9 @@ from decimal import Decimal
 import pytest
 
 from tests.support.imports.list_files import csv_text, workbook
+from workflows.core.typed_values.number_words import spelled_baht
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.values.amounts import read_money
-from workflows.imports.readers.values.number_words import spelled_baht
 from workflows.plans.content.project_reader import read_projects
 
 TITLE, HEAD = "บัญชีโครงการ ประจำปีงบประมาณ พ.ศ. 2571 (หน่วย : บาท)", "ที่|โครงการ|หน่วยงาน|งบประมาณ"

@@ -17,6 +17,7 @@ from web.core.forms.confirm_questions import amount_question, require_confirmati
 from web.core.forms.page_forms import add_control_error, add_error, date_field, page_form, schema, text_field
 from web.core.task_forms.bound_form import FormError
 from web.core.text.formatting import long_date
+from web.core.text.value_messages import INVALID_AMOUNT
 from web.core.text.years import format_year
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetChanged
@@ -36,8 +37,9 @@ from workflows.budget.ledger.states import StatementKind
 from workflows.core.calendar import day_of
 from workflows.core.form_values import as_day, rows, text
 from workflows.core.letter_numbers import letter_number_key
-from workflows.core.money import MAX_SATANG, format_baht
-from workflows.imports.readers.values.amounts import is_blank_cell, parse_typed_money
+from workflows.core.money import format_baht
+from workflows.core.typed_values.numbers import parse_baht
+from workflows.imports.readers.values.amounts import is_blank_cell
 
 MAX_ROWS: Final = 600
 
@@ -85,12 +87,12 @@ class EntryForm:
         if form.errors:
             return None
         lines += [
-            NewLine(text(extra_line, "text"), _parse_satang(text(extra_line, "amount")) or 0)
+            NewLine(text(extra_line, "text"), parse_baht(text(extra_line, "amount")) or 0)
             for extra_line in rows(form.values.get("lines"))
         ]
         as_of = as_day(form.values["as_of"])
         total = sum(line.amount for line in lines)
-        stated = _parse_satang(text(form.values, "stated_total"))
+        stated = parse_baht(text(form.values, "stated_total"), signed=True)
         if self.is_letter and not letter_number_key(text(form.values, "reference")):
             add_error(form, "reference", _("Enter the letter's number with its digits."))
         if as_of > day_of(self._read.now):
@@ -152,9 +154,9 @@ class EntryForm:
             return max(0, (row.expected or 0) - already_recorded) or None
         if is_blank_cell(amount_text):
             return None
-        amount = _parse_satang(amount_text)
+        amount = parse_baht(amount_text, signed=True)
         if amount is None:
-            self.problems[row.name] = _("Enter an amount in baht, such as 1,250,000.50.")
+            self.problems[row.name] = str(INVALID_AMOUNT)
         elif already_recorded + amount < 0:
             self.problems[row.name] = _("A line's total cannot fall below zero. Check the amount.")
         return amount
@@ -174,17 +176,12 @@ class EntryForm:
     def _check_other_amounts(self) -> None:
         for control in self.form.walk():
             if control.field.key in {"amount", "stated_total"} and (amount_text := control.value().strip()):
-                amount = _parse_satang(amount_text)
+                amount = parse_baht(amount_text, signed=True)
                 if amount is None or (amount < 0 and control.field.key == "amount"):
-                    add_control_error(self.form, control, _("Enter an amount in baht, such as 1,250,000.50."))
+                    add_control_error(self.form, control, str(INVALID_AMOUNT))
 
 
 def transfers_field() -> dict[str, object]:
     """Return the checkbox that prevents a transfer from being counted twice."""
     label = _("The allotted amounts already reflect the recorded transfers")
     return {"type": "checkbox", "key": "includes_transfers", "label": label}
-
-
-def _parse_satang(amount_text: str) -> int | None:
-    amount = parse_typed_money(amount_text)
-    return None if amount is None or abs(amount) > MAX_SATANG else amount

@@ -25,6 +25,7 @@ from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
+from web.core.text.value_messages import INVALID_AMOUNT
 from web.imports import flow, pages
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetChanged
@@ -36,7 +37,8 @@ from workflows.budget.ledger.matching.suggestions import ActivityMatcher, MatchT
 from workflows.budget.ledger.shares import confirm_shares
 from workflows.budget.ledger.states import StatementKind
 from workflows.core.money import format_baht
-from workflows.imports.readers.values.amounts import is_blank_cell, parse_typed_money
+from workflows.core.typed_values.numbers import parse_baht
+from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.vocabulary.budget_names import folded
 
 _MAX_OTHER_ACTIVITIES: Final = 30
@@ -82,7 +84,7 @@ class SplitForm:
         total = sum(share.amount for share in self.shares.values())
         self.remainder = assigned.line.amount - total
         self.excess = max(0, abs(total) - abs(assigned.line.amount))
-        invalid_message = _("Enter an amount in baht, such as 1,250,000.50.")
+        invalid_message = str(INVALID_AMOUNT)
         self.errors = {key: invalid_message for key, satang in amounts.items() if satang is None}
         if self.excess:
             excess = _("The shares exceed the line by %(amount)s baht. Reduce them.", amount=format_baht(self.excess))
@@ -116,8 +118,8 @@ def _parse_share(text: str, line_amount: int) -> int | None:
 
     The shares of a reversal are always negative, even if typed without a minus sign. Other shares cannot be.
     """
-    satang = parse_typed_money(text)
-    if satang is None or satang < 0 <= line_amount:
+    satang = parse_baht(text, signed=line_amount < 0)
+    if satang is None:
         return None
     return -abs(satang) if line_amount < 0 else satang
 

@@ -23,12 +23,13 @@ from web.core.task_forms import Field, FieldType, Option
 from web.core.task_forms.date_limits import read_limits
 from web.core.task_forms.values import Wrong
 from web.core.text.formatting import long_date, short_date
+from web.core.text.value_messages import INVALID_AMOUNT, invalid_date_message
 from web.core.text.years import reader_year
 from workflows.core.fiscal_years import from_either_era
-from workflows.core.money import MAX_SATANG, format_baht, is_implausible
+from workflows.core.money import format_baht, is_implausible
 from workflows.core.thai import tidy
-from workflows.imports.readers.values.amounts import parse_typed_money
-from workflows.imports.readers.values.dates import read_date
+from workflows.core.typed_values.dates import read_date
+from workflows.core.typed_values.numbers import parse_baht
 
 Code = TypeVar("Code")
 _LARGEST_INTEGER = 2**31 - 1  # of a database column
@@ -279,7 +280,7 @@ class TypedDay(FormField[dt.date]):
     def _parse(self, text: str) -> dt.date:
         day = read_date(text)
         if day is None:
-            raise Wrong(_("%(label)s must be a date, like 22 11 2569.", label=self.label))
+            raise Wrong(invalid_date_message(str(self.label)))
         return day
 
     @staticmethod
@@ -399,12 +400,12 @@ class Money(FormField[Value]):
 
     @override
     def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
-        return replace(super().schema_field(numbers, name_prefix), max_length=60, parse=self._parse)
+        return replace(super().schema_field(numbers, name_prefix), parse=self._parse)
 
     def _parse(self, text: str) -> int:
-        satang = parse_typed_money(text)
-        if satang is None or abs(satang) > MAX_SATANG or (satang < 0 and not self.signed):
-            raise Wrong(_("%(label)s must be an amount in baht, like 1,250,000.50.", label=self.label))
+        satang = parse_baht(text, signed=self.signed)
+        if satang is None:
+            raise Wrong(str(INVALID_AMOUNT))
         return satang
 
     @override

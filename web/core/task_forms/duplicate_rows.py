@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from web.core.task_forms.checks import AnswerIssue, create_issue
 from web.core.task_forms.field_tree import Tree
 from workflows.core.form_values import rows, text
-from workflows.core.thai import canonical
+from workflows.core.thai import comparison_key
 
 ON_RECORD: Final = "texts_on_record"
 """The variable through which a package enables duplicate warnings in any version of a form.
@@ -53,4 +53,4 @@ def find_duplicate_texts(
 
 
 def _normalize(answer: str) -> str:
-    return "".join(canonical(answer).casefold().split()).rstrip(".")
+    return comparison_key(answer).rstrip(".")

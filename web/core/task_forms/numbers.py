@@ -1,4 +1,4 @@
-"""Normalises typed numbers with Thai or Arabic digits, spaces, thousands separators and units, without guessing.
+"""Finds the unit of a field, and normalises the numbers within a range, a comparison or a duration.
 
 For example, "2 ล้าน 5 แสน" (two million five hundred thousand) becomes 2500000 in a field that counts baht. A satang is
 a hundredth of a baht.
@@ -8,29 +8,25 @@ from __future__ import annotations
 
 import re
 from decimal import Decimal
-from itertools import pairwise
-from math import prod
 from typing import Final
 
 from workflows.core.calendar.durations import CALENDAR, UNITS, Duration, read_duration
 from workflows.core.numbers import format_trimmed
+from workflows.core.typed_values.numbers import BAHT, MULTIPLIER_WORD, multiplier_of, parse_number
 
 _CHARACTER_MAP: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
 _GROUPED: Final = re.compile(r"(?<![\d.,])\d{1,3}(?:[, ]\d{3})+(?![\d,])")
-BAHT: Final = "บาท"
 SATANG: Final = "สตางค์"
-_MULTIPLIERS: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
-_MULTIPLIER_WORD: Final = f"(?:{'|'.join(_MULTIPLIERS)})"
 _FIGURE: Final = r"\d{1,20}(?:\.\d{1,10})?"
 # A number with one or two multiplier words, such as "2 ล้าน".
-_TERM: Final = re.compile(rf"({_FIGURE}) ?({_MULTIPLIER_WORD}{{1,2}})")
+_TERM: Final = re.compile(rf"({_FIGURE}) ?({MULTIPLIER_WORD}{{1,2}})")
 _AMOUNT: Final = re.compile(
-    rf"(?<!\d)(?<!\d\.)(?:(?P<terms>{_TERM.pattern}(?: ?{_TERM.pattern}){{0,4}})(?: ?{BAHT})?"
-    rf"|(?P<baht>{_FIGURE}) ?{BAHT})(?!\d)"
+    rf"(?<!\d)(?<!\d\.)(?:(?:{_TERM.pattern}(?: ?{_TERM.pattern}){{0,4}})(?: ?{BAHT})?"
+    rf"|(?:{_FIGURE}) ?{BAHT})(?!\d)"
 )
-_RANGE: Final = re.compile(rf"({_FIGURE})( ?[-–] ?)({_FIGURE}) ?({_MULTIPLIER_WORD}{{1,2}}|{BAHT})( ?{BAHT})?")
+_RANGE: Final = re.compile(rf"({_FIGURE})( ?[-–] ?)({_FIGURE}) ?({MULTIPLIER_WORD}{{1,2}}|{BAHT})( ?{BAHT})?")
 # A unit of money, such as baht or million baht.
-_MONEY: Final = re.compile(rf"({_MULTIPLIER_WORD}{{0,2}}){BAHT}")
+_MONEY: Final = re.compile(rf"({MULTIPLIER_WORD}{{0,2}}){BAHT}")
 _NO_SATANG: Final = re.compile(rf"(?:(?<=\d)|(?<={BAHT})) ?\.[-–](?= ?{BAHT}$|$)")  # as in 13,000.-
 # Labels that imply baht: credit limit, budget, price, value and amount.
 _MONEY_LABEL: Final = re.compile("^(?:วงเงิน|งบ|ราคา|มูลค่า|จำนวนเงิน)")
@@ -50,7 +46,7 @@ def normalize_numbers(typed: str, unit: str = "") -> str:
     text = _GROUPED.sub(lambda match: re.sub("[, ]", "", match[0]), " ".join(typed.translate(_CHARACTER_MAP).split()))
     if money := _MONEY.fullmatch(unit):
         return _AMOUNT.sub(
-            lambda match: _convert_amount(match, _multiplier_of(money[1])), _expand_range_unit(_NO_SATANG.sub("", text))
+            lambda match: _convert_amount(match, multiplier_of(money[1])), _expand_range_unit(_NO_SATANG.sub("", text))
         )
     if unit == SATANG and BAHT in text:
         return _AMOUNT.sub(lambda match: _convert_amount(match, Decimal("0.01")), _expand_range_unit(text))
@@ -109,10 +105,6 @@ def _in_days(text: str, unit: str) -> str:
     return _UNIT_AFTER_NUMBER.sub(lambda match: "" if _same_days(match[1], unit) else match[0], text)
 
 
-def _multiplier_of(words: str) -> int:
-    return prod(_MULTIPLIERS[word] for word in re.findall(_MULTIPLIER_WORD, words))
-
-
 def _expand_range_unit(text: str) -> str:
     """Apply the unit in `50–100 ล้าน` (million) to both ends, unless the first is larger, as in `500000–2 ล้าน`."""
     span = _RANGE.fullmatch(text)
@@ -123,8 +115,5 @@ def _expand_range_unit(text: str) -> str:
 
 def _convert_amount(match: re.Match[str], unit: int | Decimal) -> str:
     """Convert an amount such as `2 ล้าน 5 แสน` to the given unit. It is unchanged unless the multipliers descend."""
-    terms = [(Decimal(figure), _multiplier_of(words)) for figure, words in _TERM.findall(match["terms"] or "")]
-    if any(first[1] <= second[1] for first, second in pairwise(terms)):
-        return match[0]
-    baht = sum((figure * multiplier for figure, multiplier in terms), Decimal(match["baht"] or 0))
-    return format_trimmed(baht / unit, grouped=False)
+    baht = parse_number(match[0], BAHT)
+    return match[0] if baht is None else format_trimmed(baht / unit, grouped=False)

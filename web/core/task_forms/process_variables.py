@@ -25,7 +25,7 @@ from web.core.text.formatting import date_time, long_date
 from web.core.text.years import reader_year
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.numbers import format_plain, format_trimmed
-from workflows.imports.readers.values.dates import read_date
+from workflows.core.typed_values.dates import read_date
 
 _SHORT_YEAR_FIRST: Final = re.compile(r"^(?=[4-9]\d-\d\d-\d\d$)")  # 40 to 99 cannot be a day of the month.
 _ANSWERS: Final = {"true": True, "yes": True, "ใช่": True, "false": False, "no": False, "ไม่ใช่": False, "ไม่": False}

@@ -15,11 +15,14 @@ from flask_babel import gettext as _
 from web.core.task_forms.numbers import mismatched_unit, normalize_numbers, unit_from_label
 from web.core.task_forms.schema import Field, FieldType, Option
 from web.core.text.typed_text import close_bidi_controls, normalize_line_endings
+from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR, invalid_date_message, invalid_number_message
 from web.core.text.years import format_year, reader_year
 from workflows.core.calendar import BANGKOK
-from workflows.core.fiscal_years import from_either_era, to_common_year
-from workflows.core.numbers import format_number, format_plain
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.numbers import format_number, format_plain, format_trimmed
 from workflows.core.thai import trimmed
+from workflows.core.typed_values.numbers import BAHT, PERCENT, PERCENT_WORD, is_money_unit, parse_baht, parse_number
+from workflows.core.typed_values.years import parse_year
 from workflows.organization.directory.shared_emails import EMAIL_ADDRESS
 
 # The submitted texts by HTML input name.
@@ -29,7 +32,8 @@ MAX_TEXTFIELD = 2_000
 MAX_TEXTAREA = 50_000
 MAX_DIGITS = 34
 _DIGITS = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789")
-_NUMBER = re.compile(r"[+-]?\d+(\.\d+)?")
+_ENGLISH_BAHT = re.compile(r"\b(?:(?:million|thousand)s? (?:of )?)?baht\b", re.IGNORECASE)
+_SATANG_PLACES = 2
 _TIME = re.compile(r"([01]?\d|2[0-3])[:.]([0-5]\d)")
 _PHONE = re.compile(r"\+?[0-9 ()-]{6,20}")
 _MENTIONS_YEAR = re.compile(r"ปี|พ\.ศ\.|\b[Yy]ear\b")
@@ -133,18 +137,10 @@ def _read_number(field_input: FieldInput) -> Decimal | None:
     typed = _first_input(field_input.raw, field_input.field.name).strip()
     if not typed:
         return None
-    unit = field.unit or unit_from_label(field.untranslated.label)
-    text = normalize_numbers(typed, unit)
     if _asks_for_year(field):
-        return _read_year(field, text)
-    if not _NUMBER.fullmatch(text) and (typed_unit := mismatched_unit(typed, unit)):
-        placeholders = {"label": field.label, "unit": unit, "other": typed_unit}
-        raise Wrong(
-            _("%(label)s is measured in %(unit)s, not %(other)s. Write the number of %(unit)s.", **placeholders)
-        )
-    if not _NUMBER.fullmatch(text) or len(text) > MAX_DIGITS:
-        raise Wrong(_("%(label)s must be a number, like %(example)s.", label=field.label, example=_example(field)))
-    number = Decimal(text)
+        return _read_year(field, typed)
+    unit = _unit_of(field)
+    number = _read_amount(field, typed, unit) if is_money_unit(unit) else _read_quantity(field, typed, unit)
     places = -int(number.as_tuple().exponent)
     if field.decimal_digits is not None and places > field.decimal_digits:
         raise Wrong(
@@ -159,6 +155,44 @@ def _read_number(field_input: FieldInput) -> Decimal | None:
     return number
 
 
+def _unit_of(field: Field) -> str:
+    """Return the unit that a field declares, or else the one that its label implies."""
+    if field.unit:
+        return field.unit
+    label = field.untranslated.label
+    if money := _ENGLISH_BAHT.search(label):
+        return money[0]
+    unit = unit_from_label(label)
+    # A label such as "งบที่เบิกจ่าย (ร้อยละ)" mentions money, but asks for a percentage.
+    return PERCENT if PERCENT_WORD.search(label) and BAHT not in label else unit
+
+
+def _read_amount(field: Field, typed: str, unit: str) -> Decimal:
+    """Read money in the field's unit. A field that declares more than two places of baht holds a rate."""
+    number = parse_number(typed, unit)
+    if number is None:
+        raise Wrong(str(INVALID_AMOUNT))
+    is_rate = (field.decimal_digits or 0) > _SATANG_PLACES
+    if parse_baht(str(int(number)) if is_rate else typed, unit, signed=True) is None:
+        raise Wrong(str(INVALID_AMOUNT))
+    has_extra_places = -int(number.as_tuple().exponent) > _SATANG_PLACES
+    return Decimal(format_trimmed(number, grouped=False)) if has_extra_places else number
+
+
+def _read_quantity(field: Field, typed: str, unit: str) -> Decimal:
+    number = parse_number(typed, unit)
+    if number is None:
+        number = parse_number(normalize_numbers(typed, unit), unit)  # This converts weeks to days, for example.
+    if number is None and (typed_unit := mismatched_unit(typed, unit)):
+        placeholders = {"label": field.label, "unit": unit, "other": typed_unit}
+        raise Wrong(
+            _("%(label)s is measured in %(unit)s, not %(other)s. Write the number of %(unit)s.", **placeholders)
+        )
+    if number is None or len(format_plain(number)) > MAX_DIGITS:
+        raise Wrong(invalid_number_message(_example(field)))
+    return number
+
+
 def _example(field: Field) -> str:
     """Return an example number that satisfies the field's range and decimal places."""
     number = round(Decimal("1250.50"), 2 if field.decimal_digits is None else min(max(field.decimal_digits, 0), 2))
@@ -169,7 +203,7 @@ def _example(field: Field) -> str:
 
 def _read_year(field: Field, text: str) -> Decimal:
     """Parse a field that holds only a year. Its error messages show years without a thousands separator."""
-    year = _parse_buddhist_year(field, text)
+    year = to_buddhist_year(_read_common_year(text))
     if field.minimum is not None and year < field.minimum:
         raise Wrong(_("%(label)s must be %(limit)s or more.", label=field.label, limit=format_plain(field.minimum)))
     if field.maximum is not None and year > field.maximum:
@@ -177,12 +211,11 @@ def _read_year(field: Field, text: str) -> Decimal:
     return Decimal(year)
 
 
-def _parse_buddhist_year(field: Field, text: str) -> int:
-    """Read a year of either era, and return it in the Buddhist era."""
-    buddhist_year = from_either_era(int(text)) if _YEAR.fullmatch(text) else 0
-    if not MIN_BUDDHIST_YEAR <= buddhist_year <= MAX_BUDDHIST_YEAR:
-        raise Wrong(_("%(label)s needs a year of four digits, like 2569.", label=field.label))
-    return buddhist_year
+def _read_common_year(text: str) -> int:
+    year = parse_year(text)
+    if year is None:
+        raise Wrong(str(INVALID_YEAR))
+    return year
 
 
 def _asks_for_year(field: Field) -> bool:
@@ -248,17 +281,15 @@ def _read_date(field: Field, raw: RawInputs) -> dt.date | None:
     if missing:
         raise Wrong(_("%(label)s still needs: %(parts)s.", label=field.label, parts=", ".join(missing)))
     if not all(text.isdecimal() and len(text) <= _MAX_DATE_PART_DIGITS for text in (day, month, year)):
-        raise Wrong(_("%(label)s must be a date, like 22 11 2569.", label=field.label))
-    buddhist_year = _parse_buddhist_year(field, year)
+        raise Wrong(invalid_date_message(field.label))
     try:
-        return dt.date(to_common_year(buddhist_year), int(month), int(day))
+        return dt.date(_read_common_year(year), int(month), int(day))
     except ValueError as error:
         raise Wrong(_("%(label)s: this day does not exist in that month.", label=field.label)) from error
 
 
 MIN_BUDDHIST_YEAR = 2400
 MAX_BUDDHIST_YEAR = 2700
-_YEAR = re.compile(r"\d\d|[12]\d{3}")
 _MAX_DATE_PART_DIGITS = 9  # A longer number could overflow the date constructor.
 
 

@@ -22,13 +22,14 @@ from web.core.record_forms import Choice, Day, Form, Hidden, Text
 from web.core.task_forms.checks import read_confirmed_marks
 from web.core.text.formatting import display_year
 from web.data import labels
+from workflows.core.typed_values.numbers import parse_figure
 from workflows.data.errors import InvalidPeriod
 from workflows.data.manual_entry import areas_without_series, current_value, offered_series, parse_typed_period
 from workflows.data.models import Batch, Measure
 from workflows.data.observations import Observation, ObservationChange, ObservationOrigin
 from workflows.data.periods import is_fiscal, period_containing, period_kind_of, shift_period
 from workflows.data.states import Channel, Missing, Status
-from workflows.imports.readers.values.amounts import is_blank_cell, read_number
+from workflows.imports.readers.values.amounts import is_blank_cell
 
 
 class ValueForm(Form):
@@ -91,7 +92,7 @@ class ValueForm(Form):
     @override
     def check(self, _read: Reading, /) -> None:
         """Check that the figure and its status go together."""
-        if self.value_status in labels.STATUSES and read_number(self.number) is None:
+        if self.value_status in labels.STATUSES and parse_figure(self.number, self._measure.unit) is None:
             message = _("Enter a number such as 1,234.5, or choose a status that says why there is none.")
             self.add_error("number", message)
         elif self.value_status in labels.MISSING_REASONS and not is_blank_cell(self.number or None):
@@ -113,7 +114,9 @@ class ValueForm(Form):
         if self.value_status in labels.MISSING_REASONS:
             observation = observation._replace(missing=self.value_status, expected_on=self.expected_on)
         else:
-            observation = observation._replace(number=read_number(self.number), status=self.value_status)
+            observation = observation._replace(
+                number=parse_figure(self.number, self._measure.unit), status=self.value_status
+            )
         origin = ObservationOrigin(
             Channel.MANUAL, self.source, self.url, published_on=self.published_on, note=self.note
         )

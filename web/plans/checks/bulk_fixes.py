@@ -28,6 +28,7 @@ from web.core.record_forms import Form
 from web.core.text.finding_kinds import cause_title
 from web.core.text.formatting import number
 from web.core.text.plan_content import KINDS, LIKENESSES, field_title
+from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
 from web.core.text.years import year_label
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.display import FindingView
@@ -35,7 +36,7 @@ from web.plans.editions.object_descriptions import describe_object
 from web.plans.working_copy import load_workspace, plan_to_write
 from workflows.core.money import is_implausible
 from workflows.core.thai import shortened
-from workflows.imports.readers.values.amounts import read_money
+from workflows.core.typed_values.numbers import parse_baht
 from workflows.plans.content.checks.finding_responses import FindingGone
 from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap
 from workflows.plans.content.checks.fixes.command import FixRefused, apply_bulk_fix, rows_to_fix
@@ -43,9 +44,10 @@ from workflows.plans.content.checks.fixes.edits import FixAction, FixInputProble
 from workflows.plans.content.checks.fixes.table import CORRECTION, DISMISSAL, LIKENESS, FixRow
 
 PROBLEMS: Final[Mapping[FixInputProblem, LazyString]] = {
-    FixInputProblem.AMOUNT: _l("Enter 0 or at least 1,000 baht, such as 250,000 or 2.5 ล้าน."),
+    FixInputProblem.AMOUNT: INVALID_AMOUNT,
+    FixInputProblem.SMALL_AMOUNT: _l("Enter 0 or at least 1,000 baht, such as 250,000 or 2.5 ล้าน."),
     FixInputProblem.NUMBER: _l("Enter a number without its unit, such as 12.5."),
-    FixInputProblem.YEAR: _l("Enter a year, such as 2028."),
+    FixInputProblem.YEAR: INVALID_YEAR,
     FixInputProblem.CHOICE: _l("This option is no longer available. Choose another."),
     FixInputProblem.REASON: _l("Enter a reason in words, with at most 1,000 characters."),
     FixInputProblem.LENGTH: _l("Shorten the text to 10,000 characters."),
@@ -137,7 +139,7 @@ def _amount_questions(values: Mapping[str, Mapping[str, str]]) -> list[str]:
         amount_question(column_label(column), satang)
         for cells in values.values()
         for column, text in cells.items()
-        if _AMOUNT_COLUMN.fullmatch(column) and (satang := read_money(text)) and is_implausible(satang)
+        if _AMOUNT_COLUMN.fullmatch(column) and (satang := parse_baht(text)) and is_implausible(satang)
     }
     return sorted(questions)
 

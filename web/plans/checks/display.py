@@ -19,6 +19,7 @@ from flask_login import current_user
 from web.core.composition import Reading, current_or_new_reading, directory
 from web.core.text.finding_kinds import FindingGroup, by_cause
 from web.core.text.plan_content import KINDS, LIKENESSES, describe_gap
+from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.unreleased_data import NEEDS_RELEASE, plan_release_url
 from web.plans.editions.object_descriptions import name_of
@@ -49,6 +50,10 @@ _ADD_PART_ANCHORS: Final = {
 }
 """The anchor on an object's page at which the missing part is added."""
 
+_ADVICE_BY_FIELD = dict.fromkeys(("money", "total"), INVALID_AMOUNT) | dict.fromkeys(
+    ("first_year", "last_year", "baseline_year"), INVALID_YEAR
+)
+
 
 @dataclass(frozen=True, slots=True)
 class FindingView:
@@ -64,7 +69,9 @@ class FindingView:
     @property
     def description(self) -> str:
         """The description of the problem."""
-        return describe_gap(self.finding)
+        description = describe_gap(self.finding)
+        advice = _ADVICE_BY_FIELD.get(self.finding.field.partition(".")[0])
+        return f"{description} {advice}" if advice and self.finding.code is Gap.UNREADABLE else description
 
     @property
     def name(self) -> str:

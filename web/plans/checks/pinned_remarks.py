@@ -36,7 +36,8 @@ from web.plans.checks.display import build_finding_views
 from web.plans.editions.object_descriptions import describe_object, name_of
 from web.plans.panels.review_dossiers import deciding_body
 from workflows.core.thai import canonical, shortened
-from workflows.imports.readers.values.amounts import is_blank_cell, read_money
+from workflows.core.typed_values.numbers import parse_baht
+from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import DISTRICT, thai_area_name
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.checks.blocking_rules import check_content_file
@@ -215,7 +216,7 @@ def _page(task_id: str, *, rejected_uid: str = "", text: str = "", problem: str 
 
 def parse_budget_limits(filters: Mapping[str, str]) -> dict[str, int | None]:
     """Return the entered budget limits in satang, with None for text that is not an amount."""
-    return {name: read_money(filters[name]) for name in ("least", "most") if not is_blank_cell(filters[name])}
+    return {name: parse_baht(filters[name]) for name in ("least", "most") if not is_blank_cell(filters[name])}
 
 
 def districts_in(content: Content) -> list[tuple[str, str]]:

@@ -6,7 +6,6 @@ the forms' `layout`, the layout of `letters`, and the Typst `source`. An empty t
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from typing import Final
 
@@ -33,8 +32,9 @@ from web.plans.documents.previews import LETTERS, SAMPLES, plans_to_preview, pre
 from web.plans.documents.reports import RENDERING_LOCK
 from web.plans.documents.views import blueprint
 from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import from_either_era, to_buddhist_year
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.thai import canonical
+from workflows.core.typed_values.years import parse_year
 from workflows.organization.approvals.change_queries import get_change
 from workflows.organization.approvals.changes import command_of_change
 from workflows.organization.approvals.stored_forms import StoredForm, converts
@@ -260,9 +260,9 @@ def _problems(read: Reading, fields: Mapping[str, str], *, needs_note: bool) -> 
 
 
 def _typed_year(text: str) -> str:
-    """Return a four-digit year of either era in the Buddhist era, and any other text for the caller to refuse."""
-    digits = canonical(text)
-    return str(from_either_era(int(digits))) if re.fullmatch("2[0-9]{3}", digits) else digits
+    """Return a year of either era in the Buddhist era, and any other text for the caller to refuse."""
+    year = parse_year(text)
+    return canonical(text) if year is None else str(to_buddhist_year(year))
 
 
 def _years(first: object, last: object) -> str:

@@ -10,8 +10,8 @@ from collections.abc import Collection, Mapping
 from typing_extensions import override
 
 from web.core.forms.confirm_questions import amount_question
-from web.plans.projects.choices import read_amount
 from workflows.core.money import is_implausible
+from workflows.core.typed_values.numbers import parse_baht
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG
 from workflows.plans.content.imports.lines import MONEY, TOTAL
 from workflows.plans.content.objects.merging import Clash, MergeResult
@@ -53,7 +53,7 @@ def hold_implausible(
 
 def _total_satang(text: str | None) -> int:
     """Return the sum in satang of the amounts in a field, which has one amount on each line."""
-    return sum(read_amount(line) or 0 for line in (text or "").splitlines())
+    return sum(parse_baht(line) or 0 for line in (text or "").splitlines())
 
 
 def _reference_amount(text: str | None) -> int | None:

@@ -10,14 +10,14 @@ from collections.abc import Iterable, Mapping
 from typing import Final
 
 from web.core.text.plan_content import SCHEMES
-from web.plans.projects.choices import read_amount
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import format_baht
 from workflows.core.thai import canonical
+from workflows.core.typed_values.dates import read_date
+from workflows.core.typed_values.numbers import parse_baht
+from workflows.core.typed_values.years import parse_year
 from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import thai_area_name
-from workflows.imports.readers.values.dates import read_date
-from workflows.imports.readers.values.years import read_typed_year
 from workflows.organization.geography import provinces
 from workflows.plans.content.editing.form_fields import TICKED
 from workflows.plans.content.imports.lines import MONEY, TOTAL
@@ -102,12 +102,10 @@ def normalise_field_text(name: str, entries: Iterable[str]) -> str:
         return "\n".join(texts).strip()
     texts = [" ".join(text.split()) for text in texts]
     if field == TOTAL or field.startswith(MONEY):
-        amounts = ["" if is_blank_cell(text) else format_baht(read_amount(text)) or text for text in texts]
+        amounts = ["" if is_blank_cell(text) else format_baht(parse_baht(text)) or text for text in texts]
         return "\n".join(amount or "0" for amount in amounts) if any(amounts) else ""
     if field in PERIOD:
-        return _join_unique_lines(
-            str(to_buddhist_year(year)) if (year := read_typed_year(text)) else text for text in texts
-        )
+        return _join_unique_lines(str(to_buddhist_year(year)) if (year := parse_year(text)) else text for text in texts)
     if field in CODES:
         return _join_unique_lines(
             format_code_entry(parse_code_entry(CODES[field], text)) if is_valid_code_entry(text) else text

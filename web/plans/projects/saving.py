@@ -31,7 +31,6 @@ from web.core.text.formatting import clock_time
 from web.core.text.years import year_label
 from web.plans.projects.amount_questions import hold_implausible
 from web.plans.projects.blueprint import blueprint
-from web.plans.projects.choices import read_amount
 from web.plans.projects.fields import (
     CODES,
     FUNDING_FIELDS,
@@ -55,7 +54,8 @@ from web.plans.projects.list_fields import fields_to_inputs, inputs_to_fields, s
 from web.plans.projects.project_views import conflicts_context, project_of, render_project_page
 from web.plans.projects.working_copy import load_single_project_workspace
 from web.plans.writing.views import removed_object_response, visible_plan_key
-from workflows.imports.readers.values.years import read_typed_year
+from workflows.core.typed_values.numbers import parse_baht
+from workflows.core.typed_values.years import parse_year
 from workflows.plans.content.editing.merging_save import SaveOutcome, SubmittedForm, override_conflicts
 from workflows.plans.content.imports.lines import MONEY, TOTAL
 from workflows.plans.content.imports.project_money import SOURCE
@@ -267,7 +267,7 @@ def _apply_project_fields(body: Project, fields: Mapping[str, str]) -> Project:
     }
     updates["provinces"] = tuple(code for code in sorted({*body.provinces, *ticks}) if ticks.get(code, code))
     for name in sorted(fields.keys() & {*PERIOD, TOTAL}):
-        value = read_amount(fields[name]) if name == TOTAL else read_typed_year(fields[name])
+        value = parse_baht(fields[name]) if name == TOTAL else parse_year(fields[name])
         updates["stated_total" if name == TOTAL else name] = value
         body = body.with_typed_text(name, fields[name] if value is None else "")
     for kind in (kind for kind in LINK_KINDS if kind in fields):
@@ -300,7 +300,7 @@ def _apply_money_fields(body: Activity, fields: Mapping[str, str]) -> Activity:
     }
     for name in (name for name in fields if name.startswith(MONEY)):
         year = int(name.partition(".")[2])
-        amounts = [read_amount(text) for text in fields[name].splitlines()]
+        amounts = [parse_baht(text) for text in fields[name].splitlines()]
         body = body.with_typed_text(name, fields[name] if None in amounts else "")
         existing = [amount for amount in requested if amount.year == year]
         if None in amounts and len(existing) > 1:

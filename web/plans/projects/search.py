@@ -24,7 +24,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import area_name
 from web.plans.projects.blueprint import sealed
-from web.plans.projects.choices import districts_of, read_amount
+from web.plans.projects.choices import districts_of
 from web.plans.projects.maps import (
     MapDrawing,
     MapMarker,
@@ -34,6 +34,7 @@ from web.plans.projects.maps import (
 )
 from web.plans.working_copy import plan_url_arguments
 from workflows.core.charts.geometry import grid_position
+from workflows.core.typed_values.numbers import parse_baht
 from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
 from workflows.organization.geography import provinces, provinces_overlapping
@@ -112,7 +113,7 @@ def _search_from_request(read: Reading) -> ProjectSearchResults:
         {code for source in sources.values() for code in provinces_overlapping(source.document.unit)}
     )
     area = query["area"] if _AREA_CODE_PATTERN.fullmatch(query.get("area", "")) else ""
-    money = {name: read_amount(query[name]) for name in ("least", "most") if not is_blank_cell(query.get(name))}
+    money = {name: parse_baht(query[name]) for name in ("least", "most") if not is_blank_cell(query.get(name))}
     # `seat` is the user's own office, if they work at an agency.
     office = visibility.seat if query.get("whose") != "all" else ""
     criteria = ProjectFilter(

@@ -29,10 +29,10 @@ from web.core.text.imports.spreadsheets import describe_import_finding
 from web.imports import flow, pages
 from web.imports.importer import TABLE_ENDINGS, ImportPage, TableImporter, current_user_office
 from workflows.core.thai import tidy
+from workflows.core.typed_values.years import parse_year
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.values.years import read_typed_year
 from workflows.imports.reading import read_table
 from workflows.imports.store import ParsedFile, outcome_of
 from workflows.organization.geography import NATION, regions
@@ -182,7 +182,7 @@ def _heading_from_form(form: Mapping[str, str]) -> TreeHeading:
     area = form.get("area", NATION)
     title = tidy(form.get("title", ""))
     source = tidy(form.get("source", ""))
-    year = read_typed_year(form.get("year", ""))
+    year = parse_year(form.get("year", ""))
     errors = []
     if not TREE_CODE.fullmatch(code):
         errors.append(_("Give the other list a short code in English letters, such as sdg."))

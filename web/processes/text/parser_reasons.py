@@ -39,7 +39,7 @@ REASONS: Final = (
     "at most {limit} steps of a path",
     # XML: the engine's messages, and those of libxml2 for typing errors and truncated files
     "bytes that are not {encoding}",
-    "its XML declaration is none",
+    "its XML declaration is invalid",
     "Document is empty",
     "Start tag expected, '<' not found",
     "Premature end of data in tag {tag} line {line}",

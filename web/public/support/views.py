@@ -24,6 +24,7 @@ from web.core.http.extensions import csrf
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
+from web.core.text.value_messages import INVALID_AMOUNT
 from web.organization.accounts.credentials.lockout import network_of
 from web.public.blueprint import blueprint, cacheable_response, private_response
 from web.public.form_tokens import TicketCheck, TicketIssuer
@@ -31,15 +32,14 @@ from web.public.forms import Form
 from web.public.support.queries import public_partner_support
 from workflows.budget.monitoring.releases.queries import published_project_name
 from workflows.core.calendar import day_of
-from workflows.core.money import MAX_SATANG
 from workflows.core.thai import tidy
-from workflows.imports.readers.values.amounts import parse_typed_money
+from workflows.core.typed_values.numbers import parse_baht
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.organization.models import Unit
 from workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
 from workflows.participation.opinions.public_queries import public_unit
 from workflows.participation.partnerships.choices import approved_project
-from workflows.participation.partnerships.errors import InvalidAmount, TooManyOffers
+from workflows.participation.partnerships.errors import TooManyOffers
 from workflows.participation.partnerships.models import Offer
 from workflows.participation.partnerships.offers import receive
 
@@ -124,9 +124,9 @@ def _read_offer_fields(form: Form) -> dict[str, str | int]:
         form.errors["contact"] = _("Enter a telephone number or an email address, in at most 200 characters.")
     if not (text := form.text()):
         form.errors["text"] = _("Describe what you can offer.")
-    amount = parse_typed_money(amount_text or "0") if len(amount_text) <= _MAX_LINE_LENGTH else None
-    if amount is None or not 0 <= amount <= MAX_SATANG:
-        form.errors["amount"] = user_message(InvalidAmount)
+    amount = parse_baht(amount_text or "0")
+    if amount is None:
+        form.errors["amount"] = str(INVALID_AMOUNT)
     return {"organisation": organisation, "contact": contact, "text": text, "amount": amount or 0}
 
 

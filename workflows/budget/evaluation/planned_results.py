@@ -25,7 +25,7 @@ from workflows.budget.monitoring.indicators import (
     plans_in_force,
 )
 from workflows.core.fiscal_years import to_buddhist_year, to_common_year
-from workflows.core.thai import canonical
+from workflows.core.thai import canonical, comparison_key
 from workflows.plans.content.linking.issues import with_derived_issues
 from workflows.plans.content.objects.issue_numbers import item_label, without_number
 from workflows.plans.content.objects.kinds import Indicator, Issue, Project
@@ -52,8 +52,8 @@ class PlanOutline:
 
     def issue(self, uid: str, name: str) -> IssueResult:
         """Return an issue, adding it if it is new."""
-        normalized_name = _normalize_name(name)
-        title = _normalize_name(without_number(name))
+        normalized_name = "".join(canonical(name).split())  # The key that is derived from this is stored.
+        title = comparison_key(without_number(name))
         if (issue := self.issues.get(uid) or self._issue_names.get(title)) is None:
             key = uid
             if not key:
@@ -116,14 +116,14 @@ def read_plans(
         for issue in content.every(Issue):
             outline.issue(issue.uid, item_label(content, issue))
         for row in indicators.get(plan.id, ()):
-            if seen.isdisjoint((row.uid, _normalize_name(row.body.display_name))):
+            if seen.isdisjoint((row.uid, comparison_key(row.body.display_name))):
                 # Years that are still to come must not make a recent value look outdated.
                 status = replace(row, year=min(row.year, to_common_year(current_year)))
                 outline.issue(row.issue_uid, row.issue_name).indicators.append(
                     _indicator_result(status, scope, removed=removed)
                 )
         seen.update(
-            key for row in indicators.get(plan.id, ()) for key in (row.uid, _normalize_name(row.body.display_name))
+            key for row in indicators.get(plan.id, ()) for key in (row.uid, comparison_key(row.body.display_name))
         )
         for item in outline.missing_projects(content):
             first_issue = next(iter(issues_of(content, item)), "")
@@ -186,7 +186,3 @@ def _indicator_result(status: IndicatorStatus, scope: EvaluationScope, *, remove
     missing = IndicatorState.NOT_YEARLY if status.shorter_series_id else IndicatorState.NO_ACTUAL
     state = status.state if any(measured.actual is not None for measured in values) else missing
     return IndicatorResult(status.uid, status.body.display_name, status.body.unit, state, values, removed)
-
-
-def _normalize_name(name: str) -> str:
-    return "".join(canonical(name).split())

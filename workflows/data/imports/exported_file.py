@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import Final
 
 from workflows.core.spreadsheets import unescape
+from workflows.core.typed_values.dates import read_date
 from workflows.data.errors import InvalidPeriod
 from workflows.data.imports.reader.locations import locate_code
 from workflows.data.imports.reader.missing_values import missing_reason
@@ -25,7 +26,6 @@ from workflows.imports.readers.hidden_data import unread_content_findings
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.sheets import OpenedFile, SheetRow, format_cell_value
 from workflows.imports.readers.values.amounts import read_number
-from workflows.imports.readers.values.dates import read_date
 
 _HEADINGS: Final = frozenset({"measure", "area", "period", "value"})
 _EXPORT_HEADINGS: Final = ("dimensions", "version", "frequency", "is_total")  # One of them identifies an export.

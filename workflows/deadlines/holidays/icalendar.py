@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Any, Final
 from workflows.core.calendar.local_time import day_of
 from workflows.core.calendar.shipped_holidays import LAST_YEAR
 from workflows.core.thai import tidy
+from workflows.core.typed_values.dates import common_era, read_date
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
-from workflows.imports.readers.values.dates import common_era, read_date
 
 if TYPE_CHECKING:
     from icalendar import Event

@@ -19,6 +19,7 @@ from typing import Final
 
 from workflows.core.calendar.shipped_holidays import NATION, is_non_government_holiday
 from workflows.core.thai import canonical, tidy
+from workflows.core.typed_values.dates import month_number
 from workflows.deadlines.holidays.icalendar import read_occurrences, unfold_lines
 from workflows.deadlines.holidays.reader.context import HolidayTableContext
 from workflows.deadlines.holidays.reader.headings import FIELDS, field_of, find_holiday_tables, headed_tables
@@ -38,7 +39,6 @@ from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
 from workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
-from workflows.imports.readers.values.dates import month_number
 from workflows.imports.readers.values.holiday_dates import read_days
 
 __all__ = ["HolidayLine", "HolidayList", "HolidayProblem", "decode", "open_holidays", "read_holidays", "read_lines"]

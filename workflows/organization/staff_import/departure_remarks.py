@@ -6,7 +6,7 @@ import datetime as dt
 import re
 from typing import Final
 
-from workflows.imports.readers.values.dates import read_date
+from workflows.core.typed_values.dates import read_date
 from workflows.organization.staff_import.reader import StaffLine
 
 _HEADING: Final = re.compile("หมายเหตุ|remark|note", re.IGNORECASE)

@@ -13,7 +13,7 @@ from typing import NamedTuple
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import BANGKOK
-from workflows.core.thai import canonical
+from workflows.core.thai import canonical, comparison_key
 from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.participation.committees.models import Committee, Seat
 from workflows.participation.stakeholders.office_holders import Post, posts_at
@@ -58,4 +58,4 @@ def _posts_of(seats: Sequence[Seat], posts: Sequence[Post]) -> list[Post | None]
 
 
 def _normalise_title(title: str) -> str:
-    return "".join(expand_abbreviations(canonical(title)).split())
+    return comparison_key(expand_abbreviations(canonical(title)))

@@ -15,19 +15,18 @@ from enum import StrEnum
 from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
+from workflows.core.typed_values.numbers import parse_figure
 from workflows.data.models import number_text
 from workflows.data.observations import Observation
 from workflows.data.periods import is_fiscal
 from workflows.data.states import Missing, Status
-from workflows.imports.readers.values.amounts import contains_multiplier, is_blank_cell, read_number, split_multiplier
+from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.dates import read_date_cell
 from workflows.plans.data_requests.grid import GridRow
 
 MAX_LENGTH: Final = 100
 _MAX_WAIT: Final = dt.timedelta(days=5 * 366)
 _STORABLE: Final = re.compile(r"-?\d{1,20}(?:\.\d{1,30})?")
-_WITH_UNIT: Final = re.compile(r"([-\d.,]+) ?(\D+)")
-_OTHER_SCALE: Final = re.compile(r"000|illion|thousand|^ลบ\.$|%")
 _UNCHANGED: Final = re.compile(r"unchanged|same|no change|คงเดิม|เท่าเดิม|เหมือนเดิม|ไม่เปลี่ยน(?:แปลง)?")
 _NOT_COLLECTED: Final = re.compile(r"not[ _]collected|ไม่(?:ได้|มีการ)?(?:(?:จัด)?เก็บ|สำรวจ)(?:ข้อมูล)?")
 _DATE_ALONE: Final = re.compile(r"\d+([/-])\d+\1\d+|\d\d? ?\D{3,}\d{2,4}")
@@ -112,29 +111,13 @@ def read_answer(typed: str, *, last: Decimal | None, today: dt.date, unit: str =
     if len(typed) > MAX_LENGTH:
         return AnswerProblem.UNREADABLE
     text = canonical(typed).lower().strip("\"'“”")
-    if (number := _parse_number(text, unit)) is not None:
+    if (number := parse_figure(text, unit)) is not None:
         return CellAnswer(number) if _STORABLE.fullmatch(number_text(number)) else AnswerProblem.UNREADABLE
     if _UNCHANGED.fullmatch(text):
         return AnswerProblem.NO_LAST_VALUE if last is None else CellAnswer(last, notes=(AnswerNote(NoteKind.REPEATED),))
     if _NOT_COLLECTED.fullmatch(text):
         return CellAnswer(missing=Missing.NOT_COLLECTED)
     return CellAnswer() if is_blank_cell(text) or text == "no data" else _parse_expected_date(text, today)
-
-
-def _parse_number(text: str, unit: str) -> Decimal | None:
-    """Read a number in the measure's unit: "13.2 million" is 13,200,000 in persons, but 13.2 in millions."""
-    if (number := read_number(text.removesuffix(unit).removeprefix(unit).strip())) is not None:
-        return number
-    match = _WITH_UNIT.fullmatch(text)
-    if not match:
-        return None
-    number = read_number(match[1])
-    if number is None:
-        return None
-    times, typed_unit = split_multiplier(match[2])
-    scale, base = split_multiplier(unit)
-    is_unclear = contains_multiplier(base) or _OTHER_SCALE.search(base)
-    return None if is_unclear or times == 1 or typed_unit not in {"", base} else number * times / scale
 
 
 def _parse_expected_date(text: str, today: dt.date) -> CellAnswer | AnswerProblem:

@@ -62,7 +62,7 @@ def test_a_date_is_day_month_and_a_year_of_either_era(year: str) -> None:
         ("29", "2", "2027", "does not exist"),
         ("31", "2", "2569", "does not exist"),
         ("22", "", "2569", "still needs: month"),
-        ("22", "11", "569", "four digits"),
+        ("22", "11", "569", "Enter a year"),
         ("x", "11", "2569", "must be a date"),
         ("1", "9" * 30, "2569", "must be a date"),
         ("1", "11", "9" * 5000, "must be a date"),

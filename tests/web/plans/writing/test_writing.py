@@ -104,7 +104,7 @@ def test_numbers_are_read_names_are_matched_and_the_rest_is_kept_as_typed(drafti
     assert [link.uid for link in body.links] == [issue]
     for unit, text, read in (
         ("คน", "๑.๕ แสนคน", "150,000"),
-        ("ล้านคน", "1.5 ล้าน", "1.5 ล้าน"),
+        ("ล้านคน", "1.5 ล้าน", "1.5"),
         ("คน", "2 แสนบาท", "2 แสนบาท"),
     ):
         save_object_form(planner, uid, {"unit": unit, "targets.2031": text})

@@ -187,7 +187,12 @@ def test_days_are_read_with_the_unit_that_was_chosen(admin: Browser, office: Off
         ("cycle", "2 สัปดาห์", "เลือกนับเป็นวันทำการ แต่พิมพ์ว่า “สัปดาห์”"),
     ]:
         status, page = send(kind, days)
-        assert (status, words in page, f'value="{days}"' in page, "ต้องเป็นตัวเลข" in page) == (422, True, True, False)
+        assert (status, words in page, f'value="{days}"' in page, "โปรดกรอกเป็นตัวเลข" in page) == (
+            422,
+            True,
+            True,
+            False,
+        )
     assert 'value="auditor"' not in _page(admin, draft)
 
 

@@ -11,7 +11,6 @@ from collections.abc import Callable, Sequence
 from typing import Final
 
 from flask import abort
-from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from typing_extensions import override
@@ -23,13 +22,14 @@ from web.core.composition import Reading, reading
 from web.core.forms.page_forms import UNTIL_TODAY
 from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Money, Text, Upload
 from web.core.text.translated_names import translated
+from web.core.text.value_messages import INVALID_YEAR
 from web.organization.approvals.forms import earlier_command, send_for_confirmation
 from workflows.budget.action_plans.ministries.answers import RecordAnswer, answer_history
 from workflows.budget.action_plans.ministries.models import MinistryAnswer
 from workflows.budget.action_plans.ministries.objections import RecordObjection
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.imports.readers.values.years import read_year
+from workflows.core.typed_values.years import parse_year
 from workflows.organization.approvals.commands import Command
 from workflows.organization.models import Unit
 from workflows.plans.content.annual.ranked_list import RankedProject
@@ -80,12 +80,12 @@ class AnswerForm(EditForm[Sequence[MinistryAnswer]]):
 
     @override
     def check(self, _read: Reading, /) -> None:
-        if self.year and read_year(self.year) is None:
-            self.add_error("year", _("Enter a fiscal year, such as 2028."))
+        if self.year and parse_year(self.year) is None:
+            self.add_error("year", str(INVALID_YEAR))
 
     def command(self) -> RecordAnswer:
         """Return the command of a valid form."""
-        year = read_year(self.year)
+        year = parse_year(self.year)
         return RecordAnswer(
             document_id=self._document_id,
             project=self._project,

@@ -14,7 +14,8 @@ from engine import UnitOfWork
 from web.core.record_forms import Checkbox, EditForm, Money
 from web.core.task_forms import Field
 from web.core.task_forms.values import Wrong
-from web.plans.projects.choices import read_amount
+from web.core.text.value_messages import INVALID_AMOUNT
+from workflows.core.typed_values.numbers import parse_baht
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.working_copy import get_writable_plan
@@ -23,8 +24,10 @@ from workflows.plans.models import Document
 
 def read_envelope(text: str) -> int:
     """Return the satang of a typed envelope, or raise `Wrong`."""
-    satang = read_amount(text)
-    if not satang:
+    satang = parse_baht(text, signed=True)
+    if satang is None:
+        raise Wrong(str(INVALID_AMOUNT))
+    if satang <= 0:
         raise Wrong(_("Enter an amount in baht above zero, such as 250,000,000."))
     return satang
 

@@ -35,7 +35,7 @@ from workflows.budget.action_plans.ranking import commands
 from workflows.core.errors import DomainError
 from workflows.core.money import format_baht
 from workflows.core.thai import shortened, tidy, to_arabic_digits
-from workflows.imports.readers.values.amounts import parse_typed_money
+from workflows.core.typed_values.numbers import parse_baht
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.annual.requests import request_of
@@ -164,7 +164,7 @@ def change(document_id: int) -> str | Response:
             return show(document_id)
         raise commands.RankingAmountInvalid(field=next(cell.field.key for cell in form.bound.walk() if cell.error))
     amounts = {
-        name.removeprefix("amount-"): parse_typed_money(text)
+        name.removeprefix("amount-"): parse_baht(text)
         for name, text in request.form.items()
         if name.startswith("amount-")
     }

@@ -32,6 +32,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
+from web.core.text.value_messages import INVALID_AMOUNT
 from web.imports import flow, pages
 from workflows.budget.action_plans.screening.commands import SCREENERS, record_results, recording_position
 from workflows.budget.action_plans.screening.errors import InvalidResults, ScreeningProblem, SourceMissing
@@ -63,7 +64,7 @@ from workflows.core.form_values import mapping, text
 from workflows.core.money import format_baht, to_baht
 from workflows.core.personal_data.masking import PLAN_TEXT
 from workflows.core.spreadsheets import as_workbook
-from workflows.imports.readers.values.amounts import parse_typed_money, read_number
+from workflows.core.typed_values.numbers import parse_baht, parse_number
 from workflows.imports.undo import UNDO_REASON
 from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.content.annual.requests import basis_of
@@ -132,7 +133,7 @@ class GridForm:
         """Return the range of ranks that the user entered, which is empty if it is missing or invalid."""
         if not self._text("last"):
             return range(0)
-        first, last = (read_number(self._text(name)) or 0 for name in ("first", "last"))
+        first, last = (parse_number(self._text(name)) or 0 for name in ("first", "last"))
         if 1 <= first <= last <= max_rank and not (first % 1 or last % 1) and self._text("range") in OUTCOMES:
             return range(int(first), int(last) + 1)
         self.errors["last"] = _("Enter ranks from 1 to %(most)s, the smaller number first.", most=max_rank)
@@ -155,9 +156,11 @@ class GridForm:
             reason = shared_reason or (entered.reason if outcome else "")
         result = result_for_full_request(activity, outcome, reason)
         if entered.amount and (entered.amount != before.amount or outcome not in ("", UNSUPPORTED)):
-            satang = parse_typed_money(entered.amount)
-            # An unreadable amount becomes -1, which the validation below rejects.
-            result = ScreeningResult(outcome, -1 if satang is None else satang, reason)
+            satang = parse_baht(entered.amount, signed=True)
+            if satang is None:
+                self.errors[f"amount-{activity.uid}"] = str(INVALID_AMOUNT)
+                return
+            result = ScreeningResult(outcome, satang, reason)
         self.results[activity.uid] = result
         if problem := find_result_problem(activity, result):
             self.add_problem_errors({activity.uid: problem})

@@ -8,6 +8,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.budget.labels import MILESTONES as MILESTONES  # noqa: PLC0414
+from web.core.text.value_messages import INVALID_AMOUNT
 from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
 from workflows.budget.monitoring.reports.money_input import known_spending, spending_limit
 from workflows.budget.monitoring.reports.queries import FundedActivity, ProjectProgress
@@ -33,7 +34,7 @@ PROBLEMS: Final = {
     "past_end": _l("This date has passed. Enter a new one, or report the work as finished."),
     "no_percent": _l("Enter a percentage from 0 to 100."),
     "percent_conflict": _l("This percentage does not fit the milestone. Correct one of them."),
-    "no_amount": _l("Enter an amount in baht, such as 1,250,000."),
+    "no_amount": INVALID_AMOUNT,
     "no_contract": _l("Enter the value of the signed contract."),
     "lapsed": _l(
         "The year end has recorded this money as lapsed. Was it contracted or paid in time? "

@@ -18,8 +18,8 @@ from engine import Task
 from web.budget.monitoring.reports import labels
 from web.core.composition import Reading
 from web.core.record_forms.versions import digest
-from web.core.task_forms.numbers import BAHT, normalize_numbers, with_commas
-from web.core.task_forms.values import RawInputs
+from web.core.task_forms.numbers import with_commas
+from web.core.task_forms.values import MAX_TEXTFIELD, RawInputs
 from web.core.task_forms.widgets import WidgetState
 from web.core.text.years import format_years_in, reader_year, uses_common_era
 from workflows.budget.monitoring.reports import form_input
@@ -33,7 +33,9 @@ from workflows.core.calendar.local_time import day_of
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.form_values import mapping, text
 from workflows.core.money import format_baht
+from workflows.core.numbers import format_plain
 from workflows.core.short_names import short_names
+from workflows.core.typed_values.numbers import BAHT, parse_number, parse_percent
 
 
 @dataclass(slots=True)
@@ -215,7 +217,8 @@ class ReportWidget:
             answers["expected_end"] = _in_buddhist_era(answers["expected_end"])
         for field_name in money_inputs(row.activities) if changed else ():
             if (name := self.name(row.project.id, field_name)) in state.inputs:
-                answers[field_name] = normalize_numbers(state.text(name)[:100], BAHT)
+                baht = parse_number(state.text(name), BAHT)
+                answers[field_name] = state.text(name)[:MAX_TEXTFIELD] if baht is None else format_plain(baht)
         return answers
 
 
@@ -233,8 +236,8 @@ def _input_fingerprint(field_name: str, value: str) -> str:
 
 def _answer_texts(row: ProjectProgress, answers: Mapping[str, str]) -> Iterator[str]:
     yield str(labels.MILESTONES.get(answers.get("milestone", ""), ""))
-    if "percent" in answers:
-        yield f"{answers['percent'].rstrip('% ')}%"
+    if (percent := parse_percent(answers.get("percent", ""))) is not None:
+        yield f"{format_plain(percent)}%"
     yield format_years_in(answers.get("expected_end", ""))
     for field_name, (_activity, name) in money_inputs(row.activities).items():
         if answers.get(field_name):

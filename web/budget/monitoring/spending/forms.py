@@ -18,17 +18,17 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.budget.monitoring.spending import page
-from web.core.error_pages.user_messages import user_message
 from web.core.record_forms import EditForm, FormField, Text
 from web.core.record_forms.versions import VERSION_PREFIX
 from web.core.task_forms import Field
 from web.core.task_forms.values import Wrong
 from web.core.text.formatting import long_date
+from web.core.text.value_messages import invalid_number_message
 from workflows.budget.ledger.command_support import MAX_TEXT
-from workflows.budget.monitoring.national.commands import InvalidTarget, lock_scope
+from workflows.budget.monitoring.national.commands import lock_scope
 from workflows.budget.monitoring.national.targets import MONTHS, SpendingTargets, TargetSlot, load_spending_targets
 from workflows.core.fiscal_years import fiscal_month_end
-from workflows.imports.readers.values.amounts import read_number
+from workflows.core.typed_values.numbers import parse_percent
 
 SLOTS: Final = [
     TargetSlot(month, expense, measure) for month, measure, expense in product(MONTHS, page.MEASURES, page.EXPENSES)
@@ -87,7 +87,7 @@ def _may_be_edited(name: str) -> bool:
 
 
 def _read_percent(text: str) -> Decimal:
-    percent = read_number(text.strip(" %"))
+    percent = parse_percent(text)
     if percent is None:
-        raise Wrong(user_message(InvalidTarget))
+        raise Wrong(invalid_number_message())
     return percent

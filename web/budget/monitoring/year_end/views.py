@@ -27,6 +27,7 @@ from web.core.record_forms import Form
 from web.core.task_forms import FormError
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
+from web.core.text.value_messages import INVALID_AMOUNT
 from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
 from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.command_support import checked_text
@@ -40,8 +41,9 @@ from workflows.budget.monitoring.year_end.settlement import Settlement, Settleme
 from workflows.budget.project_changes.compensation import compensation_options
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
-from workflows.core.money import MAX_SATANG, format_baht
-from workflows.imports.readers.values.amounts import is_blank_cell, parse_typed_money
+from workflows.core.money import format_baht
+from workflows.core.typed_values.numbers import parse_baht
+from workflows.imports.readers.values.amounts import is_blank_cell
 
 blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
 set_access_heading(blueprint, "budget")
@@ -103,9 +105,9 @@ class YearEndForm:
 
     def _amount(self, name: str) -> int | None:
         amount_text = self.values[name].strip()
-        amount = 0 if is_blank_cell(amount_text) else parse_typed_money(amount_text)
-        if amount is None or not 0 <= amount <= MAX_SATANG:
-            self.problems[name] = _("Enter an amount in baht, such as 1,250,000.50.")
+        amount = 0 if is_blank_cell(amount_text) else parse_baht(amount_text)
+        if amount is None:
+            self.problems[name] = str(INVALID_AMOUNT)
             return None
         return amount
 

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from web.core.task_forms.schema import Field
-from workflows.core.thai import canonical
+from workflows.core.thai import canonical, comparison_key
 
 _NUMBERING_HEADINGS: Final = frozenset({"ที่", "ลำดับ", "ลำดับที่", "เลขที่", "ข้อ", "ข้อที่", "#", "no"})
 _NAME_HEADINGS: Final = (
@@ -104,5 +104,5 @@ def _is_numbering_heading(cell: str) -> bool:
 
 def _split_heading(heading: str) -> list[str]:
     # Two Thai words for "opinion" are treated as one.
-    normalized = "".join(canonical(heading).lower().split()).replace("ความคิดเห็น", "ความเห็น")
+    normalized = comparison_key(heading).replace("ความคิดเห็น", "ความเห็น")
     return [part for part in _SEPARATORS.split(normalized) if part]

@@ -6,8 +6,6 @@ an office that edits only its assigned part of the plan.
 
 from __future__ import annotations
 
-import re
-from decimal import Decimal
 from typing import Final
 
 from flask import request
@@ -18,7 +16,7 @@ from web.core.text.bulk_changes import CHANGES
 from web.core.text.years import year_label
 from web.plans.projects.grid.cells import FieldError
 from web.plans.projects.grid.listing import NONE
-from workflows.core.thai import canonical
+from workflows.core.typed_values.numbers import parse_percent
 from workflows.plans.content.editing.name_resolution import match_candidates
 from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Issue, ProjectSet
@@ -27,7 +25,8 @@ from workflows.plans.content.objects.unmatched_names import OFFICE_FIELD
 from workflows.plans.content.objects.values import Party
 from workflows.plans.content.projects.bulk_changes import Change, MoveToIssue, MoveToSet, Reassign, ScaleAmounts, Shift
 
-_PERCENT: Final = re.compile(r"(?:ร้อยละ)? ?(\d{1,3}(?:\.\d{1,4})?) ?%?")
+_MAX_RAISE_PERCENT: Final = 999
+_PERCENT_PLACES: Final = 4
 _MAX_CUT_PERCENT: Final = 100
 
 
@@ -77,8 +76,9 @@ class BulkForm:
         return self._scale(is_cut=kind == "cut")
 
     def _scale(self, *, is_cut: bool) -> ScaleAmounts | FieldError:
-        match = _PERCENT.fullmatch(canonical(self.values["percent"]))
-        if not match or not (percent := Decimal(match[1])) or (is_cut and percent > _MAX_CUT_PERCENT):
+        percent = parse_percent(self.values["percent"])
+        limit = _MAX_CUT_PERCENT if is_cut else _MAX_RAISE_PERCENT
+        if percent is None or not 0 < percent <= limit or percent != round(percent, _PERCENT_PLACES):
             message = _(
                 "Enter a percentage above 0, such as 10 or 2.5. The limit is 100 for a cut and 999 for a raise."
             )

@@ -13,6 +13,7 @@ from flask import request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.core.text.value_messages import INVALID_AMOUNT
 from workflows.core.money import format_baht
 from workflows.plans.content.objects.kinds import Activity, Body
 from workflows.plans.content.objects.tree import Content, Item
@@ -20,7 +21,7 @@ from workflows.plans.content.objects.values import YEARS
 from workflows.plans.content.projects.cell_edits import OFFICE, CellEdit, CellProblem, grid_cells
 
 _MESSAGES: Final = {
-    CellProblem.NOT_AN_AMOUNT: _l("Enter an amount in baht, such as 1,250,000."),
+    CellProblem.NOT_AN_AMOUNT: INVALID_AMOUNT,
     CellProblem.NOT_AN_OFFICE: _l("Enter the name of an office, not an amount."),
     CellProblem.WHICH_ACTIVITY: _l("Enter this amount in one of the activities below."),
     CellProblem.SUM_DIFFERS: _l("The activities below add up to a different amount."),

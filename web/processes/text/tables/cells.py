@@ -18,13 +18,14 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import GridColumn
-from web.core.task_forms.numbers import BAHT, normalize_numbers, unit_from_label, with_commas
+from web.core.task_forms.numbers import normalize_numbers, unit_from_label, with_commas
 from web.core.task_forms.values import plain_digits
 from web.core.text.translated_names import translated
 from web.core.text.years import reader_year
 from web.processes.text.expressions.known_values import KnownValuesByName
 from web.processes.text.tables.ranges import parse_bounds
 from workflows.core.fiscal_years import from_either_era, to_common_year
+from workflows.core.typed_values.numbers import BAHT
 
 ChoiceLabels = Mapping[str, str]
 """The labels of the values that can be chosen, by value."""

@@ -20,7 +20,8 @@ from workflows.budget.monitoring.reports.recording import NewReport
 from workflows.budget.monitoring.reports.states import Milestone, ReportSource
 from workflows.budget.monitoring.reports.status import COMPLETE, HALFWAY, ReportedStatus
 from workflows.core.form_values import mapping, text
-from workflows.imports.readers.values.holiday_dates import read_date
+from workflows.core.typed_values.dates import read_date
+from workflows.core.typed_values.numbers import parse_percent
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rule_facts import Works
 
@@ -31,7 +32,6 @@ INPUTS: Final = ("answer", "milestone", "percent", "expected_end", *TEXTS)
 MAX_LENGTH: Final = 1000
 _MAX_YEARS: Final = 5
 _MILESTONE_ORDER: Final[list[str]] = list(Milestone)
-_PERCENT: Final = re.compile(r"(\d{1,3})(?:\.\d+)? ?%?")
 # The Thai words in a project's name that suggest its kind of work.
 _KEYWORDS: Final = {
     Works.CONSTRUCTION: re.compile("ก่อสร้าง|ถนน|ขุด|สะพาน|ฝาย|อาคาร|เขื่อน"),
@@ -102,17 +102,17 @@ def read_report_form(
 def _read_update(reply: ReportFormReply, row: ProjectProgress, values: Mapping[str, str], today: dt.date) -> None:
     """Validate the changed values of one project, and add its report, problems and questions to `reply`."""
     money = read_money(row.activities, values)
-    typed_percent = _PERCENT.fullmatch(values["percent"])
+    percent = parse_percent(values["percent"])
     report = replace(_build_report(row.project.id, values, today), spending=money.spending)
-    if typed_percent:
-        report = _with_percent(report, int(typed_percent[1]), row.status)
+    if percent is not None:
+        report = _with_percent(report, int(percent), row.status)
     problems = find_report_problems(report, row.status) | money.problems
     if problems["expected_end"] and values["expected_end"] and report.expected_end is None:
         problems["expected_end"] = "invalid_date"
     if row.project.administration:  # The administration budget has payments, but no milestones or end date.
         problems |= {name: "" for name in ("milestone", "expected_end") if not values[name]}
     if values["percent"]:
-        problems["percent"] = _percent_problem(report) if typed_percent else "no_percent"
+        problems["percent"] = _percent_problem(report) if percent is not None and percent >= 0 else "no_percent"
     # A client that sends no amounts at all can still report the milestone.
     has_money_inputs = not values.keys().isdisjoint(money_inputs(row.activities))
     has_contract = row.money.committed or row.money.paid or any(map(any, money.spending.values()))

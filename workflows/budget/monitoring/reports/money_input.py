@@ -7,18 +7,16 @@ amount.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from decimal import Decimal
 from typing import Final
 
 from workflows.budget.monitoring.reports.queries import FundedActivity
 from workflows.budget.monitoring.reports.recording import Spending
 from workflows.budget.monitoring.reports.states import BEFORE_CONTRACT
-from workflows.core.money import is_implausible, to_satang
+from workflows.core.money import is_implausible
+from workflows.core.typed_values.numbers import parse_baht
 
-_BAHT: Final = re.compile(r"\d{1,20}(\.\d{1,2})?")
 _TINY_SHARE: Final = 10_000  # An amount this many times below the budget was probably typed in millions.
 
 
@@ -83,10 +81,10 @@ def read_money(activities: Sequence[FundedActivity], values: Mapping[str, str]) 
     for key, (activity, name) in money_inputs(activities).items():
         if not values.get(key):
             continue
-        if not _BAHT.fullmatch(values[key]):
+        satang = parse_baht(values[key])
+        if satang is None:
             reply.problems[key] = "no_amount"
             continue
-        satang = to_satang(Decimal(values[key]))
         known = known_spending(activity)
         spending = reply.spending[activity.id] = reply.spending.get(activity.id, known)._replace(**{name: satang})
         if satang > max(spending_limit(activity), getattr(known, name)):

@@ -20,10 +20,11 @@ from workflows.core.fiscal_years import (
     to_buddhist_year,
 )
 from workflows.core.thai import canonical
+from workflows.core.typed_values.dates import PartialDate, month_number
 from workflows.imports.readers.context import Title, titles_of
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.tables import SheetColumn
-from workflows.imports.readers.values.dates import PartialDate, month_number, read_date_cell
+from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.years import read_year
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 

@@ -7,9 +7,9 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
 from workflows.core.fiscal_years import fiscal_quarter
+from workflows.core.typed_values.dates import PartialDate
 from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.dates import PartialDate
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -30,6 +30,7 @@ from workflows.budget.readers.unit_codes import rows_of_other_units
 from workflows.core.fiscal_years import FIRST_FISCAL_MONTH
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
+from workflows.core.typed_values.dates import PartialDate, month_number
 from workflows.imports.readers.figures import (
     OF_DISTRICT,
     OF_PROVINCE,
@@ -47,7 +48,7 @@ from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.date_order import month_first_columns
-from workflows.imports.readers.values.dates import PartialDate, month_number, read_date_cell
+from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.office_headings import office_in_title
 from workflows.imports.readers.values.years import read_year
 from workflows.imports.readers.vocabulary.budget_names import category_of, units_named

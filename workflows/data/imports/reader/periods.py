@@ -13,8 +13,8 @@ from typing import Final, NamedTuple
 
 from workflows.core.fiscal_years import FIRST_FISCAL_MONTH, calendar_year_of_month, fiscal_year_of_month
 from workflows.core.thai import MONTHS, canonical
-from workflows.imports.readers.values.dates import month_number, read_date
-from workflows.imports.readers.values.years import YEAR_PREFIX, read_typed_year, split_years
+from workflows.core.typed_values.dates import month_number, read_date
+from workflows.imports.readers.values.years import YEAR_PREFIX, read_year_cell, split_years
 
 FISCAL: Final = re.compile(r"ปีงบ|fiscal|budget.?year|\bfy", re.IGNORECASE)
 QUARTERS: Final = re.compile(r"ไตรมาส|quarter|qtr", re.IGNORECASE)
@@ -196,4 +196,4 @@ def is_in_fiscal_month_order(periods: Collection[ParsedPeriod]) -> bool:
 def _parse_year(digits: str | None) -> int:
     if digits and int(digits) < _SHORT_BUDDHIST_FROM:  # a short Common Era year, as in Jan-22
         return 2000 + int(digits)
-    return read_typed_year(digits or "") or 0
+    return read_year_cell(digits or "") or 0

@@ -15,20 +15,21 @@ from typing import Final
 from workflows.core.calendar.shipped_holidays import NATION
 from workflows.core.fiscal_years import calendar_year_of_month
 from workflows.core.thai import MONTHS, canonical
+from workflows.core.typed_values.dates import month_number
 from workflows.deadlines.holidays.reader.lines import AreaOf
 from workflows.imports.readers.context import Title, titles_of
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.dates import month_number, read_date_cell
+from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.holiday_dates import (
     has_days,
     is_day_only,
     names_day,
     with_year,
 )
-from workflows.imports.readers.values.years import read_typed_year, split_years
+from workflows.imports.readers.values.years import read_year_cell, split_years
 
 _TITLE: Final = re.compile("วันหยุด|^ประกาศ|ปฏิทิน|holiday|calendar", re.IGNORECASE)
 _FISCAL: Final = re.compile(r"ปีงบ|\bfy|fiscal", re.IGNORECASE)
@@ -109,7 +110,7 @@ class HolidayTableContext:
 
     def complete_date(self, row: int, text: str, month: str = "", year: str = "") -> str:
         """Complete a date with the cells for its month and year, or else from the context."""
-        self._year = read_typed_year(year) or next(iter(_years(month)), self._year)
+        self._year = read_year_cell(year) or next(iter(_years(month)), self._year)
         self._is_fiscal &= not year
         if month:
             number = int(month) if month.isdecimal() and len(month) <= len("12") else next(iter(_months(month)), 0)
@@ -145,7 +146,7 @@ class HolidayTableContext:
                 source=CellRef(sheet, row),
                 options=options,
             )
-            self._january_year = read_typed_year(
+            self._january_year = read_year_cell(
                 self._interpreter.ask(proposal, "holiday_january", row=str(row)).value[:4]
             )
         self._previous_year_and_month = (year, month)
@@ -175,7 +176,7 @@ class HolidayTableContext:
         choice = self._interpreter.decide(proposal) if is_clear else self._interpreter.ask(proposal, "holiday_year")
         match = _PERIOD.fullmatch(choice.value)
         month = match[2] if match and match[2] else suffix[1:]
-        return read_typed_year(match[1]) if match else None, int(month) if month else None
+        return read_year_cell(match[1]) if match else None, int(month) if month else None
 
     @cached_property
     def _table_area(self) -> str | None:

@@ -11,17 +11,12 @@ from typing import Final
 
 from workflows.core.calendar.shipped_holidays import NATION, HolidayKind, SeedHoliday
 from workflows.core.thai import tidy
+from workflows.core.typed_values.dates import read_date
 from workflows.deadlines.holidays.icalendar import MIN_HOLIDAY_DURATION
 from workflows.imports.readers.cells.ditto import without_stray_quote
 from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.values.dates import read_date_cell
-from workflows.imports.readers.values.holiday_dates import (
-    Span,
-    names_another_weekday,
-    names_nonexistent_day,
-    read_date,
-    read_days,
-)
+from workflows.imports.readers.values.holiday_dates import Span, names_another_weekday, names_nonexistent_day, read_days
 from workflows.imports.readers.values.name_titles import split_title
 
 _MIDNIGHT: Final = re.compile(r"(?:0?0[:.]00(?:[:.]00)?|12:00(?::00)? ?AM)(?: ?น\.?)?", re.IGNORECASE)

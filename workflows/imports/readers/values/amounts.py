@@ -13,15 +13,14 @@ from typing import Final
 
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
+from workflows.core.typed_values.number_words import SPELLED_AMOUNT, spelled_baht
+from workflows.core.typed_values.numbers import CLOSING_MARK, MULTIPLIERS, multiplier_of
 from workflows.imports.readers.sheets import Value, format_cell_value
-from workflows.imports.readers.values.number_words import SPELLED_AMOUNT, spelled_baht
 from workflows.imports.readers.values.scales import in_unit
 
 MIN_PROJECT_SATANG: Final = 1_000 * SATANG_PER_BAHT
 """A smaller amount is implausible for a project, and probably means millions."""
 
-CLOSING_MARK: Final = r"(?:[.,] ?[-–—]{1,2}\.?|[-–—]\.|/-|\.=|(?:(?<=,\d{3})|(?<=\.\d\d))[-–—.](?= ?(?:บาท|$)))"
-"""The mark that ends a typed amount, as in `1,500.-` and `1,500-.`."""
 _NUMBER: Final = re.compile(
     rf"(?P<minus>[-\u2212(])?\s*(?P<digits>\d[\d, ]*(?:\.\d+)?|\.\d+)\s*(?:{CLOSING_MARK}|%|\))?"
 )
@@ -32,21 +31,20 @@ _GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:(?:, ?| )\d{3})+")
 GROUPED_BY_POINT: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
 """Matches a number whose point may be a thousands separator."""
 _BY_POINTS: Final = re.compile(r"[1-9]\d{0,2}(?:\.\d{3}){2,}")
-_MULTIPLIERS: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
 _SCALE: Final = re.compile(
-    rf"(?P<times>(?:{'|'.join(_MULTIPLIERS)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?: ?ถ้วน|\.-?)?", re.IGNORECASE
+    rf"(?P<times>(?:{'|'.join(MULTIPLIERS)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?: ?ถ้วน|\.-?)?", re.IGNORECASE
 )
 # The group `amount` catches what makes "baht" part of an amount or of another word, rather than a unit.
 _UNIT_IN_HEADING: Final = re.compile(
     rf"(?P<amount>\d[\d,.]*(?:{CLOSING_MARK})?\s*|ละ ?|กว่า ?|เกิน ?|ครึ่ง|หลาย|พระ|พุทธ|บท)?"
-    rf"(?:(?P<times>(?:{'|'.join(_MULTIPLIERS)})*)\s*(?:บาท|baht|thb)"
-    rf"|(?:\(|หน่วย\s*:?)\s*(?P<alone>(?:{'|'.join(_MULTIPLIERS)})+)\s*(?:\)|$))",
+    rf"(?:(?P<times>(?:{'|'.join(MULTIPLIERS)})*)\s*(?:บาท|baht|thb)"
+    rf"|(?:\(|หน่วย\s*:?)\s*(?P<alone>(?:{'|'.join(MULTIPLIERS)})+)\s*(?:\)|$))",
     re.IGNORECASE,
 )
 _UNIT_DECLARATION: Final = re.compile(
     r"(?:^|[(\[:=]|หน่วย(?:นับ|เงิน)?|เป็น|งบประมาณ|จำนวนเงิน|\bunit|\bin) ?"
-    rf"(?:(?P<times>(?:{'|'.join(_MULTIPLIERS)})*) ?(?:บาท|baht|thb)(?![ก-๙])"
-    rf"|(?P<alone>(?:{'|'.join(_MULTIPLIERS)})+) ?(?:\)|$))",
+    rf"(?:(?P<times>(?:{'|'.join(MULTIPLIERS)})*) ?(?:บาท|baht|thb)(?![ก-๙])"
+    rf"|(?P<alone>(?:{'|'.join(MULTIPLIERS)})+) ?(?:\)|$))",
     re.IGNORECASE,
 )
 _UNIT_SYNONYMS: Final = (
@@ -92,13 +90,6 @@ def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> 
     return None if satang is None or _loses_digits(satang) else round(satang)
 
 
-def parse_typed_money(text: str) -> int | None:
-    """Return the satang typed into a form field, or None for a percentage or a number with a fraction of a satang."""
-    satang = read_money(text)
-    number = read_number(text)
-    return None if "%" in text or (number is not None and number * SATANG_PER_BAHT != satang) else satang
-
-
 def would_lose_digits(value: Value) -> bool:
     """Return whether an amount is small enough to mean millions and has fractions of a satang: `1.2345`."""
     satang = _parse_satang(value, 1)
@@ -127,21 +118,15 @@ def _parse_satang(value: Value, scale: int) -> Decimal | None:
     if number is None or unit is None:
         return None
     if unit["times"]:
-        scale = _multiplier_of(unit["times"])
+        scale = multiplier_of(unit["times"])
     elif unit[0].strip(".-"):  # The cell itself says baht, which overrides the column's unit.
         scale = 1
     return number * scale * SATANG_PER_BAHT
 
 
-def split_multiplier(unit: str) -> tuple[int, str]:
-    """Return the multiplier with which a unit begins, and the rest: 1,000,000 and `คน` for `ล้านคน`."""
-    match = re.match(rf"(?:(?:{'|'.join(_MULTIPLIERS)})(?!ละ|ธ) ?)+", unit)
-    return (_multiplier_of(match[0]), unit[match.end() :]) if match else (1, unit)
-
-
 def contains_multiplier(text: str) -> bool:
     """Return whether a text contains a multiplier word, as in `1.5 แสน` or `ล้านคน`."""
-    return _multiplier_of(text) > 1
+    return multiplier_of(text) > 1
 
 
 def scale_of(heading: str) -> int:
@@ -157,14 +142,14 @@ def named_scale(text: str) -> int | None:
     """
     for match in _UNIT_IN_HEADING.finditer(_without_spelled_amounts(text)):
         if match["alone"] or not match["amount"] or _YEAR.fullmatch(match["amount"]):
-            return _multiplier_of(match["times"] or match["alone"] or "")
+            return multiplier_of(match["times"] or match["alone"] or "")
     return None
 
 
 def declared_scale(text: str) -> int | None:
     """Return the unit, in baht, that a title or note declares: `หน่วย : ล้านบาท`. Mentioning money is not enough."""
     match = _UNIT_DECLARATION.search(_without_spelled_amounts(text))
-    return _multiplier_of(match["times"] or match["alone"] or "") if match else None
+    return multiplier_of(match["times"] or match["alone"] or "") if match else None
 
 
 def _without_spelled_amounts(text: str) -> str:
@@ -199,10 +184,3 @@ def _number_from_match(match: re.Match[str]) -> Decimal | None:
         return None
     number = Decimal(f"{whole.replace(',', '').replace(' ', '') or 0}.{fraction or 0}")
     return -number if match["minus"] else number
-
-
-def _multiplier_of(text: str) -> int:
-    multiplier = 1
-    for word in re.findall("|".join(_MULTIPLIERS), text):
-        multiplier *= _MULTIPLIERS[word]
-    return multiplier

@@ -8,10 +8,10 @@ from collections.abc import Callable
 from typing import Final
 
 from workflows.core.thai import MONTHS, canonical, tidy
+from workflows.core.typed_values.dates import month_number, read_date
+from workflows.core.typed_values.weekdays import WEEKDAY, weekday_in
 from workflows.imports.readers.values.date_order import writes_month_first
-from workflows.imports.readers.values.dates import month_number, read_date
 from workflows.imports.readers.values.periods import read_days as read_days_between
-from workflows.imports.readers.values.weekdays import WEEKDAY, weekday_in
 
 __all__ = [
     "Span",

@@ -10,8 +10,8 @@ from typing import Final
 
 from workflows.core.fiscal_years import to_common_year
 from workflows.core.thai import canonical, expand_short_year
+from workflows.core.typed_values.dates import BUDDHIST_FROM
 from workflows.imports.readers.sheets import Value, format_cell_value, normalize_full_width
-from workflows.imports.readers.values.dates import BUDDHIST_FROM
 
 _YEAR: Final = re.compile(
     r"(?:งบประมาณ|แผน|ปี|พ\.?ศ\.?|ค\.?ศ\.?|fy|year)*(?P<year>\d{4}|(?<=\D)\d{2})(?:\*+|\(.*\)|บาท)?", re.IGNORECASE
@@ -46,8 +46,8 @@ def read_year(value: Value) -> int | None:
     return year if _MIN_YEAR <= year <= _MAX_YEAR else None
 
 
-def read_typed_year(text: str) -> int | None:
-    """Parse a field that holds only a year, in which a bare 68 is also accepted."""
+def read_year_cell(text: str) -> int | None:
+    """Parse a cell that holds only a year, in which a bare 68 is also accepted."""
     return read_year(f"ปี{text}" if _SHORT.fullmatch(canonical(text).strip()) else text)
 
 

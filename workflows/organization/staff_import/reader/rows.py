@@ -15,6 +15,7 @@ from itertools import pairwise
 from typing import Final
 
 from workflows.core.thai import canonical, shortened, tidy
+from workflows.core.typed_values.dates import PartialDate
 from workflows.imports.readers.cells.ditto import Dittos, is_ditto, without_stray_quote
 from workflows.imports.readers.cells.ticks import several_answers, ticked_headings
 from workflows.imports.readers.context import Title, ask_context, decide_context, titles_of
@@ -30,7 +31,7 @@ from workflows.imports.readers.sheets import FORMULA_ERRORS, SheetRow, Value, co
 from workflows.imports.readers.tables import SheetTable, plain_heading
 from workflows.imports.readers.values.converted_dates import with_restored_dates
 from workflows.imports.readers.values.date_order import month_first_columns
-from workflows.imports.readers.values.dates import PartialDate, read_date_cell
+from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.imports.readers.values.name_titles import full_title, is_title, split_title
 from workflows.imports.readers.values.office_headings import (

@@ -14,6 +14,7 @@ from itertools import islice
 from typing import Final
 
 from workflows.core.personal_data.masking import NAME_PLACEHOLDER
+from workflows.core.typed_values.dates import read_date
 from workflows.imports.readers.cells.ticks import are_marks
 from workflows.imports.readers.personal_numbers import personal_number_kind_of_heading
 from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
@@ -25,7 +26,6 @@ from workflows.imports.readers.tables import (
     plain_heading,
     table_below,
 )
-from workflows.imports.readers.values.dates import read_date
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.participation.readers.opinions.ratings import is_closed_question, is_rating
 from workflows.participation.readers.opinions.sender_names import is_full_name

@@ -12,6 +12,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
+from workflows.core.typed_values.dates import read_date
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.interpretation.choices import Aspect, Choices, get_chosen_value
 from workflows.imports.readers.masking import hidden_text, mask_sheet
@@ -19,7 +20,6 @@ from workflows.imports.readers.personal_numbers import mask_numbers
 from workflows.imports.readers.pipeline.validation import validate_choices
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, column_to_letters, format_cell_value
 from workflows.imports.readers.tables import SheetColumn, SheetTable
-from workflows.imports.readers.values.dates import read_date
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.imports.readers.values.person_names import split_name
 from workflows.participation.readers.opinions.headings import (

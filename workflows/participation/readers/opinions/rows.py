@@ -15,6 +15,8 @@ from typing import Final
 from workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from workflows.core.spreadsheets import unescape
 from workflows.core.thai import canonical, shortened, tidy
+from workflows.core.typed_values.dates import PartialDate, read_date
+from workflows.core.typed_values.time_zones import with_zone_of
 from workflows.imports.readers.cells.ditto import Dittos, is_ditto
 from workflows.imports.readers.cells.ticks import boxes_in, several_answers, ticked_headings
 from workflows.imports.readers.context import Title, decide_context, titles_of
@@ -35,9 +37,8 @@ from workflows.imports.readers.sheets import (
 from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.converted_dates import with_restored_dates
 from workflows.imports.readers.values.date_order import DatePattern, month_first_columns
-from workflows.imports.readers.values.dates import PartialDate, read_date, read_date_cell
+from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.emails import find_addresses
-from workflows.imports.readers.values.time_zones import with_zone_of
 from workflows.participation.readers.opinions.headings import (
     ABOUT,
     CHANNEL,

@@ -15,7 +15,7 @@ from functools import lru_cache
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.thai import canonical, shortened, to_arabic_digits
+from workflows.core.thai import comparison_key, shortened, to_arabic_digits
 from workflows.imports.readers.tables import plain_heading
 from workflows.imports.readers.values.areas import DISTRICT as DISTRICT_DIGITS
 from workflows.imports.readers.values.areas import AreaLookup
@@ -152,7 +152,7 @@ class AnswerReader:
 
 @lru_cache(maxsize=1_024)
 def _normalise(text: str) -> str:
-    return canonical(text).casefold().replace(" ", "")
+    return comparison_key(text)
 
 
 def _count_options(answers: Counter[str]) -> Counter[str]:

@@ -12,11 +12,11 @@ from typing import Final
 
 from workflows.core.personal_data.masking import PUBLIC
 from workflows.core.thai import canonical, tidy
+from workflows.core.typed_values.dates import read_date
 from workflows.imports.readers.errors import no_table
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.formats.zip_archives import ZipPackage
 from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.dates import read_date
 from workflows.participation.readers.opinions.ratings import is_closed_question
 from workflows.participation.surveys.imports.layout import (
     NUMBER_COLUMN,

@@ -15,19 +15,19 @@ from typing import Any, Final
 
 from engine import mended
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.money import to_baht
 from workflows.core.numbers import format_trimmed
 from workflows.core.thai import tidy
-from workflows.imports.readers.values.amounts import contains_multiplier, is_blank_cell, read_money, read_number
+from workflows.core.typed_values.numbers import parse_figure, parse_number
+from workflows.core.typed_values.years import parse_year
+from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import thai_area_name
-from workflows.imports.readers.values.years import read_typed_year
 from workflows.plans.content.imports.lines import TARGETS, VALUES
 from workflows.plans.content.objects.citations import without_source
 from workflows.plans.content.objects.codec import clean_content_text, from_plain, is_storable_number, to_plain
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.kinds import Body, Indicator, Need
 from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
-from workflows.plans.content.objects.values import YEARS, Baseline, Kind, Link, Party, YearValue
+from workflows.plans.content.objects.values import Baseline, Kind, Link, Party, YearValue
 
 BLOCKS: Final = "blocks"
 BASELINE_FIELDS: Final = ("baseline", "baseline_year", "baseline_provisional")
@@ -75,23 +75,15 @@ def normalize_input(key: str, text: str) -> str:
         return text
     if is_blank_cell(text):
         return ""
-    return (_year_text(_parse_year(text)) if key == "baseline_year" else figure_text(_parse_figure(text))) or text
+    return (_year_text(parse_year(text)) if key == "baseline_year" else figure_text(_storable_figure(text))) or text
 
 
 def without_unit(key: str, text: str, unit: str) -> str:
     """Return a figure without the unit of its indicator before or behind it: `15000 ไร่`, `ร้อยละ 5`, `2 แสนไร่`."""
     if not unit or not (key == "baseline" or _YEARLY_FIELD.fullmatch(key)):
         return text
-    bare = tidy(clean_content_text(text)).removesuffix(unit).removeprefix(unit).strip()
-    # The money parser is reused to expand words such as "million".
-    if (
-        contains_multiplier(bare)
-        and not contains_multiplier(unit)
-        and "บาท" not in bare
-        and (satang := read_money(bare))
-    ):
-        bare = figure_text(to_baht(satang))
-    return bare if _parse_figure(bare) is not None else text
+    number = parse_number(clean_content_text(text), unit)
+    return figure_text(number) if number is not None and is_storable_number(number) else text
 
 
 def format_field(body: Body, key: str) -> str:
@@ -129,7 +121,7 @@ def apply_field(body: Body, key: str, text: str, load_matcher: Callable[[], Offi
     if isinstance(body, Indicator) and _YEARLY_FIELD.fullmatch(key):
         return _with_figure(body, key, text)
     if isinstance(body, Need) and key == "urgency":
-        figure = _parse_figure(text)
+        figure = _storable_figure(text)
         rank = int(figure) if figure is not None and figure == int(figure) and int(figure) in _URGENCY_RANKS else None
         return replace(body, urgency=rank).with_typed_text(key, text if rank is None else "")
     value: object = text
@@ -148,17 +140,17 @@ def figure_text(figure: Decimal | None) -> str:
 
 def _with_baseline(body: Indicator, texts: Mapping[str, str]) -> Indicator:
     value, year, provisional = (texts[name] for name in BASELINE_FIELDS)
-    figure = _parse_figure(value)
+    figure = _storable_figure(value)
     if body.citation:
         body = without_source(body, body.citation)
-    baseline = None if figure is None else Baseline(value=figure, year=_parse_year(year), provisional=bool(provisional))
+    baseline = None if figure is None else Baseline(value=figure, year=parse_year(year), provisional=bool(provisional))
     body = replace(body, baseline=baseline).with_typed_text("baseline", "" if baseline else value)
     return body.with_typed_text("baseline_year", "" if baseline and baseline.year else year)
 
 
 def _with_figure(body: Indicator, key: str, text: str) -> Indicator:
     row, value = _find_year_value(body, key)
-    figure = _parse_figure(text)
+    figure = _storable_figure(text)
     value = replace(value, target=figure) if row == TARGETS else replace(value, actual=figure)
     updated = () if value.target is None and value.actual is None else (value,)
     values = (*(yearly for yearly in body.values if yearly.year != value.year), *updated)
@@ -170,14 +162,9 @@ def _find_year_value(body: Indicator, key: str) -> tuple[str, YearValue]:
     return row, next((yearly for yearly in body.values if yearly.year == int(year)), YearValue(year=int(year)))
 
 
-def _parse_figure(text: str) -> Decimal | None:
-    number = read_number(text)
+def _storable_figure(text: str) -> Decimal | None:
+    number = parse_figure(text)
     return number if number is not None and is_storable_number(number) else None
-
-
-def _parse_year(text: str) -> int | None:
-    year = read_typed_year(text)
-    return year if year is not None and year in YEARS else None
 
 
 def _year_text(year: int | None) -> str:

@@ -11,8 +11,9 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from workflows.core.thai import canonical
+from workflows.core.typed_values.numbers import CLOSING_MARK
 from workflows.imports.readers.sheets import Value
-from workflows.imports.readers.values.amounts import CLOSING_MARK, GROUPED_BY_POINT, read_money
+from workflows.imports.readers.values.amounts import GROUPED_BY_POINT, read_money
 from workflows.imports.readers.values.years import YEAR_PREFIX, split_years
 
 # Matches "per year" (`each`), years, an amount, the word "total", or filler words and punctuation.

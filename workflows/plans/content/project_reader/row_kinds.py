@@ -13,12 +13,12 @@ from itertools import pairwise, zip_longest
 from typing import Final
 
 from workflows.core.thai import canonical
+from workflows.core.typed_values.number_words import SPELLED_AMOUNT
 from workflows.imports.readers.figures import OF_DISTRICT, ROW_NUMBER, RowCells, RowReader, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.values.amounts import declared_scale
-from workflows.imports.readers.values.number_words import SPELLED_AMOUNT
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.budgets import RowMoney
 from workflows.plans.content.project_reader.context import office_in, year_in

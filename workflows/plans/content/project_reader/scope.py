@@ -16,7 +16,7 @@ from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
 from workflows.imports.readers.pipeline.validation import NONE
 from workflows.imports.readers.values.areas import PROVINCE, AreaLookup
-from workflows.imports.readers.values.years import read_typed_year, split_years
+from workflows.imports.readers.values.years import read_year_cell, split_years
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.context import year_in
 from workflows.plans.content.project_reader.drafts import ProjectDraft, TitleValue
@@ -54,7 +54,7 @@ def assign_years(drafts: Sequence[ProjectDraft], layout: Layout, sections: Mappi
         by_title[None if has_years and draft.money.years else stated].append(draft)
     for stated, title_drafts in by_title.items():
         section = sections[title_year(title_drafts[0])]
-        if year := read_typed_year(_choose_year(stated, title_drafts, layout, section, has_years=has_years)[:4]):
+        if year := read_year_cell(_choose_year(stated, title_drafts, layout, section, has_years=has_years)[:4]):
             for draft in title_drafts:
                 draft.money.years[year] = draft.money.total
 

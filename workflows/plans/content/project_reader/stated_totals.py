@@ -7,8 +7,9 @@ from dataclasses import dataclass
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.values.amounts import CLOSING_MARK, read_money
-from workflows.imports.readers.values.number_words import SPELLED_AMOUNT
+from workflows.core.typed_values.number_words import SPELLED_AMOUNT
+from workflows.core.typed_values.numbers import CLOSING_MARK
+from workflows.imports.readers.values.amounts import read_money
 
 _COUNT: Final = re.compile(
     r"(?:^|\(|รวม|จำนวน|ทั้งสิ้น|ทั้งหมด|total)[ :]*(\d{1,2},\d{3}|\d{1,4}) ?(?:โครงการ(?![ก-๙])|projects)"

@@ -10,13 +10,14 @@ from functools import cache
 from typing import TYPE_CHECKING, Final, cast
 
 from workflows.core.money import SATANG_PER_BAHT, is_implausible
-from workflows.imports.readers.values.amounts import is_blank_cell, read_money
+from workflows.core.typed_values.numbers import parse_baht
+from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.plans.content.objects.codec import clean_content_text
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.merging import years_conflict
 from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import AMOUNTS, YEARS, Money, Party
+from workflows.plans.content.objects.values import YEARS, Money, Party
 from workflows.plans.content.projects.amounts import (
     Activities,
     requested_amounts,
@@ -151,8 +152,8 @@ def _parse_cell(column: str, cell: int | str) -> int | str | None:
     text = "\n".join(" ".join(line.split()) for line in clean_content_text(cell).splitlines() if line.strip())
     if not text or is_blank_cell(text):
         return None
-    satang = None if column == OFFICE else read_money(text)
-    return satang if satang is not None and satang in AMOUNTS else text
+    satang = None if column == OFFICE else parse_baht(text)
+    return text if satang is None else satang
 
 
 class _ProjectDraft:
@@ -171,7 +172,7 @@ class _ProjectDraft:
 
     def set_office(self, edit: CellEdit, load_matcher: Callable[[], OfficeAndAreaMatcher]) -> CellProblem | None:
         names = dict.fromkeys(str(_parse_cell(OFFICE, edit.text) or "").splitlines())
-        if any(read_money(name) is not None for name in names):
+        if any(parse_baht(name, signed=True) is not None for name in names):
             return CellProblem.NOT_AN_OFFICE
         leads_by_name = {office_name(lead): lead for lead in project_lead_offices(self._body, self._before)}
         leads = [leads_by_name.get(name) or Party(name=name, unit=load_matcher().office(name)) for name in names]

@@ -13,16 +13,16 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from workflows.core.money import SATANG_PER_BAHT
-from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_money, read_number
+from workflows.core.typed_values.numbers import parse_baht, parse_figure
+from workflows.core.typed_values.years import parse_year
+from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG
 from workflows.imports.readers.values.areas import thai_area_name
-from workflows.imports.readers.values.years import read_typed_year
 from workflows.plans.content.checks.finding_responses import record_answer
 from workflows.plans.content.checks.findings import ContentFinding
 from workflows.plans.content.objects.codec import is_storable_number
 from workflows.plans.content.objects.kinds import BODIES, Activity, Body, Indicator, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import (
-    AMOUNTS,
     YEARS,
     Baseline,
     Kind,
@@ -58,6 +58,7 @@ class FixInputProblem(StrEnum):
     """The reason why an entered value is invalid."""
 
     AMOUNT = "invalid_amount"
+    SMALL_AMOUNT = "small_amount"
     NUMBER = "invalid_number"
     YEAR = "invalid_year"
     CHOICE = "invalid_choice"
@@ -178,7 +179,7 @@ def swap_period(editor: Editor, _choice: str) -> None:
 
 def set_year(field: str, editor: Editor, text: str) -> None:
     """Set a project's first or last year, or the year of an existing baseline."""
-    year = read_typed_year(text)
+    year = parse_year(text)
     body = editor.item.body
     if year is None or year not in YEARS:
         raise InvalidValue(FixInputProblem.YEAR)
@@ -194,7 +195,7 @@ def set_baseline(editor: Editor, text: str) -> None:
     value = _parse_number(text)
     editor.change("baseline", baseline=replace(body.baseline, value=value) if body.baseline else Baseline(value=value))
     for typed in body.typed:
-        if typed.field == "baseline_year" and read_typed_year(typed.text) in YEARS:
+        if typed.field == "baseline_year" and parse_year(typed.text) in YEARS:
             set_year(typed.field, editor, typed.text)
 
 
@@ -281,14 +282,16 @@ def _write_amounts(editor: Editor, amounts: Mapping[int, int]) -> None:
 
 
 def _parse_amount(text: str) -> int:
-    satang = read_money(text)
-    if satang is None or satang not in AMOUNTS or 0 < satang < MIN_PROJECT_SATANG:
+    satang = parse_baht(text)
+    if satang is None:
         raise InvalidValue(FixInputProblem.AMOUNT)
+    if 0 < satang < MIN_PROJECT_SATANG:
+        raise InvalidValue(FixInputProblem.SMALL_AMOUNT)
     return satang
 
 
 def _parse_number(text: str) -> Decimal:
-    number = read_number(text)
+    number = parse_figure(text)
     if number is None or not is_storable_number(number):
         raise InvalidValue(FixInputProblem.NUMBER)
     return number

@@ -1,0 +1,1 @@
+"""Reads the amounts, quantities, percentages, dates and years that people type into forms and grids."""
