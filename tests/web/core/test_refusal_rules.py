@@ -69,7 +69,7 @@ def test_each_code_has_its_rule_or_is_named_here_with_why_it_needs_none() -> Non
 
     assert without == NOT_FROM_A_PAGE | NO_REFUSAL | TOLD_BY_ITS_VIEW | SAID_BY_STATUS | SOMEBODY_WAS_FASTER
     assert all(told[code].is_outdated for code in SOMEBODY_WAS_FASTER)
-    assert {error.code for error in ENGINE_MESSAGES} <= set(found)
+    assert set(ENGINE_MESSAGES) <= set(found)
     assert told["role_name_taken"].message == "Another role has this name. Give another one."
     assert told["task_already_claimed"].message.startswith("Someone else has claimed this task.")
 

@@ -74,9 +74,9 @@ def set_access_heading(blueprint: Blueprint, heading: str) -> None:
 
 
 def described_routes(app: Flask) -> Iterator[Route]:
-    """Yield a route for each method of each described view, in the order of registration."""
+    """Yield a route for each method of each described view, sorted by endpoint."""
     yield _STATIC_FILES
-    for endpoint, view in app.view_functions.items():
+    for endpoint, view in sorted(app.view_functions.items()):
         description: _Description | None = getattr(view, _DESCRIPTION, None)
         if description is None:
             continue

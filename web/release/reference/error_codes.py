@@ -18,7 +18,7 @@ _API_CODE: Final = re.compile(r'ApiProblem\(\s*[\w.]+,\s*"(\w+)"')
 def markdown() -> str:
     """Return the table of error codes."""
     errors = dict(_error_classes())
-    errors |= {error.code: message for error, message in ENGINE_MESSAGES.items()}
+    errors |= ENGINE_MESSAGES
     api_codes = {name for text in source_texts() for name in _API_CODE.findall(text)}
     errors |= meanings("api_errors", api_codes - set(errors))
     return table(("Code", "Message or meaning"), ((code(name), text) for name, text in sorted(errors.items())))
