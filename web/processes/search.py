@@ -15,7 +15,7 @@ from typing import Final
 
 from flask import url_for
 from flask_babel import gettext as _
-from sqlalchemy import select
+from sqlalchemy import or_, select
 
 from engine import (
     Base,
@@ -44,6 +44,7 @@ from web.processes.drafts.labels import STATES
 from web.processes.start import find_startable_process
 from web.processes.tasks.page_sections.case_numbers import subject_of_cited_case
 from web.processes.text.choices import MAX_CHOICES
+from workflows.core.search.keywords import era_variants
 from workflows.core.search.terms import Rank, SearchTerms, normalised
 from workflows.organization.custom_cases import is_custom_case
 from workflows.organization.directory.task_search import match_people_and_positions
@@ -90,8 +91,12 @@ def _search_text(search: SearchRequest) -> str:
 
 
 def _matching_tasks(search: SearchRequest) -> list[Task]:
+    tasks = {task.id: task for text in era_variants(_search_text(search)) for task in _tasks_with_text(search, text)}
+    return list(tasks.values())
+
+
+def _tasks_with_text(search: SearchRequest, text: str) -> list[Task]:
     read = search.read
-    text = _search_text(search)
     named = tuple(_with_english_steps(search, word) for word in match_people_and_positions(read.session, text))
     criteria = replace(task_filter(present_user()), groups=present_user().all_groups, text=text, named=named)
     tasks: dict[str, Task] = {}
@@ -144,7 +149,8 @@ def _case_urls(search: SearchRequest) -> dict[int, str]:
         first_tasks = {task.business_key: task for task in reversed(list(tasks))}.values()
         return {int(task.instance_id): url_for("tasks.show", task_id=task.id) for task in first_tasks}
     session = search.read.session
-    has_subject = _INSTANCES.business_key.in_(find_subjects(session.connection(), _search_text(search)))
+    subjects = (find_subjects(session.connection(), text) for text in era_variants(_search_text(search)))
+    has_subject = or_(*map(_INSTANCES.business_key.in_, subjects))
     cases = select(_INSTANCES.id).where(has_subject, _INSTANCES.id == _INSTANCES.root_id)
     case_ids = session.scalars(cases.order_by(_INSTANCES.started_at.desc()).limit(search.limit))
     return {case_id: url_for("processes.instance", instance_id=case_id) for case_id in case_ids}

@@ -284,6 +284,22 @@ def test_help_names_the_same_existing_pages_in_both_languages(site):
         assert page.endpoints == guide.pages("th")[slug].endpoints <= site.app.view_functions.keys(), slug
 
 
+@pytest.mark.parametrize("group", ["tasks", "plans"])
+def test_a_year_is_found_in_either_era(site, group):
+    found = set(site.links(PLANNER, "2571", group))
+
+    assert found
+    assert found <= set(site.links(PLANNER, "2028", group))
+
+
+@pytest.mark.parametrize("url", ["/tasks", "/plans"])
+def test_a_list_is_searched_by_a_common_era_year(site, url):
+    def text(query):
+        return html.fromstring(site.browser(PLANNER).get(f"{url}?q={query}").text).text_content()
+
+    assert text("2028").count("2571") > text("2098").count("2571")
+
+
 def test_english_finds_the_same_opinions_as_thai(site):
     for columns in ({}, {"state": "held"}, {"channel": "site"}):
         site.add_opinion("สร้างแนวกันไฟป่าชุมชน", **columns)

@@ -9,6 +9,7 @@ from typing import Final
 from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 from workflows.core.thai import MONTHS, SHORT_MONTHS, to_arabic_digits
 
+_COMMON_YEAR: Final = re.compile(r"(?<!\d)20\d\d(?!\d)")
 _BUDDHIST_YEAR: Final = re.compile(r"(?<!\d)2[56]\d\d(?!\d)")
 
 
@@ -25,3 +26,9 @@ def date_keywords(day: dt.date | None) -> str:
 def common_era_years(text: str) -> str:
     """Return the Buddhist years of a text in the Common Era."""
     return " ".join(str(to_common_year(int(year))) for year in _BUDDHIST_YEAR.findall(to_arabic_digits(text)))
+
+
+def era_variants(text: str) -> list[str]:
+    """Return a search text and, if it has Common Era years, the same text with the Buddhist years of stored titles."""
+    converted = _COMMON_YEAR.sub(lambda year: str(to_buddhist_year(int(year[0]))), text)
+    return [text] if converted == text else [text, converted]

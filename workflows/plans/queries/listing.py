@@ -11,6 +11,7 @@ from sqlalchemy import ColumnElement, Select, func, or_, select
 from sqlalchemy.orm import Session
 
 from engine import UnitOfWork, find_subjects
+from workflows.core.search.keywords import era_variants
 from workflows.plans.access.visibility import Sight
 from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.queries.plan import PlanSummary, build_plan_summary
@@ -217,7 +218,8 @@ def _conditions(session: Session, criteria: PlanFilter, now: dt.datetime) -> lis
     if criteria.state in SKIPPED_STATES.values():
         conditions.append(~HAS_SKIPPED_REVIEW)
     if criteria.text:
-        conditions.append(Document.plan_key.in_(find_subjects(session.connection(), criteria.text)))
+        subjects = (find_subjects(session.connection(), text) for text in era_variants(criteria.text))
+        conditions.append(or_(*map(Document.plan_key.in_, subjects)))
     if criteria.late:
         conditions.append(is_overdue(now, by_own_fault=True))
     if criteria.arrived_overdue:

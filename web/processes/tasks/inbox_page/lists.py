@@ -43,6 +43,7 @@ from web.processes.tasks.assignees import AssigneeLabel
 from web.processes.tasks.page_sections.case_numbers import case_numbers_of, subject_of_cited_case
 from web.processes.tasks.page_sections.recorded_decisions import summarize_task_decisions
 from workflows.core.calendar import BANGKOK, late_from
+from workflows.core.search.keywords import era_variants
 from workflows.deadlines.due_dates.queries import DEADLINE_STARTS, task_arrival_times
 from workflows.organization.directory.task_search import match_people_and_positions
 from workflows.organization.roles import unit_of
@@ -92,6 +93,8 @@ def interpret_literally(session: Session, text: str) -> SearchInterpretation:
 
 def alternative_interpretations(session: Session, search: SearchInterpretation) -> Iterator[SearchInterpretation]:
     """Yield other interpretations of a search. Each one queries the database only when it is consumed."""
+    for text in era_variants(search.text)[1:]:
+        yield interpret_literally(session, text)
     expanded = " ".join(expand_abbreviations(word) or word for word in search.text.split())
     if sought_words(expanded) != sought_words(search.text):
         search = interpret_literally(session, expanded)

@@ -1,6 +1,6 @@
 """Converts decision table cells between FEEL and what users type: `เห็นชอบ, เลื่อน`, `5–10`, `1/10/2570`.
 
-Users type lists of choices, ranges, and dates with Buddhist years. A cell that this notation cannot express is typed
+Users type lists of choices, ranges, and dates in either era. A cell that this notation cannot express is typed
 and shown as FEEL after an equals sign. Input that does not suit its column is stored as a text, and validation reports
 it at the cell. `is_test` is true for an input cell, which holds a condition, and false for a result.
 """
