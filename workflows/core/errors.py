@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from workflows.core.translatable import N_
+
+def N_(text: str) -> str:  # noqa: N802 - the conventional name in gettext
+    """Return the text unchanged. Message extraction finds it, and `web` translates it when it is shown."""
+    return text
 
 
 class DomainError(Exception):

@@ -12,8 +12,7 @@ from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address, Mute, Preference
 from workflows.notifications.muting import cancel_muted_deliveries

@@ -16,7 +16,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
-from workflows.core.translatable import N_
+from workflows.core.errors import N_
 from workflows.organization.assignees import (
     CYCLE_PROCESSES,
     choosing_positions,

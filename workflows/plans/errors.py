@@ -6,8 +6,7 @@ committee or official who decides on it, and an observation is a body's remark f
 
 from __future__ import annotations
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 
 
 class PlanNotFound(DomainError):

@@ -19,9 +19,8 @@ from web.administration.privacy.inventory import BY_TABLE, PERSONAL
 from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.person import DataSubject, PersonUnknown
 from web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.search.indexing import remove_name_from_index
-from workflows.core.translatable import N_
 from workflows.organization.name_order import name_order
 from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX

@@ -12,8 +12,7 @@ from typing import Final
 from flask_babel import gettext
 
 from engine import EngineError
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 
 ENGINE_MESSAGES: Final[Mapping[str, str]] = {
     "task_not_active": N_("This task is finished or withdrawn already. Check the current status."),

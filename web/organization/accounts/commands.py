@@ -20,8 +20,7 @@ from web.organization.accounts.address_changes import account_settings
 from web.organization.accounts.credentials import two_factor
 from web.organization.accounts.invites.invitations import IssuedLink, issue_links
 from web.organization.accounts.models import Account
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.notifications.kinds import AccountChangeKind
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text

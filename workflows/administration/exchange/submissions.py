@@ -16,8 +16,7 @@ from typing_extensions import override
 
 from engine import Actor, UnitOfWork
 from workflows.administration.service_accounts.authentication import Caller, require_caller
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.approvals import requests
 from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
 from workflows.organization.approvals.lifecycle import RequestNotFound

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 
 
 class FileRefused(DomainError):

@@ -5,8 +5,7 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Final
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 
 
 class SubscriptionFailureCode(StrEnum):

@@ -17,8 +17,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.core.calendar import moment_of
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS
 from workflows.notifications.models import WAITING, Delivery, Notification

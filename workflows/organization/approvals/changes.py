@@ -19,8 +19,7 @@ from typing_extensions import override
 from engine import InvalidArgument, NotAuthorized
 from workflows.core.calendar import day_of
 from workflows.core.database.running_command import applying_command
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.approvals.commands import COMMANDS_BY_KIND, ChangeCommand, command_of, payload_of
 from workflows.organization.approvals.differences import (
     ApprovalDifference,

@@ -16,9 +16,8 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, NotAuthorized
 from workflows.core.database.payloads import dump_payload, load_payload
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.files.store import StoredFile
-from workflows.core.translatable import N_
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
 from workflows.organization.approvals.models import ApprovalRequest, ChangeRequest
 from workflows.organization.authority import administers

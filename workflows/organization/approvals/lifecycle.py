@@ -16,8 +16,7 @@ from typing import TYPE_CHECKING, Generic, TypeVar
 from sqlalchemy.orm import Session
 
 from engine import Actor, InvalidArgument, NotAuthorized
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.approvals.models import Request, RequestState
 from workflows.organization.approvals.notices import (
     NOTIFY_OF_REQUEST,

@@ -12,8 +12,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import SYSTEM
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.approvals.authors import lacks_independent_check
 from workflows.organization.approvals.commands import ApprovalTarget, Command, command_of, payload_of
 from workflows.organization.approvals.lifecycle import RequestQueue, as_requester

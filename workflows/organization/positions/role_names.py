@@ -15,8 +15,7 @@ from sqlalchemy import Engine, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, fold
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.errors import UnknownRole
 from workflows.organization.models import RoleName
 from workflows.organization.roles import ROLES, Role, find_role

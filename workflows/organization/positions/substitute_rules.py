@@ -11,8 +11,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.models import SubstituteRule
 from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames, role_names
 from workflows.organization.roles import IN_PROVINCES, UnitKind, role_of

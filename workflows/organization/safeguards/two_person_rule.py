@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized
 from workflows.core.database.running_command import running_actions
-from workflows.core.translatable import N_
+from workflows.core.errors import N_
 from workflows.organization.models import SecondPersonRule
 from workflows.organization.safeguards.last_administrator import (
     administrators,

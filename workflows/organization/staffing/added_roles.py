@@ -10,8 +10,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.authority import administers
 from workflows.organization.models import Position, RoleName
 from workflows.organization.positions.role_names import require_unused_role_name, role_names

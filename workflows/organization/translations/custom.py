@@ -12,8 +12,7 @@ from sqlalchemy import Engine, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.authority import may_perform
 from workflows.organization.positions.role_names import role_names
 from workflows.organization.roles import is_custom_role

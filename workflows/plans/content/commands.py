@@ -12,8 +12,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Generic, TypeVar, cast
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.plans.content.errors import ContentHasParts
 from workflows.plans.content.objects.codec import validated_body
 from workflows.plans.content.objects.kinds import Body

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from engine import NotAuthorized
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 
 
 class PartHandedIn(NotAuthorized):

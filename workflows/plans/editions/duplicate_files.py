@@ -11,9 +11,8 @@ from pathlib import PurePath
 
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.files.kinds import PDF
-from workflows.core.translatable import N_
 from workflows.plans.editions.lifecycle import files_of
 from workflows.plans.models import Edition, PlanFile
 from workflows.plans.states import EditionState, FileRole

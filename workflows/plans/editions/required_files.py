@@ -18,8 +18,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, Prepared
 from workflows.core.database.read_cache import once_per_reading
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.assignees import ACTION_PLAN
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule

@@ -13,8 +13,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.generated_files import generated_file_errors
 from workflows.plans.editions.lifecycle import files_of, last_edition, latest_edition_status, seal_edition

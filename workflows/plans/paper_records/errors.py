@@ -6,8 +6,7 @@ day on which a province or cluster began to use the application.
 
 from __future__ import annotations
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 
 
 class PaperIncomplete(DomainError):

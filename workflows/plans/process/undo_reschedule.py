@@ -15,8 +15,7 @@ from sqlalchemy.orm import Session
 
 from engine import TaskNotActive, UnitOfWork
 from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.plans import commands
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep

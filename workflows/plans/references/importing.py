@@ -17,8 +17,7 @@ import orjson
 from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.geography import NATION
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import get_unit

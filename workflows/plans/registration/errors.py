@@ -5,8 +5,7 @@ Their `field` detail names the input to correct.
 
 from __future__ import annotations
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 
 
 class UnitNotServed(DomainError):

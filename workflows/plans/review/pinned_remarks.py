@@ -11,8 +11,7 @@ from typing import Final
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Pin
 
 MAX_PINS: Final = 300

@@ -12,8 +12,8 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, DecidedByOthers
+from workflows.core.errors import N_
 from workflows.core.form_values import text
-from workflows.core.translatable import N_
 from workflows.organization.bodies import DecisionBody
 from workflows.organization.geography import NATION
 from workflows.organization.models import Person

@@ -19,8 +19,7 @@ from sqlalchemy.orm import Session
 
 from engine import Draft, DraftState, UnitOfWork
 from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.simulation.test_runs.environment import (
     TrialRunEnvironment,
     environment_for_draft,

@@ -8,8 +8,7 @@ An error's `field` names the form field to correct.
 
 from __future__ import annotations
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 
 
 class EntryMissing(DomainError):

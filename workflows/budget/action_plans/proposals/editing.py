@@ -15,9 +15,8 @@ from sqlalchemy import func, select
 
 from engine import NotAuthorized
 from workflows.budget.action_plans.proposals.initial_content import lock_for_proposals
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.files.store import StoredFile
-from workflows.core.translatable import N_
 from workflows.plans.commands import ensure_within_quota
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.errors import ContentRefused

@@ -11,9 +11,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from engine import Actor, TaskFilter
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.money import SATANG_PER_BAHT
-from workflows.core.translatable import N_
 from workflows.plans.content.annual.ranked_list import RankedList, RankedProject, ranked_list
 from workflows.plans.content.annual.requests import is_requested, request_of
 from workflows.plans.content.history import undo as content_undo

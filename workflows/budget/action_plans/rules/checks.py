@@ -21,8 +21,7 @@ from workflows.budget.action_plans.rules.versions import (
     pinned_version,
     sealed_rule_results,
 )
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.plans.content.checks import blocking_rules
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import ContentObject

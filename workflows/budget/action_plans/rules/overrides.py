@@ -16,8 +16,7 @@ from workflows.budget.action_plans.rules.checks import check_projects
 from workflows.budget.action_plans.rules.results import OVERRIDE
 from workflows.budget.action_plans.rules.versions import load_rule_tables, pinned_version
 from workflows.core.calendar import BANGKOK
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.checks.finding_responses import FindingGone
 from workflows.plans.content.errors import ContentRefused

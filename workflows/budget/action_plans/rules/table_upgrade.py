@@ -16,8 +16,7 @@ from engine import Actor, NotAuthorized
 from workflows.budget.action_plans.rules.checks import check_projects
 from workflows.budget.action_plans.rules.results import ProjectCheck
 from workflows.budget.action_plans.rules.versions import RuleTables, load_rule_tables, pinned_version
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.authority import may_perform
 from workflows.organization.positions.capacities import Directory
 from workflows.plans.content.live.draft_hash import refresh_draft

@@ -31,9 +31,8 @@ from workflows.budget.monitoring.national.models import SpendingReport, TargetEn
 from workflows.budget.monitoring.national.targets import MONTHS, TargetSlot, load_spending_targets
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.fiscal_years import fiscal_month_end
-from workflows.core.translatable import N_
 from workflows.organization.geography import NATION
 from workflows.organization.models import Unit
 from workflows.organization.roles import group

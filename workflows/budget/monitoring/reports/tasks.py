@@ -22,10 +22,9 @@ from workflows.budget.monitoring.reports.queries import ProjectProgress, funded_
 from workflows.budget.monitoring.reports.recording import NewReport, append_reports
 from workflows.core.calendar.local_time import day_of
 from workflows.core.database.handler_context import ActorContext
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.fiscal_years import buddhist_year
 from workflows.core.jobs.scheduled import TimedDuty
-from workflows.core.translatable import N_
 from workflows.organization.assignees import PROGRESS_REPORT
 from workflows.organization.models import Unit
 from workflows.organization.permissions import OWNER_ROLES

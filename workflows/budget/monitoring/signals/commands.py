@@ -32,8 +32,7 @@ from workflows.budget.monitoring.signals.summary import item_states, summarize_s
 from workflows.core.calendar.local_time import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.database.handler_context import ActorContext
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.organization.assignees import WARNING_ACTION
 from workflows.organization.models import Unit
 from workflows.organization.permissions import OWNER_ROLES

@@ -9,10 +9,9 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.province_table import NATION, province_rows, region_code
 from workflows.core.thai import canonical, tidy
-from workflows.core.translatable import N_
 from workflows.imports.readers.interpretation.choices import Aspect, Choices, choice_key, split_key
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.sheets import MAX_COLUMNS, CellRange, OpenedFile, column_to_letters

@@ -18,11 +18,10 @@ from sqlalchemy.orm import Session
 import engine
 from engine import InstanceState, Prepared, Task
 from workflows.core.database.handler_context import ActorContext
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.form_values import as_day
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.core.personal_data.masking import STAFF
-from workflows.core.translatable import N_
 from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
 from workflows.organization.roles import split_group
 from workflows.organization.units import get_unit

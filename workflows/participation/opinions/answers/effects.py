@@ -15,9 +15,8 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, delete, select
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.thai import tidy
-from workflows.core.translatable import N_
 from workflows.participation.opinions.answers.changed_lines import ChangedLine, changed_lines, money_line
 from workflows.participation.opinions.answers.groups import get_group
 from workflows.participation.opinions.errors import AnswersFinal, EffectsMissing

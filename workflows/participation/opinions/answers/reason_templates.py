@@ -12,9 +12,8 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.thai import tidy
-from workflows.core.translatable import N_
 from workflows.imports.readers.values.opinion_hashes import comparable_text
 from workflows.participation.opinions.models import ReasonTemplate
 from workflows.participation.opinions.rounds import Round, check_drafter

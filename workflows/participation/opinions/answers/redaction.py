@@ -13,8 +13,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from engine import mended
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.participation.opinions.answers.changed_lines import ChangedLine
 from workflows.participation.opinions.answers.effects import effects_of
 from workflows.participation.opinions.answers.groups import get_group

@@ -12,8 +12,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from workflows.core.calendar import BANGKOK
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.plans.content.checks.alignment import alignment_ratings_for, load_reference_trees
 from workflows.plans.content.checks.cited_baselines import baseline_findings
 from workflows.plans.content.checks.cluster_findings import cluster_findings

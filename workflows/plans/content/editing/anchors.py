@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.richtext.blocks import Block
 from workflows.core.richtext.grid import cell_key, grid
-from workflows.core.translatable import N_
 from workflows.plans.content.diff.blocks import TableAxis, TableIndex
 from workflows.plans.content.objects.kinds import Body, Section
 

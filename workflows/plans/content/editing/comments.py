@@ -16,9 +16,8 @@ from sqlalchemy import ColumnElement, select, true, update
 from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 from workflows.core.thai import shortened
-from workflows.core.translatable import N_
 from workflows.notifications.approval_requests import settle_proposal
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify

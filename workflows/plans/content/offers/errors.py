@@ -6,8 +6,7 @@ accept first.
 
 from __future__ import annotations
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 
 
 class NothingOffered(DomainError):

@@ -6,8 +6,7 @@ with the sender's office key. An error's "facts" are its keyword arguments.
 
 from __future__ import annotations
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 
 
 class PackageMalformed(DomainError):

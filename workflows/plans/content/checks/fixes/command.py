@@ -11,8 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.errors import DomainError
-from workflows.core.translatable import N_
+from workflows.core.errors import N_, DomainError
 from workflows.plans.content.checks.blocking_rules import filter_blocking, strictest_rules
 from workflows.plans.content.checks.finding_responses import FindingGone
 from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap, all_findings
