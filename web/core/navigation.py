@@ -144,13 +144,19 @@ class Location(NamedTuple):
 def install_navigation(app: Flask, declared: Sequence[NavigationPage]) -> None:
     """Give an application the pages that its areas declare, and let its templates show them."""
     app.extensions[_PAGES_EXTENSION] = declared
-    app.jinja_env.globals.update(current_location=current_location, rail_part=rail_part)
+    app.jinja_env.globals.update(current_location=current_location, has_navigation=has_navigation, rail_part=rail_part)
 
 
 def navigation_pages() -> Sequence[NavigationPage]:
     """Return the declared pages of the current application in their order."""
     declared: Sequence[NavigationPage] = current_app.extensions[_PAGES_EXTENSION]
     return declared
+
+
+def has_navigation() -> bool:
+    """Return whether the user is signed in and need not first choose a password or set up a second factor."""
+    user = present_user()
+    return bool(user.is_authenticated and not (user.must_choose or user.must_enrol))
 
 
 def build_menu(user: Any) -> tuple[MenuEntry, ...]:

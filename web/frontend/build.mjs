@@ -83,6 +83,7 @@ const result = await build({
     plan: "src/css/plan.css",
     analytics: "src/css/analytics.css",
     chapter: "src/css/chapter-editor.css",
+    welcome: "src/css/welcome.css",
     workspace: "src/css/workspace.css",
   },
   outdir: outputDir,
@@ -124,6 +125,7 @@ const manifestNames = {
   plan: "plan.css",
   analytics: "analytics.css",
   chapter: "chapter-editor.css",
+  welcome: "welcome.css",
   workspace: "workspace.css",
 };
 for (const [path, output] of Object.entries(result.metafile.outputs)) {

@@ -1,4 +1,4 @@
-"""The navigation has few entries for every role, and their tabs lead to the other pages."""
+"""Every page belongs to one section, whose tabs lead to it."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ def office(sqlite_url: str) -> Iterator[Office]:
     office.close()
 
 
-ENTRIES = "//nav[@class='rail']//a"
+ENTRIES = "//nav[@class='rail']/ul/li/a"
 
 
-def test_every_role_has_at_most_six_entries_which_list_each_of_its_pages_once(office):
+def test_every_role_finds_each_of_its_pages_once_and_in_the_same_section(office):
     every = [SimpleNamespace(role=role) for role in ROLES]
     with office.app.test_request_context("/tasks"):
         for acting, others in product(every, [[], every]):
@@ -37,7 +37,7 @@ def test_every_role_has_at_most_six_entries_which_list_each_of_its_pages_once(of
 
             menu = build_menu(user)
 
-            assert len(menu) <= 6, acting
+            assert all(page.section is entry.section for entry in menu for page in entry.pages)
             assert menu[0].url == ("/audit" if acting.role == "auditor" else "/tasks")
             assert sorted(place.endpoint for entry in menu for place in entry.pages) == sorted(allowed), acting
 
@@ -45,18 +45,34 @@ def test_every_role_has_at_most_six_entries_which_list_each_of_its_pages_once(of
 @pytest.mark.parametrize(
     ("person", "entries"),
     [
-        ("somchai", ["/tasks", "/plans", "/monitoring", "/participation", "/data", "/deadlines"]),
-        ("admin", ["/tasks", "/processes", "/deadlines", "/operations", "/offices", "/first-steps"]),
+        ("somchai", ["/tasks", "/plans", "/monitoring", "/participation", "/data", "/deadlines", "/offices"]),
+        (
+            "admin",
+            [
+                "/tasks",
+                "/processes",
+                "/operations",
+                "/offices",
+                "/setup",
+                "/plans",
+                "/monitoring",
+                "/participation",
+                "/data",
+                "/deadlines",
+            ],
+        ),
     ],
 )
-def test_every_page_opens_within_two_clicks_and_no_shortcut_is_shared(office, person, entries):
+def test_every_page_opens_from_its_section_and_no_shortcut_is_shared(office, person, entries):
     browser = office.browser(person)
     inbox = html.fromstring(browser.get("/tasks").text)
     reached = set(entries)
 
     for url in entries:
         page = html.fromstring(browser.get(url, follow_redirects=True).text)
-        reached.update(page.xpath("//nav[@data-section-tabs]/a/@href"))
+        reached.update(page.xpath("(//nav[@id='page-tabs'] | //ul[@class='places'])//a/@href"))
+    analysis = html.fromstring(browser.get("/deadlines/rates").text)
+    reached.update(analysis.xpath("//div[@class='toolbar']/nav/a/@href"))
 
     assert inbox.xpath(f"{ENTRIES}/@href") == entries
     assert set(inbox.xpath("//a[@data-goto]/@href")) <= reached

@@ -57,7 +57,7 @@ def test_the_pages_that_people_wait_for_keep_their_own_budgets(demo):
 
 
 @pytest.mark.parametrize("person", VISITORS)
-def test_no_page_exceeds_its_budget(demo, person):
+def test_every_page_keeps_its_budget_and_anatomy(demo, person):
     run, statements = demo
     first_urls = ["/tasks", f"/plans/{LAMPANG}"] if person else []
 
@@ -71,6 +71,7 @@ def test_no_page_exceeds_its_budget(demo, person):
         or len(page.text.encode()) > PAGE_BYTES
     }
     assert excess == {}
+    assert {page.url: faults for page in pages if (faults := anatomy_faults(page.text))} == {}
 
 
 def test_each_open_task_and_its_details_keep_their_budgets_and_a_detail_equals_its_part_of_the_page(demo):
@@ -85,6 +86,7 @@ def test_each_open_task_and_its_details_keep_their_budgets_and_a_detail_equals_i
         visitor, url = Visitor(run.app, statements, person), f"/tasks/{task.id}"
         page = visitor.cost(url, limit=PAGE_STATEMENTS)
         assert page.statements > 0, task.element_id
+        assert anatomy_faults(page.text) == [], task.element_id
         if page.statements > PAGE_STATEMENTS:
             excess[task.element_id] = page.statements
         for part in html.fromstring(visitor.cost(f"{url}?detail=all", limit=1000).text).xpath("//*[@data-detail]"):
@@ -104,3 +106,18 @@ def test_each_open_task_and_its_details_keep_their_budgets_and_a_detail_equals_i
 
 def words_of(element):
     return re.sub(r"\s+", "", element.text_content())
+
+
+def anatomy_faults(text):
+    """Return the rules of docs/development/pages.md that a staff page breaks."""
+    if '<main class="content"' not in text:
+        return []
+    main = html.fromstring(text).find(".//main")
+    is_apart = "ancestor::dialog or ancestor::template or ancestor-or-self::*[@hidden]"
+    filled_buttons = [button for button in main.find_class("btn-primary") if not button.xpath(is_apart)]
+    rules = {
+        "one heading": len(main.findall(".//h1")) == len(main.find_class("page-head")) == 1,
+        "at most six tabs": len(main.xpath(".//*[@id='page-tabs']/a")) <= 6,
+        "at most one filled button": len(filled_buttons) <= 1,
+    }
+    return [rule for rule, holds in rules.items() if not holds]

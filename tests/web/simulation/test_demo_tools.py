@@ -62,9 +62,25 @@ def test_the_sample_import_asks_for_its_unit_of_money(app, parts):
 
 def test_the_readme_and_the_start_page_have_the_same_tour(visitor):
     readme = (Path(__file__).parents[3] / "README.md").read_text("utf-8")
-    titles = lxml.html.fromstring(visitor.get("/sign-in").text).xpath("//button[@lang='en']//strong/text()")
+    titles = lxml.html.fromstring(visitor.get("/sign-in").text).xpath("//button[@data-tour-stop]/text()")
 
-    assert titles == [" ".join(stop) for stop in re.findall(r"(?m)^(\d+\.) \*\*(.+?)\.\*\*", readme)]
+    assert [title.strip() for title in titles] == re.findall(r"(?m)^\d+\. \*\*(.+?)\.\*\*", readme)
+
+
+def test_the_start_page_uses_the_browsers_language_until_the_visitor_chooses(app, visitor):
+    def language(browser, accepted):
+        return lxml.html.fromstring(browser.get("/sign-in", headers={"Accept-Language": accepted}).text).get("lang")
+
+    expected = {"en-GB,th;q=0.5": "en", "th-TH,en;q=0.8": "th", "de,th;q=0.5": "th", "fr": "en", "": "th"}
+
+    assert {accepted: language(app.test_client(), accepted) for accepted in expected} == expected
+    assert language(visitor, "th") == "en"
+
+
+def test_the_page_of_components_shows_every_tone(visitor):
+    page = lxml.html.fromstring(visitor.get("/demo/components").text)
+
+    assert {chip.text_content() for chip in page.find_class("chip")} >= {"active", "due", "late", "done", "neutral"}
 
 
 def test_the_inbox_offers_no_new_case_where_nothing_can_be_started(visitor):

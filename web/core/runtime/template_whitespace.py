@@ -22,7 +22,7 @@ class TrimIndentation(Extension):
     """Trims the white space of HTML templates when they are compiled. Values that they print are never changed.
 
     A line break after a start tag or before an end tag disappears with its indentation. Any other becomes one
-    character of white space. The content of `pre`, `textarea`, `script` and `style` stays as it is written.
+    space. The content of `pre`, `textarea`, `script` and `style` stays as it is written.
     """
 
     @override
@@ -51,7 +51,8 @@ class _Trimmer:
             yield boundary
             opens_element = not self._tag.startswith("</") and self._tag not in _VOID_TAGS
             follows_start_tag = boundary == ">" and self._is_inside_tag and opens_element
-            if boundary:
+            is_literal = self._tag in _LITERAL_TAGS and not self._is_inside_tag
+            if boundary and (not is_literal or boundary == f"</{self._tag[1:]}"):
                 self._is_inside_tag = boundary.startswith("<")
                 self._tag = boundary if self._is_inside_tag else self._tag
 

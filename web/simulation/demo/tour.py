@@ -6,12 +6,10 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from flask import url_for
-from flask_babel import force_locale
 from flask_babel import gettext as _
 from sqlalchemy import select
 
 from web.core.composition import Reading, reading
-from web.core.http.preferences import LANGUAGES
 from web.simulation.demo.people import ADMINISTRATOR, CLUSTER_PLANNER, GOVERNOR, MINISTRY, PLANNER
 from workflows.plans.models import Document
 from workflows.simulation.demo import action_plan
@@ -28,40 +26,18 @@ class Stop(NamedTuple):
     url: str
 
 
-def tour() -> list[dict[str, Stop]]:
-    """Return each stop in every language."""
-    translations = []
+def tour() -> list[Stop]:
+    """Return the stops in the reader's language. The start page gives the first three a card each."""
     with reading() as read:
-        for language in LANGUAGES:
-            with force_locale(language):
-                translations.append([*_planning_stops(read), *_budget_stops(read)])
-    return [dict(zip(LANGUAGES, stops, strict=True)) for stops in zip(*translations, strict=True)]
+        return [*_planning_stops(read), *_budget_stops(read)]
 
 
 def _planning_stops(read: Reading) -> Iterator[Stop]:
-    yield Stop(
-        _("Read a draft plan"),
-        _("See where Lampang's five-year plan stands and what it proposes."),
-        PLANNER,
-        url_for("plans.plan", cycle=CYCLE, unit=UNIT),
-    )
     yield Stop(
         _("Work an inbox"),
         _("Submit a meeting invitation as the planner, then sign it as the governor."),
         PLANNER,
         url_for("tasks.inbox"),
-    )
-    yield Stop(
-        _("Consolidate a cluster's projects"),
-        _("Open the cluster's task, answer the offers of three provinces, then finish the task."),
-        CLUSTER_PLANNER,
-        url_for("tasks.inbox"),
-    )
-    yield Stop(
-        _("Follow the process"),
-        _("See every stage from the draft to the announcement, and which plans are late."),
-        ADMINISTRATOR,
-        url_for("processes.version", definition_id=read.deployments.latest("provincial-plan").id),
     )
     yield Stop(
         _("Change a diagram"),
@@ -74,6 +50,24 @@ def _planning_stops(read: Reading) -> Iterator[Stop]:
         _("Advance the clock and read the email that a superior receives."),
         PLANNER,
         url_for("demo.mailbox"),
+    )
+    yield Stop(
+        _("Read a draft plan"),
+        _("See where Lampang's five-year plan stands and what it proposes."),
+        PLANNER,
+        url_for("plans.plan", cycle=CYCLE, unit=UNIT),
+    )
+    yield Stop(
+        _("Consolidate a cluster's projects"),
+        _("Open the cluster's task, answer the offers of three provinces, then finish the task."),
+        CLUSTER_PLANNER,
+        url_for("tasks.inbox"),
+    )
+    yield Stop(
+        _("Follow the process"),
+        _("See every stage from the draft to the announcement, and which plans are late."),
+        ADMINISTRATOR,
+        url_for("processes.version", definition_id=read.deployments.latest("provincial-plan").id),
     )
     yield Stop(
         _("Trace a number to its source"),

@@ -14,7 +14,7 @@ from email import message_from_bytes, policy
 from pathlib import Path
 from typing import Final
 
-from flask import Blueprint, Flask, abort, flash, redirect, render_template, request, url_for
+from flask import Blueprint, Flask, abort, flash, redirect, render_template, request, session, url_for
 from flask_babel import gettext as _
 from sqlalchemy import select
 from werkzeug.wrappers import Response
@@ -126,6 +126,22 @@ def _share_language() -> None:
         if (chosen := request.form.get("language", "")) in LANGUAGES:
             set_session_language(chosen)
         transact(lambda uow: set_language(uow, select_locale()), actor=SYSTEM)
+
+
+@blueprint.before_app_request
+def _start_in_browser_language() -> None:
+    """Choose a new visitor's language. A browser that asks for neither Thai nor English gets English."""
+    if request.endpoint == "accounts.sign_in" and "language" not in session and request.accept_languages:
+        asked = (tag.partition("-")[0].lower() for tag, quality in request.accept_languages if quality)
+        set_session_language(next((code for code in asked if code in LANGUAGES), "en"))
+
+
+@blueprint.get("/components")
+@public
+def components() -> str:
+    """Show the components of staff pages to contributors."""
+    pagination = offset_page("page", 3, size=1)
+    return render_template("demo/components.html", pagination=pagination, now=composition().engine.clock.now())
 
 
 @blueprint.post("/clock")

@@ -11,7 +11,18 @@ import ipaddress
 import math
 from collections.abc import Sequence
 
-from flask import Blueprint, abort, flash, make_response, redirect, render_template, request, session, url_for
+from flask import (
+    Blueprint,
+    abort,
+    current_app,
+    flash,
+    make_response,
+    redirect,
+    render_template,
+    request,
+    session,
+    url_for,
+)
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -358,8 +369,9 @@ def _sign_in_page(problem: str = "", next_url: str = "") -> str:
     if demo:
         with reading() as read:
             groups = directory().demo_people(read.session, read.now)
+    has_tour = demo and "demo" in current_app.blueprints
     return render_template(
-        "accounts/sign_in.html",
+        "demo/start.html" if has_tour else "accounts/sign_in.html",
         problem=problem,
         session_end_message=SESSION_END_MESSAGES.get(reason, "")
         if not problem and (reason := browser_session_end_reason())
