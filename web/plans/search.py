@@ -48,7 +48,7 @@ from workflows.plans.tracking.plan_status import pending_steps_by_plan, plan_sta
 
 _working_copy: Final = once_per_reading(load_working_copy)
 # The style of the status badge for each plan state: "due" is a warning and "late" an error.
-_TONES: Final = {"announced": "done", "approved": "done", "submitted": "brand", "returned": "due", "rejected": "late"}
+_TONES: Final = {"announced": "done", "approved": "done", "submitted": "active", "returned": "due", "rejected": "late"}
 
 
 def searched_plans(search: SearchRequest) -> dict[int, VisiblePlan]:

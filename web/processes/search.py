@@ -2,7 +2,7 @@
 
 Each source pairs a function that finds and ranks records with one that describes them. A subject is the plan or case
 that an instance is about, identified by its business key. `search.shared` computes a result once for all sources, and
-`opens` returns whether the user may open a route. A result's `tone` is the style of its status: "brand" for open work
+`opens` returns whether the user may open a route. A result's `tone` is the style of its status: "active" for open work
 and "late" for a problem.
 """
 
@@ -123,7 +123,7 @@ def _describe_tasks(search: SearchRequest, tasks: Sequence[Task]) -> Iterator[Re
     subjects = _subject_titles(search, tasks)
     for task in tasks:
         is_late = task.ended_at is None and task.due_at is not None and task.due_at <= search.read.now
-        normal_tone = "" if task.ended_at else "brand"
+        normal_tone = "" if task.ended_at else "active"
         yield Result(
             title=translated(task.name) or task.element_id,
             url=url_for("tasks.show", task_id=task.id),
@@ -167,7 +167,7 @@ def _describe_cases(search: SearchRequest, cases: Sequence[Case]) -> Iterator[Re
     subjects = _subject_titles(search, [instance for instance, _url in cases])
     for instance, url in cases:
         definition = search.read.deployments.get(instance.definition_id)
-        normal_tone = "" if instance.ended_at else "brand"
+        normal_tone = "" if instance.ended_at else "active"
         yield Result(
             title=subjects[instance.business_key],
             url=url,

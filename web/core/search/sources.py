@@ -68,7 +68,7 @@ class Result:
     icon: str
     context: Sequence[object] = ()  # The kind of record and where it belongs.
     status: object = ""
-    tone: str = ""  # the status colour: "late" (red), "due" (amber), "done" (green) or "brand"
+    tone: str = ""  # the status colour: "late" (red), "due" (amber), "done" (green) or "active"
     text: str = ""  # The text from which the excerpt is taken.
     facts: Sequence[tuple[object, object]] = ()  # labels and values for the preview
 
