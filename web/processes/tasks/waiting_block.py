@@ -26,6 +26,7 @@ class OpenStepRow:
     step: OpenStep
     holder: str
     can_work: bool
+    is_main_action: bool = False  #: Only the first step on a record's own page gets the filled button.
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,7 +47,8 @@ def waiting_block(read: Reading, binding: Binding[Record], record: Record) -> Wa
         names = directory().names_of(read.session, {decision.person for decision in decisions})
         block = replace(block, decisions=[(decision, names.get(decision.person, "")) for decision in decisions])
     if any(row.can_work for row in block.lines):
-        return block
+        first, *others = block.lines
+        return replace(block, lines=[replace(first, is_main_action=True), *others])
     positions = (position_for(read, present_user(), step.task) for step in block.case.steps if not step.is_blocked)
     return replace(block, switch_to=next(filter(None, positions), None))
 
