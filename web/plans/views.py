@@ -24,6 +24,7 @@ from web.core.task_panels.briefing import Concern, Fact, Severity
 from web.core.text.areas import areas_asked, cluster_name, is_within, region_name
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.labels import pending_step_label
+from web.plans.plan_page.header import plan_header, sees_whole_plan
 from web.plans.plan_page.overview import edition_to_display, find_file
 from web.plans.plan_page.page import (
     ALL_PARTS_TAB,
@@ -38,7 +39,6 @@ from web.plans.plan_page.status import describe_wait_due_date, describe_waiting_
 from web.plans.plan_page.tabs import plan_tabs
 from workflows.core.money import to_million_baht
 from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.access.visibility import sees_plan
 from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
@@ -57,6 +57,7 @@ STATES = (*LATENESS, *DocumentState, *SKIPPED_STATES)
 
 blueprint = Blueprint("plans", __name__, url_prefix="/plans")
 set_access_heading(blueprint, "plans")
+blueprint.add_app_template_global(plan_header)
 blueprint.add_app_template_global(Fact)
 blueprint.add_app_template_global(Concern)
 blueprint.add_app_template_global(Severity)
@@ -202,8 +203,7 @@ def development_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
     """
     is_own = classify_reader(current_user.actor.capacity, document) is Reader.OWN
     with current_or_new_reading() as read:
-        is_on_page = request.blueprints[-1] == blueprint.name  # These views have checked the access.
-        is_visible = is_own or is_on_page or sees_plan(read.session, sight(), document.cycle_id, document.unit)
+        is_visible = sees_whole_plan(read, document)
     if document.is_registered or not is_visible:
         return []
     return plan_tabs(

@@ -36,7 +36,7 @@ def everywhere(story: ReviewStory, stage: str) -> list[str]:
         part(story, plan, r'<p class="answer.*?</p>'),
         part(story, plan, rf'<li id="stage-{stage}".*?</li>'),
         cell(story, stage),
-        part(story, "/plans?q=ลำปาง+แผนพัฒนา", r'<li class="plan-row">.*?</li>'),
+        part(story, "/plans?q=ลำปาง+แผนพัฒนา", r'<tr class="plan-row">.*?</tr>'),
     ]
 
 

@@ -31,7 +31,7 @@ def test_plan_pages_are_short_and_accessible(tmp_path_factory, desk):
                 name = "-".join([person, *url.split("/")[-2:]])
                 assert desk.locator("[data-facts] > li").count() <= MAX_FACTS
                 assert desk.locator("main .btn-primary:visible").count() <= 1
-                assert desk.locator("[data-plan-tabs] a").count() <= 5
+                assert desk.locator("#page-tabs a").count() <= 5
                 for width in MAX_HEIGHTS:
                     desk.set_viewport_size({"width": width, "height": 740})
                     height = desk.evaluate("document.documentElement.scrollHeight")

@@ -68,19 +68,19 @@ def test_the_overview_shows_the_plan_only_to_those_who_may_read_its_edition(draf
     assert [(words[0], words[-1]) for words in figures] == [("40", "2568"), ("90", "2575")]
     for tab in ("", "chapters", "projects", "documents", "proof"):
         reviewers = plan_page(drafting, tab, "demo-th-nesdc")
-        assert reviewers.xpath("//*[@data-plan-tabs]")
+        assert reviewers.xpath("//*[@id='page-tabs']")
         assert not reviewers.xpath("//*[@data-vision or @data-issue-money or @data-plan-book or @data-book] | //code")
 
 
 def test_each_of_the_five_tabs_leads_to_a_page_with_the_same_tabs(drafting):
     write_plan(drafting)
-    tabs = plan_page(drafting).xpath("//*[@data-plan-tabs]/a/@href")
+    tabs = plan_page(drafting).xpath("//*[@id='page-tabs']/a/@href")
 
     assert len(tabs) == 5
     for url in tabs:
         page = html.fromstring(drafting.browser(PLANNER).get(url, follow_redirects=True).text)
-        assert page.xpath("//*[@data-plan-tabs]/a/@href") == tabs
-        assert page.xpath("//*[@data-plan-tabs]/a[@aria-current]/@href") == [url]
+        assert page.xpath("//*[@id='page-tabs']/a/@href") == tabs
+        assert page.xpath("//*[@id='page-tabs']/a[@aria-current]/@href") == [url]
         assert not page.find_class("hash")
 
 

@@ -55,7 +55,6 @@ def edition_values(
         "content_file": content,
         "overview": overview,
         "trends": build_trend_charts(session, indicators, list(readable), reader_year),
-        "book_url": _book_url(document, edition) if edition else "",
     }
 
 
@@ -84,7 +83,8 @@ def unnumbered_letters(page: PlanPage) -> Iterator[StepView]:
             yield step
 
 
-def _book_url(document: Document, edition: EditionView) -> str:
+def book_url(document: Document, edition: EditionView) -> str:
+    """Return the URL of an edition's uploaded or generated book, or an empty string if it has none."""
     cycle, unit = document.plan_key.split("/", 1)
     if uploaded := find_file(edition, FileRole.PLAN):
         return url_for("plans.files.download", cycle=cycle, unit=unit, file_id=uploaded.id, show=1)

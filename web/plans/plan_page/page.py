@@ -239,7 +239,8 @@ class PlanView:
     @property
     def status_text(self) -> str:
         """The plan's status in a few words."""
-        return plan_status_label(self.page.current_standing, self.current_stage)
+        standing = self.page.current_standing
+        return plan_status_label(standing, self.current_stage if standing == DocumentState.DRAFTING else "")
 
     @property
     def phases(self) -> list[Phase]:

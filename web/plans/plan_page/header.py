@@ -1,0 +1,56 @@
+"""The header that all tabs of a plan or an action plan share."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from flask import request
+from flask_login import current_user
+
+from web.core.composition import Reading, current_or_new_reading
+from web.core.permissions.visibility import sight
+from web.core.text.years import official_years
+from web.plans.plan_page.overview import book_url, edition_to_display
+from web.plans.plan_page.page import PlanView
+from workflows.core.database.read_cache import shared_row
+from workflows.plans.access.edition_access import Reader, classify_reader
+from workflows.plans.access.visibility import sees_plan
+from workflows.plans.models import Cycle, Document
+from workflows.plans.queries.plan import PlanSummary
+from workflows.plans.queries.registers import EditionView
+
+
+@dataclass(frozen=True, slots=True)
+class PlanHeader:
+    """What the current user may know of a plan's state. `edition` is the one whose book the header offers."""
+
+    plan: PlanSummary
+    status: str
+    years: str
+    edition: EditionView | None
+    book_url: str
+
+
+def sees_whole_plan(read: Reading, document: Document) -> bool:
+    """Return whether the user may open the plan's overview. An office may see only the part that it writes."""
+    is_own = classify_reader(current_user.actor.capacity, document) is Reader.OWN
+    is_checked_by_view = "plans" in request.blueprints
+    return is_own or is_checked_by_view or sees_plan(read.session, sight(), document.cycle_id, document.unit)
+
+
+def plan_header(document: Document, view: PlanView | None = None) -> PlanHeader | None:
+    """Return the header, or None if the user may know only the title. Passing the page's `view` saves queries."""
+    with current_or_new_reading() as read:
+        if not sees_whole_plan(read, document):
+            return None
+        view = view or PlanView(read, current_user, document)
+        cycle = shared_row(read.session, Cycle, document.cycle_id)
+        years = (cycle.fiscal_year, None) if document.is_action_plan else (cycle.plan_from, cycle.plan_to)
+        edition = edition_to_display(read.session, document, view.page, is_sent=view.is_past_drafting)
+        return PlanHeader(
+            plan=view.page.summary,
+            status=view.status_text,
+            years=official_years(*years),
+            edition=edition,
+            book_url=book_url(document, edition) if edition else "",
+        )
