@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 TEMPLATES = Path(__file__).parents[2] / "web" / "templates"
-SHARED_OR_NOT_FOR_STAFF = ("layouts/", "macros/ui.html", "public/", "notifications/letter.html")
+SHARED_OR_NOT_FOR_STAFF = ("layouts/", "macros/ui.html", "public/", "api/", "notifications/letter.html")
 
 
 def css_class(*names):

@@ -17,6 +17,7 @@ from web.administration.operations.healthz import blueprint as healthz_blueprint
 from web.administration.operations.metrics import blueprint as metrics_blueprint
 from web.administration.privacy import blueprint as privacy_blueprint
 from web.administration.service_accounts.views import blueprint as service_accounts_blueprint
+from web.administration.setup import blueprint as setup_blueprint
 from web.administration.subpages import SUBPAGES
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import AUDIT, INCIDENTS, PEOPLE, SETUP, NavigationPage
@@ -28,6 +29,7 @@ AREA: Final = WebArea(
         operations_blueprint,
         healthz_blueprint,
         metrics_blueprint,
+        setup_blueprint,
         first_steps_blueprint,
         service_accounts_blueprint,
         access_table_blueprint,
@@ -43,6 +45,15 @@ AREA: Final = WebArea(
             section=AUDIT,
             order=10,
             template="audit/index.html",
+        ),
+        NavigationPage(
+            endpoint="setup.index",
+            label=_l("Setup"),
+            icon="gear",
+            key="",
+            about=_l("The settings of this installation"),
+            section=SETUP,
+            order=145,
         ),
         NavigationPage(
             endpoint="first_steps.index",
@@ -103,6 +114,7 @@ AREA: Final = WebArea(
             about=_l("What personal data is stored, and for how long"),
             section=PEOPLE,
             order=300,
+            redirects_to=("privacy.find",),
             template="privacy/index.html",
         ),
     ),

@@ -35,6 +35,7 @@ AREA: Final = WebArea(
             about=_l("Delivery status of messages"),
             section=INCIDENTS,
             order=200,
+            redirects_to=("deliveries.find",),
             template="notifications/log.html",
         ),
         NavigationPage(

@@ -27,6 +27,7 @@ AREA: Final = WebArea(
             about=_l("Who works where, who holds which position, and who acts in it"),
             section=PEOPLE,
             order=240,
+            tab_label=_l("Offices"),
             redirects_to=("staffing.index", "staffing.office"),
         ),
         NavigationPage(

@@ -65,7 +65,7 @@ def test_a_head_shortens_and_lengthens_a_term_outside_with_an_administrator(two:
 
 def test_an_end_a_leaving_and_a_move_are_made_and_taken_back_outside_by_two(two: Product, second: Browser) -> None:
     governor, (page, holding) = two.browser(GOVERNOR), placed(two)
-    why, agency = {"v:reason": "ย้าย"}, words(two.browser(GOVERNOR).get(f"/positions/{AGENCY}").text.split("<h1>")[1])
+    why, agency = {"v:reason": "ย้าย"}, words(two.browser(GOVERNOR).get(f"/positions/{AGENCY}").text.split("<h1")[1])
     ways = [
         (f"/positions/{AGENCY}", {"act": "end", "which": f"holding:{holding}"}, "go_on"),
         (page, {"act": "leave", **date_fields("end", TODAY + DAY)}, "return"),
@@ -117,9 +117,9 @@ def test_a_head_renames_alone_only_those_below_in_the_own_office(two: Product, s
     for position in (AGENCY, "deputy_governor@TH-52"):
         page = placed(two, position)[0]
         head.post(page, renaming)
-        assert "<h1>นายวาระ สมมติ</h1>" in head.get(page).text
+        assert ">นายวาระ สมมติ</h1>" in head.get(page).text
         assert ") → นางอื่น สมมติ" in approve(two, second)
-        assert "<h1>นางอื่น สมมติ</h1>" in head.get(page).text
+        assert ">นางอื่น สมมติ</h1>" in head.get(page).text
 
 
 def test_an_order_in_another_office_is_written_alone_only_by_its_superior(two: Product, second: Browser) -> None:
