@@ -8,10 +8,8 @@ from web.core.search.subpages import Subpage, subpages
 
 SUBPAGES: Final = (
     subpages(
-        Subpage("data.profile", template="data/profile.html"),
         Subpage("data_editing.new", "new statistic เพิ่มสถิติ", template="data/editing/new.html"),
         Subpage("data_imports.form", "imports upload statistics Excel CSV", template="data/imports/upload.html"),
-        Subpage("data_subscriptions.index", "open data CKAN", template="data/subscriptions/index.html"),
         Subpage("bulk_releases.show", "publish open data ข้อมูลเปิด", template="data/releases/bulk.html"),
     ),
 )

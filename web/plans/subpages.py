@@ -57,7 +57,6 @@ SUBPAGES: Final = (
     subpages(
         Subpage("cycles.new", "new start", template="cycles/new.html"),
         Subpage("registration.new", template="registration/new.html"),
-        Subpage("data_requests.index", "คำขอข้อมูล", template="data/requests/index.html"),
         Subpage("project_search.on_map", template="projects/map.html"),
         Subpage("papers.ask_code", "verify", template="papers/check.html"),
         Subpage("findings.rules", template="findings/rules.html"),

@@ -25,7 +25,7 @@ def test_a_planner_finds_a_number_and_compares_it(sqlite_url, tmp_path, phone):
         phone.locator(".rail").get_by_role("link", name="ข้อมูล").click()
         expect(phone.locator("[data-measure]")).to_contain_text("1,200 คน")
         assert flaws(phone) == []
-        phone.get_by_role("link", name="ข้อมูลพื้นฐานจังหวัด").click()
+        phone.get_by_role("link", name="ข้อมูลพื้นฐาน").click()
         expect(phone.locator("[data-wider]")).to_contain_text("1,400")
         assert flaws(phone) == []
         phone.get_by_role("link", name=NAME).click()

@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from tests.support.data.open_data import EMAIL, record
 from tests.support.organization.demo_people import PLANNER
-from tests.support.pages.browser import flaws, sign_in
+from tests.support.pages.browser import choose_action, flaws, sign_in
 from tests.support.pages.drafting_site import product, site
 
 __all__ = ["product", "site"]
@@ -20,7 +20,7 @@ def test_an_owner_releases_a_measure_and_a_citizen_reads_it(site, product, phone
 
     sign_in(phone, site, person=PLANNER)
     phone.goto(f"{site}/data/measures/{measure}")
-    phone.locator("main").get_by_role("link", name="ข้อมูลเปิด").click()
+    choose_action(phone, "ข้อมูลเปิด")
     phone.get_by_label("อีเมลสำหรับประชาชนติดต่อ").fill(EMAIL)
     phone.locator("main .btn-primary").click()
     phone.locator("button[name=back]").click()

@@ -210,7 +210,8 @@ def test_without_script_the_board_folds_and_filters_too(
 
     page.locator("[data-fold]").click()
     expect(page.locator(".board-row").first).to_be_hidden()
+    page.locator("[data-filters] > summary").click()
     page.locator("#state").select_option("late")
-    page.get_by_role("button", name="กรอง").click()
+    page.locator("[data-filters] button").click()
 
     expect(page).to_have_url(re.compile(r"fold=NU1.*state=late"))

@@ -264,7 +264,7 @@ def test_the_pages_keep_input_and_show_causes(s):
     assert s.wait() == 1
 
     url = browser.get(f"/notifications/{s.notices()[0]}").location
-    assert "<h1>&lt;i&gt;โรงแรม" in browser.get(url).text
+    assert html.fromstring(browser.get(url).text).findtext(".//h1").startswith("<i>โรงแรม")
     assert browser.post(url, {"interval_days": "2", "owner": s.actor.id}).status_code == 422
     browser.post(url, {"interval_days": "0", "owner": s.actor.id})
     assert s.all(Subscription.next_at) == [None]

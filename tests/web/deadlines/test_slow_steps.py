@@ -41,7 +41,7 @@ def test_the_first_visit_names_the_slowest_step_and_counts_the_open_task(product
     browser = browser_of(product)
     found = page(browser, "/analytics")
 
-    assert "“วางแผนงาน” โดยทั่วไปใช้เวลา 7 วันทำการ" in found.find_class("lead-sentence")[0].text
+    assert "“วางแผนงาน” โดยทั่วไปใช้เวลา 7 วันทำการ" in found.find_class("page-intro")[0].text
     assert figures(found) == ["7", "≥ 8", "3"]
     assert [key.text for key in found.find_class("slow-legend")[0]] == ["0–1", "2–3", "4–5", "6+"]
     tokens = {token["element"]: token for token in json.loads(found.xpath("//@data-tokens")[0])}
@@ -85,7 +85,7 @@ def test_a_collection_is_a_wait_and_its_late_agencies_are_named(product):
 
     found = page(browser, "/analytics?unit=TH-50")
 
-    assert "ส่งข้อมูลให้จังหวัด" in found.find_class("lead-sentence")[0].text
+    assert "ส่งข้อมูลให้จังหวัด" in found.find_class("page-intro")[0].text
     assert figures(found, "return_data")[0] == "≥ 6"
     url = "/analytics/cases?unit=TH-50&step=return_data&subset=timed_out"
     assert agency.name_th in page(browser, url).text_content()
@@ -103,7 +103,7 @@ def test_a_level_that_was_skipped_for_a_short_task_did_not_fire(sqlite_url, tmp_
         found = page(browser_of(product), "/analytics?process=own&tab=escalations")
 
         assert found.find_class("empty")
-        assert "ยังไม่มีงานที่ดำเนินการแล้วเสร็จ" in found.find_class("lead-sentence")[0].text
+        assert "ยังไม่มีงานที่ดำเนินการแล้วเสร็จ" in found.find_class("page-intro")[0].text
         assert refresh(product.engine, batches=0)
 
 

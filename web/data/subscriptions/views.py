@@ -139,8 +139,12 @@ def _save_schedule(subscription_id: int) -> Response | tuple[str, int]:
 
 
 def _managed_catalogue(read: Reading) -> str:
+    """Return the catalogue that the parameter `unit` names, or else the one that the user manages."""
+    access = current_access(DataAccess)
     unit = current_catalogue(read)
-    current_access(DataAccess).require_manage(unit)
+    if not request.values.get("unit"):
+        unit = next(filter(access.may_manage, access.catalogues), unit)
+    access.require_manage(unit)
     return unit
 
 

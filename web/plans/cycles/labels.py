@@ -47,16 +47,15 @@ STATUS_ICONS = {
     UnitBoardStatus.DONE: "check-lg",
     UnitBoardStatus.REJECTED: "x-lg",
 }
-# The CSS classes of the status badges. "chip-late" is an error colour and "chip-due" a warning colour.
-CHIPS = {
-    UnitBoardStatus.LATE: "chip-late",
-    UnitBoardStatus.CAME_LATE: "chip-due",
-    UnitBoardStatus.DUE_SOON: "chip-due",
-    UnitBoardStatus.ON_TIME: "chip-brand",
-    UnitBoardStatus.REVIEW_SKIPPED: "chip-due text-wrap",
-    UnitBoardStatus.DONE: "chip-done",
-    UnitBoardStatus.WAITING: "",
-    UnitBoardStatus.REJECTED: "",
+STATUS_TONES = {
+    UnitBoardStatus.LATE: "late",
+    UnitBoardStatus.CAME_LATE: "due",
+    UnitBoardStatus.DUE_SOON: "due",
+    UnitBoardStatus.ON_TIME: "active",
+    UnitBoardStatus.REVIEW_SKIPPED: "due",
+    UnitBoardStatus.DONE: "done",
+    UnitBoardStatus.WAITING: "neutral",
+    UnitBoardStatus.REJECTED: "neutral",
 }
 
 

@@ -25,7 +25,7 @@ from web.core.permissions.visibility import sight
 from web.core.text.areas import cluster_name, region_name
 from web.core.text.translated_names import translated
 from web.plans.cycles.board import BoardFilter, build_board_view, by_cluster, visible_statuses
-from web.plans.cycles.labels import CHIPS, STATUS_ICONS, CellLabeller, current_step_label, set_back_lines
+from web.plans.cycles.labels import STATUS_ICONS, STATUS_TONES, CellLabeller, current_step_label, set_back_lines
 from web.processes.tasks.assignees import describe_candidate_positions
 from workflows.organization.authority import may_perform
 from workflows.organization.structure.installation_scope import served_units
@@ -111,7 +111,7 @@ def index() -> str:
             may_open=may_open_cycle(read.session, current_user.actor.groups),
             now=read.now,
             standing_icons=STATUS_ICONS,
-            chips=CHIPS,
+            tones=STATUS_TONES,
             working_days_until=directory().day_counter(read.session, read.now),
         )
 
@@ -137,7 +137,7 @@ def show(code: str) -> str:
             active_states=ACTIVE,
             statuses=visible_statuses(cycle_board),
             standing_icons=STATUS_ICONS,
-            chips=CHIPS,
+            tones=STATUS_TONES,
             plan_url=lambda row: url_for("plans.plan", cycle=code, unit=row.unit) if row.plan_key else "",
             province=PlanLevel.PROVINCE,
             no_stage=_("The unit has no such step."),

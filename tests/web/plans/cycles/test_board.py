@@ -89,7 +89,7 @@ def test_an_odd_address_is_met_calmly(product: Product, query: str) -> None:
     page = desk(product).get(f"/cycles/{CYCLE}?{query}")
 
     assert page.status_code == 200
-    assert "<b>" not in page.text.split("board-filter")[1].split("</form>")[0]
+    assert "<b>" not in page.text.split("filter-bar")[1].split("</form>")[0]
 
 
 def test_the_board_of_the_nation_fits_a_weak_line(product: Product) -> None:

@@ -74,7 +74,7 @@ function saveFolds(board) {
     const code = link.dataset.fold;
     link.href = urlWithFolds(folded.includes(code) ? folded.filter((other) => other !== code) : [...folded, code]);
   }
-  const form = document.querySelector(".board-filter");
+  const form = document.querySelector(".filter-bar");
   for (const input of form.querySelectorAll('input[name="fold"]')) input.remove();
   for (const code of folded) form.prepend(Object.assign(document.createElement("input"), { type: "hidden", name: "fold", value: code }));
 }
