@@ -12,9 +12,8 @@ SUBPAGES: Final = (
         Subpage("processes.index", "workflows running cases"),
         Subpage("processes.roles", "roles positions บทบาทและตำแหน่ง"),
         Subpage("processes.new_matter", template="processes/matters.html"),
-        Subpage("processes.drafts", "edit diagram editor BPMN แก้ไขแผนภาพ", template="processes/drafts.html"),
+        Subpage("processes.drafts", "edit diagram editor BPMN แก้ไขแผนภาพ"),
         Subpage("processes.deploy", "upload deploy import process BPMN", template="processes/deploy.html"),
-        Subpage("processes.translations", "English ภาษาอังกฤษ", template="processes/translations.html"),
-        Subpage("processes.repair_requests", template="processes/repairs.html"),
+        Subpage("processes.translations", "English ภาษาอังกฤษ"),
     ),
 )

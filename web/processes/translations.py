@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
+from engine import Draft, UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
 from web.core.error_pages.user_messages import user_message
 from web.core.pagination import CursorPage, int_cursor
@@ -43,20 +43,28 @@ class TranslationRow:
     before: str  # The text that the page first showed, so that a colleague's change is not overwritten unseen.
 
 
+@dataclass(frozen=True, slots=True)
+class TextScope:
+    """The draft or version whose texts are listed. Without a title, the page lists those of all processes."""
+
+    title: str = ""
+    draft: Draft | None = None
+
+
 @blueprint.get("/processes/translations")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Translations"), expect.ADMINS)
 def translations() -> str:
     """List the texts of a draft, of a version or of all processes. Without a search, only untranslated ones."""
     with reading() as read:
-        title, rows = _load_title_and_rows(read)
+        scope, rows = _load_scope_and_rows(read)
         search = request.args.get("q", "").strip().casefold()
         matches = [row for row in rows if search in f"{row.source} {row.english}".casefold()]
         if not search and not request.args.get("all"):
             matches = [row for row in matches if not row.english]
         start = int_cursor("start") or 0
         end = start + PAGE_SIZE
-        return _render_page(read, title, matches[start:end], {}, next_start=end if end < len(matches) else None)
+        return _render_page(read, scope, matches[start:end], {}, next_start=end if end < len(matches) else None)
 
 
 @blueprint.post("/processes/translations")
@@ -65,7 +73,7 @@ def translations() -> str:
 def save_translations() -> Response | tuple[str, int]:
     """Save the translations that were changed on the page."""
     with reading() as read:
-        title, rows = _load_title_and_rows(read)
+        scope, rows = _load_scope_and_rows(read)
         submitted = [
             replace(row, english=_submitted_text(row.field), before=_submitted_text(f"{row.field}-before"))
             for row in rows
@@ -73,7 +81,7 @@ def save_translations() -> Response | tuple[str, int]:
         ]
         changed = [row for row in submitted if row.english != row.before]
         if errors := {row.field: error for row in changed if (error := _validation_error(row))}:
-            return _render_page(read, title, submitted, errors), 422
+            return _render_page(read, scope, submitted, errors), 422
     texts = {row.source: row.english for row in changed}
     originals = {row.source: row.before for row in changed if f"{row.field}-before" in request.form}
 
@@ -88,7 +96,7 @@ def save_translations() -> Response | tuple[str, int]:
         errors = {row.field: _conflict_message(conflicts[row.source]) for row in submitted if row.source in conflicts}
         rows = [replace(row, before=conflicts.get(row.source, row.before)) for row in submitted]
         with reading() as read:
-            return _render_page(read, title, rows, errors), 409
+            return _render_page(read, scope, rows, errors), 409
     flash(_("Translations saved: %(count)s.", count=len(texts)), "done")
     return redirect(_url(), code=303)
 
@@ -114,16 +122,17 @@ def _url(**changes: object) -> str:
     return url_for("processes.translations", **(query | changes))
 
 
-def _load_title_and_rows(read: Reading) -> tuple[str, list[TranslationRow]]:
+def _load_scope_and_rows(read: Reading) -> tuple[TextScope, list[TranslationRow]]:
     if draft_id := request.args.get("draft", type=int):
-        title = read.drafts.get(draft_id).title
+        draft = read.drafts.get(draft_id)
+        scope = TextScope(draft.title, draft)
         texts = source_texts(read.drafts.files(draft_id))
     elif version_id := request.args.get("definition", type=int):
         version = read.deployments.get(version_id)
-        title = translated(version.name) or version.key
+        scope = TextScope(translated(version.name) or version.key)
         texts = source_texts(read.deployments.files(version_id))
     else:
-        title = ""
+        scope = TextScope()
         texts = [
             policy.title
             for policy in read_escalation_policies(read.session).policies_by_name.values()
@@ -136,16 +145,22 @@ def _load_title_and_rows(read: Reading) -> tuple[str, list[TranslationRow]]:
     for key, text in {source_key(text): text for text in texts}.items():
         english = catalogue.find(text) or ""
         rows.append(TranslationRow(f"text-{hashlib.sha256(key.encode()).hexdigest()[:16]}", text, english, english))
-    return title, rows
+    return scope, rows
 
 
 def _render_page(
-    read: Reading, title: str, rows: list[TranslationRow], errors: Mapping[str, str], *, next_start: int | None = None
+    read: Reading,
+    scope: TextScope,
+    rows: list[TranslationRow],
+    errors: Mapping[str, str],
+    *,
+    next_start: int | None = None,
 ) -> str:
     changes = custom.latest_changes(read.session, limit=PAGE_SIZE)
     return render_template(
         "processes/translations.html",
-        title=title,
+        title=scope.title,
+        draft=scope.draft,
         rows=rows,
         errors=errors,
         summary=[FormError(field, message) for field, message in errors.items()],

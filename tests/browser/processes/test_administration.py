@@ -9,7 +9,7 @@ from playwright.sync_api import Page, expect
 
 from engine import InstanceState
 from tests.support.engine.bpmn import process
-from tests.support.pages.browser import ConsoleErrors, flaws, sign_in, violations
+from tests.support.pages.browser import ConsoleErrors, choose_action, flaws, sign_in, violations
 from tests.support.web import GOVERNOR, Office
 
 pytestmark = pytest.mark.browser
@@ -99,7 +99,7 @@ def test_a_run_is_paused_for_a_reason_in_its_dialog(office: Office, address: str
     sign_in(desk, address, "ผู้ดูแล ระบบ")
     desk.goto(f"{address}/processes/runs/{run}")
 
-    desk.get_by_role("button", name="หยุดชั่วคราว").click()
+    choose_action(desk, "หยุดชั่วคราว")
     dialog = desk.get_by_role("dialog")
     dialog.get_by_role("button", name="หยุดชั่วคราว").click()
     expect(dialog).to_be_visible()  # refused: it is open again, with what is missing
@@ -109,7 +109,7 @@ def test_a_run_is_paused_for_a_reason_in_its_dialog(office: Office, address: str
     dialog.get_by_role("button", name="หยุดชั่วคราว").click()
     expect(desk.locator("[data-confirmation]")).to_contain_text("งานที่ยังไม่เสร็จ 1 งานจะหยุดชั่วคราว")
     assert violations(desk) == []
-    desk.get_by_role("button", name="หยุดชั่วคราว").click()
+    choose_action(desk, "หยุดชั่วคราว")
 
     expect(desk.get_by_role("button", name="ให้ดำเนินการต่อ")).to_be_visible()
     assert office.engine.instance(run).state is InstanceState.SUSPENDED

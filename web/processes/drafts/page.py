@@ -25,6 +25,7 @@ from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.approvals import may_approve
 from web.core.permissions.installation_scope import serves_one_province
 from web.core.task_forms import BoundForm
+from web.processes.blueprint import blueprint
 from web.processes.deadline_impact.page import diagram_urls, impact_view
 from web.processes.drafts.approvers import DraftApprovers, find_draft_approvers
 from web.processes.drafts.comments import load_draft_comments
@@ -126,7 +127,6 @@ def render_draft_list(error_message: str = "") -> str:
             drafts=page,
             editors=other_users_present(read, [draft.id for draft in page]),
             names=names,
-            states=STATES,
             pagination=pagination,
             show_all=show_all,
         )
@@ -179,10 +179,15 @@ def render_draft_page(
         # The steps that are drawn in the lane of another role.
         strays=analyse_lanes(processes)["strays"],
         page=page,
-        states=STATES,
         events=EVENTS,
         law_words=describe_violation,
         form=page.form,
         refused=error_message,
         note=note,
     )
+
+
+@blueprint.app_template_global()
+def draft_state_label(state: DraftState) -> str:
+    """Return the name of a draft's state."""
+    return str(STATES[state])

@@ -92,7 +92,7 @@ def test_forms_are_called_by_the_steps_that_use_them(admin: Browser, office: Off
     form = admin.get(f"/processes/drafts/{draft}/form?form=plan-draft").text
 
     assert ">ยกร่างแผน</a>" in forms
-    assert "<h1>แบบฟอร์ม: ยกร่างแผน</h1>" in form
+    assert ">แบบฟอร์ม: ยกร่างแผน</h1>" in form
 
 
 def test_a_new_answer_is_known_to_later_steps_and_takes_no_other_ones_place(admin: Browser, office: Office) -> None:

@@ -83,7 +83,9 @@ export function startFindings({ modeler, place: container, mend, draft, files })
   return (findings, file, deadline) => {
     const hints = findings.filter((finding) => finding.is_hint);
     const problems = findings.filter((finding) => !finding.is_hint);
-    Object.assign(container.querySelector("[data-deadline-warning]"), { textContent: deadline, hidden: !deadline });
+    const warning = container.querySelector("[data-deadline-warning]");
+    warning.querySelector("p").textContent = deadline;
+    warning.hidden = !deadline;
     for (const id of marked) for (const name of ["is-refused", "is-remarked"]) if (shapes.get(id)) canvas.removeMarker(id, name);
     overlays.remove({ type: "finding" });
     marked = [];

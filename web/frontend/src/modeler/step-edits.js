@@ -43,7 +43,8 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
     for (const part of form.querySelectorAll("[data-if]")) part.hidden = !part.dataset.is.split(" ").includes(form.elements[part.dataset.if].value);
   };
   const showError = ({ field, message }) => {
-    Object.assign(error, { textContent: message, hidden: false });
+    error.querySelector("p").textContent = message;
+    error.hidden = false;
     for (const input of form.elements) {
       input.classList.toggle("is-invalid", input.name === field && Boolean(field));
       input.ariaInvalid = input.classList.contains("is-invalid") ? "true" : null;
