@@ -109,7 +109,7 @@ def test_a_run_is_paused_for_a_reason_in_its_dialog(office: Office, address: str
     dialog.get_by_role("button", name="หยุดชั่วคราว").click()
     expect(desk.locator("[data-confirmation]")).to_contain_text("งานที่ยังไม่เสร็จ 1 งานจะหยุดชั่วคราว")
     assert violations(desk) == []
-    choose_action(desk, "หยุดชั่วคราว")
+    desk.get_by_role("button", name="หยุดชั่วคราว").click()
 
     expect(desk.get_by_role("button", name="ให้ดำเนินการต่อ")).to_be_visible()
     assert office.engine.instance(run).state is InstanceState.SUSPENDED
