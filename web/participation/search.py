@@ -123,14 +123,14 @@ def _describe_meetings(search: SearchRequest, hits: Sequence[SearchHit]) -> Iter
 
 
 def _committee_meeting(entry: SearchEntry, meeting: Meeting) -> Result:
-    status, style = STAGES[MeetingStage(meeting.stage)]
+    status, tone = STAGES[MeetingStage(meeting.stage)]
     return Result(
         title=_("Committee meeting %(number)s", number=meeting.number),
         url=url_for("committees.show", meeting_id=meeting.id),
         icon="calendar-event",
         context=[short_date(meeting.day), area_name(meeting.unit)],
         status=status,
-        tone=style.removeprefix("chip-"),
+        tone=tone,
         text=entry.text,
     )
 

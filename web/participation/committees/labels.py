@@ -12,13 +12,13 @@ from workflows.participation.committees.quorum_and_votes import Presence, Share
 # Each stage has a label and the CSS class that colours its badge.
 STAGES: Final = {
     MeetingStage.DRAFT: (_l("Agenda in preparation"), ""),
-    MeetingStage.CALLED: (_l("Notice issued"), "chip-due"),
-    MeetingStage.SIGNING: (_l("Minutes submitted"), "chip-due"),
-    MeetingStage.SIGNED: (_l("Minutes signed"), "chip-done"),
-    MeetingStage.CONCLUDED: (_l("Minutes final"), "chip-done"),
+    MeetingStage.CALLED: (_l("Notice issued"), "due"),
+    MeetingStage.SIGNING: (_l("Minutes submitted"), "due"),
+    MeetingStage.SIGNED: (_l("Minutes signed"), "done"),
+    MeetingStage.CONCLUDED: (_l("Minutes final"), "done"),
     MeetingStage.CANCELLED: (_l("Meeting cancelled"), ""),
 }
-RETURNED: Final = (_l("Minutes returned for correction"), "chip-late")
+RETURNED: Final = (_l("Minutes returned for correction"), "late")
 SECTIONS: Final = {
     AgendaSection.ANNOUNCEMENTS: _l("The chair's announcements"),
     AgendaSection.LAST_MINUTES: _l("Approval of earlier minutes"),

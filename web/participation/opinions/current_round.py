@@ -70,7 +70,7 @@ class RoundPage:
         return url_for(f"opinions.{page}", **self.place, **parameters)
 
     def render(self, template: str, **context: Any) -> str:
-        """Render a page that extends `opinions/_frame.html`. The template gets this object as `opened`."""
+        """Render a page that belongs to this round. The template gets this object as `opened`."""
         return render_template(f"opinions/{template}", opened=self, words=labels, **context)
 
 

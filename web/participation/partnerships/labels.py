@@ -22,7 +22,7 @@ STATES: Final = {
     State.APPROVED: (_l("Awaiting the signatures"), "due"),
     State.REJECTED: (_l("Rejected by the committee"), ""),
     State.WITHDRAWN: (_l("Agreement withdrawn"), ""),
-    State.ACTIVE: (_l("Agreement in force"), "brand"),
+    State.ACTIVE: (_l("Agreement in force"), "active"),
     State.CLOSED: (_l("Agreement closed"), "done"),
 }
 STATUSES: Final = {

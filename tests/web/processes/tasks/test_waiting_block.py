@@ -41,7 +41,7 @@ class Page:
         self.text = self.words("//main")
         self.waiting = self.words("//*[@data-waiting]")
         self.buttons = self.tree.xpath("//*[@data-step-button]/@href")
-        self.acts = set(self.tree.xpath("//form[@id='meeting']//button[@name='act']/@value"))
+        self.acts = set(self.tree.xpath("//button[@name='act'][parent::form[@id='meeting'] or @value='call']/@value"))
         self.links = self.tree.xpath("//main//a/@href")
 
     def words(self, path):
