@@ -79,7 +79,7 @@ SUBPAGES: Final = (
         Subpage(
             "writing.index",
             "chapters editor write drafts vision เขียนแผน แก้ไขบท ร่างแผน วิสัยทัศน์",
-            template="writing/index.html",
+            template="writing/text.html",
         ),
         Subpage("writing.comments", "remarks ข้อสังเกต", template="writing/comments.html"),
         Subpage("writing.changes", "undo history เลิกทำ", template="writing/changes.html"),

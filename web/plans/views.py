@@ -242,7 +242,7 @@ def plan(cycle: str, unit: str) -> str | AnyResponse:
         if tab in CONTENT_TABS:
             edition = edition_to_display(read.session, document, view.page, is_sent=view.is_past_drafting)
             if content := find_file(edition, FileRole.CONTENT):
-                part = tab if tab == "chapters" else None
+                part = "text" if tab == "chapters" else None
                 return redirect(url_for("plans.content.show", cycle=cycle, unit=unit, file_id=content.id, part=part))
         return render_page(read, document, view, tab=tab, instance_id=request.args.get("run", ""))
 

@@ -89,7 +89,9 @@ def test_an_overdue_side_task_takes_no_headline_on_the_page_or_in_the_list(draft
     drafting.clock.advance(days=30)
 
     page = plan_page(drafting)
-    (row,) = texts(html.fromstring(drafting.browser(PLANNER).get("/plans").text), f"//li[a/@href='/plans/{LAMPANG}']")
+    (row,) = texts(
+        html.fromstring(drafting.browser(PLANNER).get("/plans").text), f"//tr[th/a/@href='/plans/{LAMPANG}']"
+    )
 
     (headline,) = texts(page, "//*[@class='next-step-head']")
     assert draft in headline
@@ -121,7 +123,7 @@ def test_the_list_dates_an_announcement_only_if_its_day_is_recorded(drafting, is
     browser = drafting.browser(PLANNER)
     browser.post("/preferences/language", {"language": "en"})
 
-    (row,) = texts(html.fromstring(browser.get("/plans").text), f"//li[a/@href='/plans/{LAMPANG}']")
+    (row,) = texts(html.fromstring(browser.get("/plans").text), f"//tr[th/a/@href='/plans/{LAMPANG}']")
 
     assert ("Announced on" in row) is is_recorded
 

@@ -16,8 +16,9 @@ from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.images import send_archive
 from web.plans.attachments.read_permissions import readable_content
 from web.plans.editions.baselines import baseline_period, baseline_update, baseline_url, value_url
-from web.plans.editions.object_descriptions import describe_object_origin, describe_provinces
-from web.plans.editions.page import build_content_page, object_url_in_edition
+from web.plans.editions.object_descriptions import describe_object_origin, describe_provinces, name_of
+from web.plans.editions.outline import Outline
+from web.plans.editions.page import FindingLink, build_content_page, object_url_in_edition
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.checks.blocking_rules import check_content_file
 from workflows.plans.content.errors import SealBroken
@@ -64,9 +65,14 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
         return make_response(
             render_template("plans/chapters.html", chapters=list(numbered_chapters(content)), book=content, **context)
         )
+    reported = [finding for finding in findings if finding.is_reported]
+    if (shown_view := request.args.get("part")) in {"text", "remarks", "checks"}:
+        context["outline"] = Outline(content, request.args.get("read", ""))
+        context["findings"] = [FindingLink(finding, content) for finding in reported]
+        return make_response(render_template("plans/text.html", shown_view=shown_view, name_of=name_of, **context))
     context["has_images"] = bool(image_hashes_in(content_bytes.decode()))
     context["content"] = content
-    page = build_content_page(content, [finding for finding in findings if finding.is_reported])
+    page = build_content_page(content, reported)
     return make_response(
         render_template("plans/content.html", page=page, unreadable_amount_count=unread_amounts(content), **context)
     )

@@ -20,6 +20,7 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.plans.editions.block_labels import place_name
+from web.plans.editions.outline import Outline
 from web.plans.working_copy import load_workspace
 from web.plans.writing.presence import office_share
 from web.plans.writing.views import blueprint, id_from_request
@@ -64,6 +65,7 @@ def comments(cycle: str, unit: str) -> str:
             "writing/comments.html",
             space=space,
             item=item,
+            outline=Outline(space.content, ""),
             visible_objects=visible_objects,
             rows=rows,
             pagination=page,

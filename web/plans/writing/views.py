@@ -32,11 +32,14 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import clock_time
 from web.core.text.plan_content import KINDS
 from web.core.text.years import format_year, reader_year
+from web.plans.checks.display import remarks_at, unresolved_findings
 from web.plans.editions.object_descriptions import name_of
+from web.plans.editions.outline import Outline
 from web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
 from web.plans.writing import labels
 from web.plans.writing.offices import AssignmentForm, office_names, submission_comment
 from web.plans.writing.page import WorkspaceView
+from web.plans.writing.passages import commented_passages
 from workflows.core.charts import Line, LineChart, Point
 from workflows.core.database.ids import MAX_ID
 from workflows.core.richtext.plain_text import blocks_to_lines
@@ -65,6 +68,9 @@ _YEARS_BEFORE: Final = 5
 blueprint = Blueprint("writing", __name__, url_prefix="/plans/<cycle>/<unit>/content")
 set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(content_edit_url)
+blueprint.add_app_template_global(commented_passages)
+blueprint.add_app_template_global(remarks_at)
+blueprint.add_app_template_global(unresolved_findings)
 
 
 @dataclass(frozen=True, slots=True)
@@ -195,11 +201,20 @@ def _for_templates() -> dict[str, Any]:
 @signed_in
 @describe_route(_l("The workspace in which a plan is written"), expect.PLAN_STAFF)
 def index(cycle: str, unit: str) -> str | Response:
-    """List a plan's top-level objects of one kind. An office sees its assigned parts instead."""
+    """Show the text to read or, with `list`, the objects of one kind to edit. An office sees its assigned parts."""
     with reading() as read:
         workspace_view = WorkspaceView(read, load_workspace(read, cycle, unit, allow_assigned_parts=True))
         if workspace_view.space.document.is_action_plan:
             return redirect(url_for("proposals.index", document_id=workspace_view.space.document.id), code=303)
+        document = workspace_view.space.document
+        is_empty = workspace_view.space.may_write and not workspace_view.content.items
+        start_choices = {
+            "is_new_period": is_empty and follows_earlier_period(read.session, document),
+            "has_last_year": is_empty and can_carry_over(read.session, document),
+        }
+        if "list" not in request.args and not workspace_view.is_office:
+            outline = Outline(workspace_view.content, request.args.get("read", ""))
+            return render_template("writing/text.html", desk=workspace_view, outline=outline, **start_choices)
         kind = next((list_kind for list_kind in labels.LISTS if list_kind == request.args.get("list")), Kind.SECTION)
         items = (
             workspace_view.content.parts(None, Body) if workspace_view.is_office else workspace_view.parts(None, kind)
@@ -208,7 +223,6 @@ def index(cycle: str, unit: str) -> str | Response:
             items = all_indicators(workspace_view.content)
         page = offset_page("page", len(items))
         page_items = page.slice(items)
-        is_empty = workspace_view.space.may_write and not workspace_view.content.items
         return render_template(
             "writing/index.html",
             desk=workspace_view,
@@ -216,8 +230,7 @@ def index(cycle: str, unit: str) -> str | Response:
             items=page_items,
             pagination=page,
             findings=workspace_view.findings(None),
-            is_new_period=is_empty and follows_earlier_period(read.session, workspace_view.space.document),
-            has_last_year=is_empty and can_carry_over(read.session, workspace_view.space.document),
+            **start_choices,
         )
 
 

@@ -23,6 +23,7 @@ def test_the_text_starts_at_the_top_with_its_chart_drawn(prepared, tmp_path, des
         sign_in(desk, address, person=product.holder(WRITERS).actor.id)
         desk.set_viewport_size({"width": 1280, "height": 800})
         desk.goto(address + DESK)
+        desk.click("[data-more-actions] > summary")
         desk.locator("form:has([name=from][value=data]) button").click()
 
         expect(desk.locator(".editor-live svg:visible").first).to_be_in_viewport()

@@ -73,7 +73,7 @@ def test_the_editor_counts_the_findings_as_their_page_does(drafting) -> None:
     add_content_object(drafting, PROJECTS[0])
     planner = drafting.browser(PLANNER)
 
-    assert fetch_texts(planner, DESK, "//*[@data-findings-count]") == [
+    assert fetch_texts(planner, DESK, "//*[@data-checks]/span") == [
         str(len(fetch_texts(planner, FINDINGS, "//*[@data-cause]")))
     ]
 

@@ -49,7 +49,7 @@ def test_a_plan_begins_with_chapters_that_are_looked_at_ordered_and_removed(draf
     following = planner.post(f"{DESK}/seen", form_in(planner.get(f"{DESK}/{first.uid}"), "/seen")).location
     assert ">สภาพทั่วไปของจังหวัด</h1>" in planner.get(following).text
     assert "ยังไม่ได้ตรวจดู 7 ส่วน" in planner.get(DESK).text
-    new = form_in(planner.get(DESK), "/add") | {"name": "ภาคผนวก"}
+    new = form_in(planner.get(f"{DESK}?list=section"), "/add") | {"name": "ภาคผนวก"}
     assert planner.post(f"{DESK}/add", new).location == planner.post(f"{DESK}/add", new).location
     planner.post(f"{DESK}/arrange", {"uid": second.uid, "before": first.uid})
     page = planner.get(f"{DESK}/{first.uid}")
@@ -208,7 +208,7 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
     planner.post(f"{later}/{days}", form | {"values.2033": "๑,๑๐๐"})
     saved = planner.get(f"{later}/{days}")
     assert [form_in(saved, days)[key] for key in ("values.2033", "targets.2033")] == ["1,100", "1,200"]
-    assert fetch_texts(planner, f"{later}/{days}", "//*[@id='values-found']/p") == []
+    assert fetch_texts(planner, f"{later}/{days}", "//*[@id='values-found']/*") == []
 
     register = f"{later.removesuffix('/content')}?tab=observations"
     (closing,) = (one for one in html.fromstring(planner.get(register).text).forms if "/close" in (one.action or ""))

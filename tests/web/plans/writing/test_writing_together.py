@@ -62,14 +62,16 @@ def test_writers_see_each_other_and_comments_are_settled_before_the_hand_over(dr
         marks = browser.post(PRESENT, {"uid": uid, "spot": "blocks:p0"}).json["marks"]
     assert sorted(one["uid"] for one in marks) == sorted([own, secret])
     assert (office.post(PRESENT, {}).json["marks"], texts_at(office.get(DESK), "//*[@data-who-writes]")) == ([], [])
-    (name,) = texts_at(planner.get(DESK), "//*[@data-who-writes]/li/span")
+    (name,) = texts_at(planner.get(f"{DESK}?list=section"), "//*[@data-who-writes]/li/span")
     assert name in texts_at(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
     assert "แก้ย่อหน้า" in texts_at(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
     office.post(PRESENT, {"uid": own, "left": "1"})
     assert not texts_at(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")
     drafting.clock.advance(minutes=6)
     save_object_form(office, own, {"lines": "ข้าว 14 จุด"})
-    assert texts_at(governor.get(DESK), "//*[@data-who-writes]/li") == [f"{name} เกษตร"], "a save tells it, too"
+    assert texts_at(governor.get(f"{DESK}?list=section"), "//*[@data-who-writes]/li") == [f"{name} เกษตร"], (
+        "a save tells it, too"
+    )
 
     def owners(browser: Browser, uid: str) -> list[str]:
         return html.fromstring(browser.get(f"{COMMENTS}?about={uid}").text).xpath("//*[@id='owner']/*/@value[. != '']")
@@ -87,7 +89,9 @@ def test_writers_see_each_other_and_comments_are_settled_before_the_hand_over(dr
     (told,) = html.fromstring(office.get("/notifications").text).xpath("//a[contains(., 'ตรงกับโครงการ')]/@href")
     page = office.get(told, follow_redirects=True)
     assert texts_at(page, "//blockquote") == ["14 จุด"]
-    assert ["ภายใน" in one.text for one in (page, office.get(f"{DESK}/{own}"), planner.get(DESK))] == [
+    assert [
+        "ภายใน" in one.text for one in (page, office.get(f"{DESK}/{own}"), planner.get(f"{DESK}?list=section"))
+    ] == [
         False,
         False,
         True,
@@ -269,8 +273,11 @@ def test_both_databases_answer_the_pages_and_a_save_asks_them_nothing_of_this(
 
     assert sum("content_comment" in one or "content_presence" in one for one in asked) == 1, "that of the page"
     assert [one["spot"] for one in governor.post(PRESENT, {}).json["marks"]] == ["blocks:p0"]
-    assert texts_at(planner.get(DESK), "//*[@data-comments]//a") == ["“ขอที่มา”"]
+    assert texts_at(planner.get(f"{DESK}?list=section"), "//*[@data-comments]//a") == ["“ขอที่มา”"]
     planner.post(f"{COMMENTS}/settle", form_in(planner.get(COMMENTS), "/settle"))
     planner.post(CHANGES, form_in(planner.get(f"{CHANGES}?about={uid}"), "/changes"))
-    assert (texts_at(planner.get(DESK), "//*[@data-comments]//a"), texts_of(product, uid)) == ([], ["หนึ่ง"])
+    assert (texts_at(planner.get(f"{DESK}?list=section"), "//*[@data-comments]//a"), texts_of(product, uid)) == (
+        [],
+        ["หนึ่ง"],
+    )
     product.close()
