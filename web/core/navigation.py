@@ -87,7 +87,7 @@ class NavigationPage:
         view_of: The endpoint of the tab whose toolbar offers this page, if it has no tab of its own.
         shared_filters: The query parameters that the tab takes over from the current page.
         national_only: Whether an installation for a single province or cluster hides the page.
-        redirects_to: The endpoints that show the page, if `endpoint` only chooses among them.
+        redirects_to: The other endpoints that show this page, such as the target of its redirect or of its form.
         blueprints: The other blueprints whose pages highlight the same section.
         template: The template whose headings the search reads.
     """

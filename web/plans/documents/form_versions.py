@@ -250,7 +250,7 @@ def _problems(read: Reading, fields: Mapping[str, str], *, needs_note: bool) -> 
     if first not in _YEARS:
         problems["from_year"] = _("Enter a fiscal year, such as 2028.")
     elif last and (last not in _YEARS or last < first):
-        problems["to_year"] = _("Enter a year from %(year)s on, or leave this empty.", year=format_year(first))
+        problems["to_year"] = _("Enter a year from %(year)s on, or leave this empty.", year=format_year(str(first)))
     for name in _BUILTIN_TEXTS:
         if not fields[name].strip() or len(fields[name]) > MAX_SOURCE_LENGTH:
             problems[name] = _("A template has between 1 and 100,000 characters.")
@@ -268,7 +268,11 @@ def _typed_year(text: str) -> str:
 def _years(first: object, last: object) -> str:
     if last:
         return str(
-            _("for the cycles of fiscal years %(first)s to %(last)s", first=format_year(first), last=format_year(last))
+            _(
+                "for the cycles of fiscal years %(first)s to %(last)s",
+                first=format_year(str(first)),
+                last=format_year(str(last)),
+            )
         )
     return str(_("from the cycles of fiscal year %(year)s", year=format_year(first)))
 
