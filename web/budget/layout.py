@@ -26,7 +26,7 @@ class YearPage(NamedTuple):
     endpoint: str
     label: LazyString
     for_agencies: bool = False
-    subpages: tuple[YearPage, ...] = ()  # The pages to which a tab links.
+    subpages: tuple[YearPage, ...] = ()  # The further views of a tab.
 
 
 TABS: Final = (

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.budget.ledger import PROJECTS, funded_year
-from tests.support.pages.browser import flaws, served, sign_in
+from tests.support.pages.browser import choose_action, flaws, served, sign_in
 from tests.support.product import Product
 
 pytestmark = pytest.mark.browser
@@ -14,7 +14,7 @@ pytestmark = pytest.mark.browser
 
 def type_letter(page, address, reference):
     page.goto(f"{address}/budget")
-    page.get_by_role("link", name="กรอกเอกสารงบประมาณ").click()
+    choose_action(page, "กรอกเอกสารงบประมาณ")
     page.locator("[name='v:reference']").fill(reference)
     page.locator("input.day").fill("1")
     page.locator("select.month").select_option("10")

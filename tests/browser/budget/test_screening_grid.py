@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.screening import MILLION, screened, submit_projects
-from tests.support.pages.browser import flaws, served
+from tests.support.pages.browser import choose_action, flaws, served
 from tests.support.pages.session_cookie import open_as
 from tests.support.plans.paper_records import ADOPTED, ago
 from workflows.budget.action_plans.ministries.answers import RecordAnswer
@@ -32,7 +32,7 @@ def test_a_planner_enters_a_range_and_corrects_a_cell(sqlite_url, tmp_path, desk
         expect(desk.locator("#outcome-paving")).to_have_value("Y1")
         assert screened(office)["weir"] == ("Y1", 3 * MILLION)
 
-        desk.click("a[href$='screening/import']")
+        choose_action(desk, "นำเข้าผลการกลั่นกรอง")
         rows = "โครงการ,Y1,Y2\nตลาดเกษตรกร,,900000\nพัฒนาเส้นทางท่องเที่ยว,7000000,"
         desk.set_input_files("#file", {"name": "ผล.csv", "mimeType": "text/csv", "buffer": rows.encode()})
         desk.click("main .btn-primary")

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.support.budget.project_changes import CUT
 from tests.support.budget.year_end import YearEndOffice
-from tests.support.pages.browser import flaws, served
+from tests.support.pages.browser import choose_action, flaws, served
 from tests.support.pages.session_cookie import open_as
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -41,7 +41,7 @@ def test_a_planner_records_the_year_end(sqlite_url, tmp_path, desk):
         desk.fill("#reason-3", "กันเงินงวดสุดท้ายไม่ทัน")
         press(desk)
         expect(desk.locator("[data-amount=lapsed]")).to_have_text("4,000,000")
-        desk.get_by_role("link", name="ขยายเวลาเบิกจ่ายเงินกัน").click()
+        choose_action(desk, "ขยายเวลาเบิกจ่ายเงินกัน")
         desk.fill("[name='v:reason']", "กค 0402.5/ว 45")
         press(desk)
         expect(desk.locator("[data-year-state]")).to_contain_text("กันยายน 2570")

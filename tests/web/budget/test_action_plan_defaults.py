@@ -62,7 +62,7 @@ def test_proposing_begins_with_picking_and_a_name_answers_no_question(office):
     agency.post(f"{office.url}/pick", {"uid": "weir"})
     with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
         copy.add(Item(uid="flats", body=Project(name="ก่อสร้างแฟลตข้าราชการ")))
-    (form,) = found(planner, f"{office.url}/proposals", "//form[@data-add-administration]")
+    (form,) = found(planner, f"{office.url}/proposals", "//*[@data-add-administration]/form")
     planner.post(form.action, dict(form.form_values()))
 
     assert found(agency, f"{office.url}/proposals", "//main//a[contains(@class, 'btn-primary')]/@href") == [task]

@@ -25,15 +25,15 @@ STEPS: Final = {
 }
 # Each state's label and the CSS class of its badge.
 STATES: Final = {
-    ChangeState.PENDING: (_l("Awaiting a decision"), "chip-due"),
-    ChangeState.APPLIED: (_l("Change applied"), "chip-done"),
-    ChangeState.RETURNED: (_l("Request returned"), "chip-late"),
-    ChangeState.REJECTED: (_l("Request rejected"), "chip-late"),
-    ChangeState.WITHDRAWN: (_l("Request withdrawn"), ""),
-    ChangeState.STOPPED: (_l("Ended without a result"), ""),
+    ChangeState.PENDING: (_l("Awaiting a decision"), "due"),
+    ChangeState.APPLIED: (_l("Change applied"), "done"),
+    ChangeState.RETURNED: (_l("Request returned"), "late"),
+    ChangeState.REJECTED: (_l("Request rejected"), "late"),
+    ChangeState.WITHDRAWN: (_l("Request withdrawn"), "neutral"),
+    ChangeState.STOPPED: (_l("Ended without a result"), "neutral"),
 }
 OUTCOMES: Final = {
-    "approve": (_l("Step passed"), "chip-done"),
+    "approve": (_l("Step passed"), "done"),
     "return": STATES[ChangeState.RETURNED],
     "reject": STATES[ChangeState.REJECTED],
 }

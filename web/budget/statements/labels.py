@@ -14,11 +14,11 @@ __all__ = ["CHANGES", "KINDS", "LINE_KINDS", "REASONS"]
 
 # Each change's label and the CSS class of its badge.
 CHANGES: Final = {
-    LineChange.DROPPED: (_l("Line dropped"), "chip-late"),
-    LineChange.CUT: (_l("Amount cut"), "chip-due"),
-    LineChange.RAISED: (_l("Amount raised"), "chip-done"),
-    LineChange.NEW: (_l("New budget line"), "chip-brand"),
-    LineChange.UNCHANGED: (_l("Amount unchanged"), ""),
+    LineChange.DROPPED: (_l("Line dropped"), "late"),
+    LineChange.CUT: (_l("Amount cut"), "due"),
+    LineChange.RAISED: (_l("Amount raised"), "done"),
+    LineChange.NEW: (_l("New budget line"), "active"),
+    LineChange.UNCHANGED: (_l("Amount unchanged"), "neutral"),
 }
 LINE_KINDS: Final = {LineKind.BUNDLE: _l("Bundle of small works"), LineKind.POOLED: _l("Pooled operating cost")}
 REASONS: Final = {

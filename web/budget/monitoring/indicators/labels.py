@@ -27,12 +27,12 @@ STATES: Final[Mapping[str, LazyString]] = {
     IndicatorState.NO_BASELINE: _l("No earlier value to compare"),
 }
 # The CSS classes of the status badges.
-CHIPS: Final = {IndicatorState.BEHIND: "chip-due", IndicatorState.ON_TRACK: "chip-done"}
+TONES: Final = {IndicatorState.BEHIND: "due", IndicatorState.ON_TRACK: "done"}
 FILTERS: Final = {
     "": (_l("All"), set(IndicatorState)),
     "behind": (STATES[IndicatorState.BEHIND], {IndicatorState.BEHIND}),
     "on_track": (STATES[IndicatorState.ON_TRACK], {IndicatorState.ON_TRACK}),
-    "gaps": (_l("Some data is missing"), set(IndicatorState) - CHIPS.keys()),
+    "gaps": (_l("Some data is missing"), set(IndicatorState) - TONES.keys()),
 }
 
 
