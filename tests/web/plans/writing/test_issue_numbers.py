@@ -52,7 +52,7 @@ def test_a_number_in_a_stored_name_gives_way_to_the_position(drafting) -> None:
     planner = drafting.browser(PLANNER)
     content = content_of(drafting)
 
-    assert fetch_texts(planner, f"{DESK}/{forest}", "//h1 | //*[@id='name']") == ["4. ป่า", "ป่า"]
+    assert fetch_texts(planner, f"{DESK}/{forest}", "//*[@id='writing-title']/h2 | //*[@id='name']") == ["4. ป่า", "ป่า"]
     assert "4. ป่า" in planner.get(f"{LAMPANG}/projects").text
     assert find_issue(content, "ประเด็นที่ 4").uid == forest
     book = lay_out_book(as_file(content), SEALED, DocumentStyle())

@@ -47,7 +47,7 @@ def test_a_plan_begins_with_chapters_that_are_looked_at_ordered_and_removed(draf
     assert "ยังไม่ได้ตรวจดู 8 ส่วน" in planner.get(DESK).text
 
     following = planner.post(f"{DESK}/seen", form_in(planner.get(f"{DESK}/{first.uid}"), "/seen")).location
-    assert ">สภาพทั่วไปของจังหวัด</h1>" in planner.get(following).text
+    assert ">สภาพทั่วไปของจังหวัด</h2>" in planner.get(following).text
     assert "ยังไม่ได้ตรวจดู 7 ส่วน" in planner.get(DESK).text
     new = form_in(planner.get(f"{DESK}?list=section"), "/add") | {"name": "ภาคผนวก"}
     assert planner.post(f"{DESK}/add", new).location == planner.post(f"{DESK}/add", new).location
@@ -189,7 +189,7 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
         "- ไม่มีโครงการ",
         "- รวม 1 โครงการ (ยังไม่ถึงปีดำเนินการ 1) วงเงินตามแผน 5,000 บาท",
     ]
-    assert len(fetch_texts(planner, f"{later}/{results}", "//*[@id='writing-unseen']/form")) == 1
+    assert len(fetch_texts(planner, f"{later}/{results}", "//*[@id='writing-unseen']//form")) == 1
     assert fetch_texts(planner, later, "//*[@data-pinned]/a/@href") == [f"{later}/{days}"]
     assert fetch_texts(planner, f"{later}/{issue}", "//*[@data-pinned]/span[1]") == ["ทบทวนค่าฐาน"]
     compared = planner.get(later.replace("/content", "/compare")).location
