@@ -63,6 +63,7 @@ WITHOUT_PREPARED_RECORD: Final = {
     "paper_records.record",
     "plan_exchange.download_file",
     "plan_exchange.edition",
+    "projects.overview",
     "projects.show",
     "projects.remove_form",
     "projects.list_show",

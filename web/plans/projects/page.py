@@ -15,11 +15,13 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text.areas import area_name
 from web.core.text.plan_content import KINDS, SCHEMES, field_title, format_cell_value
+from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
 from web.plans.editions.baselines import baseline_period
 from web.plans.editions.object_descriptions import name_of
 from web.plans.projects.fields import (
     CODES,
     LINK_KINDS,
+    PERIOD,
     SERVED_PROVINCE_PREFIX,
     SET,
     UNMATCHED_LINK_PREFIX,
@@ -28,6 +30,8 @@ from web.plans.projects.fields import (
 from web.plans.projects.maps import MapDrawing, MapMarker, district_seat_position, draw_provinces, is_within_provinces
 from workflows.core.charts.geometry import grid_position
 from workflows.core.money import format_baht
+from workflows.core.typed_values.numbers import parse_baht
+from workflows.core.typed_values.years import parse_year
 from workflows.organization.geography import provinces, provinces_overlapping
 from workflows.plans.content.objects.kinds import BODIES, Activity, Indicator, Project
 from workflows.plans.content.objects.merging import Clash
@@ -97,6 +101,15 @@ def label_of(name: str) -> str:
     if field in CODES:
         return SCHEMES[CODES[field]]
     return str(LABELS.get(field) or field_title(field))
+
+
+def input_error(name: str, text: str) -> str:
+    """Return the message for the input of a year or an amount, or "" if its text is empty or valid."""
+    if not text:
+        return ""
+    if name in PERIOD:
+        return str(INVALID_YEAR) if parse_year(text) is None else ""
+    return str(INVALID_AMOUNT) if parse_baht(text) is None else ""
 
 
 def link_choices(content: Content, kind: Kind) -> dict[str, str]:

@@ -22,6 +22,7 @@ from web.core.composition import Reading, reading, transact
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.plans.editions.object_descriptions import describe_object
 from web.plans.projects.amount_questions import AmountQuestion
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.page import project_offers_context
@@ -40,6 +41,7 @@ from web.plans.projects.page import (
     budget_years,
     build_project_map,
     describe_form_entry,
+    input_error,
     label_of,
     link_choices,
     project_totals,
@@ -69,21 +71,37 @@ _BLANK_ACTIVITIES: Final = 4
 """The number of empty activities in the form. The page shows one at a time."""
 
 
+@blueprint.get("/projects/<uid>/overview")
+@signed_in
+@describe_route(_l("Read a project"), expect.PLAN_STAFF.not_found)
+def overview(cycle: str, unit: str, uid: str) -> str | Response:
+    """Show a project's facts, budget, indicators, findings and remarks as text."""
+    with reading() as read:
+        space, office = load_single_project_workspace(read, cycle, unit, uid)
+        if response := _redirect_if_elsewhere(read, space, office, uid):
+            return response
+        content = space.content
+        project = project_of(space, uid)
+        description = describe_object(content, project)
+        return render_template(
+            "projects/overview.html",
+            **_project_context(read, space, office, project),
+            description=description,
+            years=sorted({*content.frame.years, *content.money(project.uid)}),
+            activities=[part for part in description.parts if isinstance(content.items[part.uid].body, Activity)],
+            indicators=[part for part in description.parts if isinstance(content.items[part.uid].body, Indicator)],
+        )
+
+
 @blueprint.get("/projects/<uid>")
 @signed_in
 @describe_route(_l("The page of a project"), expect.PLAN_STAFF.not_found)
 def show(cycle: str, unit: str, uid: str) -> str | Response:
-    """Show a project. The URL of an activity shows its project with that activity expanded."""
+    """Show a project's form. The URL of an activity shows its project with that activity expanded."""
     with reading() as read:
         space, office = load_single_project_workspace(read, cycle, unit, uid)
-        if office is not None and uid not in space.content.items:
-            changes = find_changes_by_others(read.session, space.document, space.whole, office.reads)
-            if any(change.uid == uid for change in changes):
-                # "due" is the warning style.
-                flash(_("This project is no longer among those of your office. The list says why."), "due")
-                return redirect(url_for("projects.index", cycle=cycle, unit=unit), code=303)
-        if space.document.is_action_plan:
-            return redirect(url_for("proposals.show", document_id=space.document.id, uid=uid), code=303)
+        if response := _redirect_if_elsewhere(read, space, office, uid):
+            return response
         return render_project_page(read, space, office, project_of(space, uid), focus=uid)
 
 
@@ -143,12 +161,11 @@ def render_project_page(
     template: str = "projects/project.html",
     **context: Any,
 ) -> str:
-    """Render a project's page. After a conflicting save, the form has the values from `save_outcome`."""
+    """Render a project's form. After a conflicting save, the form has the values from `save_outcome`."""
     content = space.content
     plan_provinces = provinces_overlapping(space.document.unit)
     options = {kind: link_choices(content, kind) for kind in (*LINK_KINDS, Kind.PROJECT_SET)}
     if office is not None:
-        space = replace(space, may_write=office.writes is not None and project.uid in office.writes.projects)
         options[Kind.PROJECT_SET] = {
             uid: name for uid, name in options[Kind.PROJECT_SET].items() if office.may_add_to_set(uid)
         }
@@ -168,8 +185,7 @@ def render_project_page(
     return render_template(
         template,
         **context,
-        space=space,
-        project=project,
+        **_project_context(read, space, office, project),
         focus=focus,
         clashing=clashing,
         # the input names of each field
@@ -182,7 +198,6 @@ def render_project_page(
         activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
         # the choices for links and sets
         offered=options,
-        office=office,
         needed=REQUIRED_BRIEF_FIELDS,
         codes=CODES,
         expenses=EXPENSES,
@@ -191,21 +206,16 @@ def render_project_page(
         areas=names_within(plan_provinces),
         # the office names to suggest
         register=office_names(read, space.document.unit),
-        sums=project_totals(content, project),
-        where=build_project_map(content, project),
         label_of=label_of,
+        input_error=input_error,
         members=[
             (name, name.removeprefix(SERVED_PROVINCE_PREFIX))
             for name in slots
             if name.startswith(SERVED_PROVINCE_PREFIX)
         ],
-        served=provinces_served(content, project.uid),
-        offers=None if office else project_offers_context(read, space, project.uid),
         # the source province of each activity, if the project merges several offers
         whose=source_province_by_activity(content, project.uid),
         entry_words=describe_form_entry,
-        # shown to an office as possible duplicates
-        alike=similar_projects_of_other_offices(space, office).get(project.uid, ()),
     )
 
 
@@ -230,3 +240,34 @@ def _workspace_for_removal(read: Reading, cycle: str, unit: str, uid: str) -> Wo
     space, _office = load_single_project_workspace(read, cycle, unit, uid)
     project_of(space, uid)
     return space
+
+
+def _redirect_if_elsewhere(read: Reading, space: Workspace, office: AssignedOffice | None, uid: str) -> Response | None:
+    """Return a redirect if the project has left the user's office or is a budget proposal."""
+    if office is not None and uid not in space.content.items:
+        changes = find_changes_by_others(read.session, space.document, space.whole, office.reads)
+        if any(change.uid == uid for change in changes):
+            # "due" is the warning style.
+            flash(_("This project is no longer among those of your office. The list says why."), "due")
+            return redirect(url_for("projects.index", **space.place), code=303)
+    if space.document.is_action_plan:
+        return redirect(url_for("proposals.show", document_id=space.document.id, uid=uid), code=303)
+    return None
+
+
+def _project_context(
+    read: Reading, space: Workspace, office: AssignedOffice | None, project: Item[Project]
+) -> dict[str, Any]:
+    """Return what both the overview and the form show."""
+    if office is not None:
+        space = replace(space, may_write=office.writes is not None and project.uid in office.writes.projects)
+    return {
+        "space": space,
+        "office": office,
+        "project": project,
+        "sums": project_totals(space.content, project),
+        "where": build_project_map(space.content, project),
+        "served": provinces_served(space.content, project.uid),
+        "offers": None if office else project_offers_context(read, space, project.uid),
+        "alike": similar_projects_of_other_offices(space, office).get(project.uid, ()),
+    }

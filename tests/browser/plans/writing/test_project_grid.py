@@ -74,3 +74,27 @@ def test_cells_are_pasted_corrected_and_saved_by_keyboard(product, site, desk):
     expect(desk.locator("[data-saved]")).to_be_visible()
     money = [plan(product).money(uid) for uid in uids]
     assert [(one[2028], one.get(2029)) for one in money] == [(100_000_000, None), (250_050, 30_000_000)]
+
+
+def test_a_laptop_shows_ten_projects_between_fixed_headings_and_totals(product, site, desk):
+    plan(product, *objects(30, chapters=0))
+    sign_in(desk, site, PLANNER)
+    desk.set_viewport_size({"width": 1280, "height": 800})
+    desk.goto(f"{site}/plans/{LAMPANG}/projects")
+    names, totals = desk.locator(".project-grid [data-row-link]"), desk.locator(".project-grid tfoot th")
+    tenth = names.nth(9).bounding_box()
+    assert tenth["y"] + tenth["height"] <= totals.bounding_box()["y"]
+    expect(totals).to_be_in_viewport(ratio=0.9)
+    names.last.focus()
+    expect(desk.locator("#column-name")).to_be_in_viewport()
+
+
+def test_bulk_actions_replace_the_toolbar_while_rows_are_selected(product, site, desk):
+    plan(product, *objects(2, chapters=0))
+    sign_in(desk, site, PLANNER)
+    desk.goto(f"{site}/plans/{LAMPANG}/projects")
+    desk.locator("[data-tick-all]").check()
+    expect(desk.locator("[data-selected]")).to_contain_text("2")
+    expect(desk.locator(".toolbar-actions")).to_be_hidden()
+    desk.locator("[data-clear-selection]").click()
+    expect(desk.locator(".toolbar-actions")).to_be_visible()

@@ -49,6 +49,7 @@ export function startProjectGrid() {
     event.stopPropagation();
   });
   startTicks(form);
+  startSelectionBar(form);
 
   function fill(pairs) {
     form.removeEventListener("input", refresh); // one refresh for the whole block
@@ -75,6 +76,23 @@ function startTicks(form) {
     previous = index;
     selectAll.checked = boxes.every((box) => box.checked);
   });
+}
+
+function startSelectionBar(form) {
+  const status = document.querySelector("[data-selected]");
+  const clear = document.querySelector("[data-clear-selection]");
+  const refresh = () => {
+    const count = form.querySelectorAll("[name=uid]:checked").length;
+    status.textContent = count ? `${status.dataset.selected} ${count}` : "";
+    clear.hidden = !count;
+  };
+  clear.addEventListener("click", () => {
+    for (const box of form.querySelectorAll("[type=checkbox]")) box.checked = false;
+    form.querySelector("[data-tick-all]").focus();
+    refresh();
+  });
+  form.addEventListener("change", refresh);
+  refresh();
 }
 
 // Totals include other pages, so they move by the difference of each edited cell.

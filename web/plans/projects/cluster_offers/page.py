@@ -77,12 +77,12 @@ OFFER_STATE_LABELS: Final[Mapping[OfferState, LazyString]] = {
 }
 # The CSS class of each state's badge, and its icon.
 OFFER_STATE_STYLES: Final = {
-    **dict.fromkeys(OfferState, ("", "x-lg")),
-    **dict.fromkeys(ACCEPTED_OFFER_STATES, ("chip-done", "check-circle")),
-    OfferState.OPEN: ("chip-brand", "hourglass-split"),
-    OfferState.LATE: ("chip-due", "clock"),
-    OfferState.KEPT: ("", "clock"),
-    OfferState.GONE: ("chip-due", "exclamation-triangle"),
+    **dict.fromkeys(OfferState, ("neutral", "x-lg")),
+    **dict.fromkeys(ACCEPTED_OFFER_STATES, ("done", "check-circle")),
+    OfferState.OPEN: ("active", "hourglass-split"),
+    OfferState.LATE: ("due", "clock"),
+    OfferState.KEPT: ("neutral", "clock"),
+    OfferState.GONE: ("due", "exclamation-triangle"),
 }
 SIMILARITY_LABELS: Final[Mapping[Proximity, LazyString]] = {
     Proximity.SAME: _l("the same works in the same place"),
