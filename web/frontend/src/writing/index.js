@@ -33,7 +33,7 @@ async function refreshFindings() {
   if (!text || refreshId !== refreshCount) return;
   const scrolled = workspace.querySelector(".writing-entries")?.scrollTop;
   const page = new DOMParser().parseFromString(text, "text/html");
-  for (const old of workspace.querySelectorAll("[data-fresh]")) {
+  for (const old of document.querySelectorAll("[data-fresh]")) {
     const fresh = page.getElementById(old.id);
     for (const fold of old.querySelectorAll("[data-kind] > [open]")) fresh?.querySelector(`[data-kind="${fold.parentNode.dataset.kind}"] > details`)?.setAttribute("open", "");
     if (fresh && !old.matches(":focus-within, :active")) old.replaceChildren(...fresh.childNodes);
