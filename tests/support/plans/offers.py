@@ -87,7 +87,11 @@ class PlanDrafters:
         """Return each province's input as the cluster's page shows it."""
         page = html.fromstring(self.browser.get(f"/plans/{self.key}?tab=data").text)
         return [
-            (row[0].text.strip().removeprefix("จังหวัด"), row[0][0].text_content().strip(), row.xpath("ul/li/text()"))
+            (
+                row[0].text.strip().removeprefix("จังหวัด"),
+                row[0][0].text_content().strip(),
+                [item.text.strip() for item in row.xpath("ul/li")],
+            )
             for row in page.xpath("//*[@class='data-rows']/li")
         ]
 

@@ -30,7 +30,6 @@ from web.plans.projects.cluster_offers.page import offers_in_cluster_plan
 from web.plans.projects.grid.bulk_form import BulkForm
 from web.plans.projects.grid.cells import ProjectGrid, Refused
 from web.plans.projects.grid.listing import ProjectListing, grid_url
-from web.plans.projects.grid.name_endings import split_name_ending
 from web.plans.projects.office_notices import describe_change_by_others, similar_projects_of_other_offices
 from web.plans.projects.working_copy import load_project_workspace
 from web.plans.working_copy import Workspace, load_workspace
@@ -102,7 +101,6 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
             listing=listing,
             grid=grid,
             grid_url=grid_url,
-            split_name_ending=split_name_ending,
             ticked=ticked,
             bulk_error=refused.bulk_error,
             bulk=BulkForm(read.session, space.content, is_office=office is not None) if space.may_write else None,

@@ -11,6 +11,7 @@ from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing_pages import plan
 from web.benchmarks.workloads.content_plans import objects
 from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.tree import Item
 
 __all__ = ["product", "site"]
 
@@ -98,3 +99,13 @@ def test_bulk_actions_replace_the_toolbar_while_rows_are_selected(product, site,
     expect(desk.locator(".toolbar-actions")).to_be_hidden()
     desk.locator("[data-clear-selection]").click()
     expect(desk.locator(".toolbar-actions")).to_be_visible()
+
+
+def test_a_long_name_keeps_its_ending_on_one_line(product, site, desk):
+    name = "ปรับปรุงแหล่งน้ำและระบบกระจายน้ำเพื่อการเกษตร" * 3 + " ระยะที่ 2"
+    plan(product, Item(uid="p", body=Project(name=name)))
+    sign_in(desk, site, PLANNER)
+    desk.goto(f"{site}/plans/{LAMPANG}/projects")
+    link = desk.get_by_role("link", name=name)
+    expect(link.locator("> :last-child")).to_have_text("ระยะที่ 2")
+    assert link.evaluate("link => link.scrollWidth <= link.clientWidth && link.clientHeight < 30")

@@ -87,4 +87,4 @@ def test_projects_without_money_are_not_said_to_match(planner):
 def test_a_year_that_is_left_out_is_named_above_the_sheet(planner):
     page = preview(planner, ("ตัวชี้วัด", "จังหวัด", "ม.ค. 2566", "ก.พ. 2566"), ("ผู้เยี่ยมเยือน", "ลำปาง", 500, 600))
 
-    assert "2566" in texts_at(answer_sheet_question(planner, page, "sum"), "//*[@data-read]/p/strong")[0]
+    assert "2023" in texts_at(answer_sheet_question(planner, page, "sum"), "//*[@data-read]/p/strong")[0]

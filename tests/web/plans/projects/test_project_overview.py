@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-import pytest
+from lxml import html
 
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.writing_pages import PAGE, Window, plan
-from web.plans.projects.grid.name_endings import split_name_ending
 from workflows.plans.content.objects.kinds import Activity, Indicator, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Money
@@ -21,12 +20,12 @@ def test_the_grid_leads_to_the_overview_and_its_action_to_the_form(drafting):
         Item(uid="i", parent="p", body=Indicator(name="Irrigated area")),
     )
     planner = drafting.browser(PLANNER)
-    (url,) = texts_at(planner.get(PAGE.removesuffix("/p")), "//*[@data-row-link]/@href")
+    (url,) = html.fromstring(planner.get(PAGE.removesuffix("/p")).text).xpath("//*[@data-row-link]/@href")
     page = planner.get(url)
     assert "Drought" in texts_at(page, "//main//dd")
     assert texts_at(page, "//*[@data-budget]/tfoot//td") == ["–", "5,000", "–", "–", "–", "5,000"]
     assert texts_at(page, "//*[@data-indicators]//h3") == ["Irrigated area"]
-    assert texts_at(page, "//main//*[contains(@class, 'btn-primary')]/@href") == [PAGE]
+    assert html.fromstring(page.text).xpath("//main//*[contains(@class, 'btn-primary')]/@href") == [PAGE]
 
 
 def test_the_form_explains_a_refused_amount_or_year_at_its_input(drafting):
@@ -35,17 +34,5 @@ def test_the_form_explains_a_refused_amount_or_year_at_its_input(drafting):
     window = Window(planner)
     amount = f"{window.activities[0]}:money.2028/0"
     window.save({amount: "a lot", "total": "0", "first_year": "2028", "last_year": "soon"})
-    errors = texts_at(planner.get(PAGE), "//*[@class='field-error'][text()]/@id")
+    errors = html.fromstring(planner.get(PAGE).text).xpath("//*[@class='field-error'][text()]/@id")
     assert errors == [f"error:{amount}", "error:last_year"]
-
-
-@pytest.mark.parametrize(
-    "parts",
-    [
-        ("ฝาย ระยะที่ 2",),
-        ("ปรับปรุงแหล่งน้ำและระบบกระจายน้ำเพื่อการเกษตร", " ระยะที่ 2"),
-        ("ปรับปรุงแหล่งน้ำและระบบกระจายน้ำ", "เพื่อการเกษตร"),
-    ],
-)
-def test_a_long_name_keeps_its_ending(parts):
-    assert split_name_ending("".join(parts)) == parts
