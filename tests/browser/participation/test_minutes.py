@@ -168,7 +168,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         expect(page.locator("[data-unamended]")).to_have_count(0)
         page.set_viewport_size({"width": 360, "height": 800})
         page.goto(f"{address}/tasks?tab=waiting")
-        assert page.locator(".inbox-list .tabs").evaluate("bar => bar.scrollWidth <= bar.clientWidth"), "no tab is cut"
+        assert page.locator("#page-tabs").evaluate("bar => bar.scrollWidth <= bar.clientWidth"), "no tab is cut"
 
     assert product.open(key) == ["amend_draft"]
     assert complaints.serious() == []

@@ -145,7 +145,7 @@ def test_a_screener_reads_of_which_plan_each_task_is_and_finds_it(product: Produ
             uow.messages.correlate("plan-submitted", f"{CYCLE}/{unit}", {"submission": {"missing": []}})
     sign_in(phone, address, person=product.holder("central_team@TH").actor.id)
     phone.goto(f"{address}/tasks?tab=takeable")
-    names, search = phone.locator("[data-task-link]"), phone.locator("#filter")
+    names, search = phone.locator("[data-task-link]"), phone.locator(".inbox-filter [name=q]")
 
     read = [text.split()[0] for text in names.all_inner_texts()]
     assert read == [f"กลั่นกรองแผนพัฒนาจังหวัด{name}" for name in ("เชียงใหม่", "ลำพูน", "ลำปาง")]

@@ -71,7 +71,7 @@ def test_the_english_inbox_tabs_fit_on_one_line_with_the_largest_counts(address,
     sign_in(desk, address, person="somchai")
     desk.goto(f"{address}/tasks")
     desk.get_by_role("button", name="English").click()
-    tabs = desk.locator(".inbox-list .tabs")
+    tabs = desk.locator("#page-tabs")
     expect(tabs).to_contain_text("To do")
     tabs.locator(".count").evaluate_all("counts => counts.forEach(count => count.textContent = '999+')")
 
