@@ -36,7 +36,7 @@ class InvalidPeriod(DomainError):
     """The period is not a year, quarter, month or day."""
 
     code = "data_period_invalid"
-    user_message = N_("Enter a period with its year, such as 2567, Q1/2567 or 12/2567.")
+    user_message = N_("Enter a period with its year, such as 2024, Q1/2024 or 12/2024.")
 
 
 class PeriodMismatch(DomainError):

@@ -205,10 +205,19 @@ def _read_year(field: Field, text: str) -> Decimal:
     """Parse a field that holds only a year. Its error messages show years without a thousands separator."""
     year = to_buddhist_year(_read_common_year(text))
     if field.minimum is not None and year < field.minimum:
-        raise Wrong(_("%(label)s must be %(limit)s or more.", label=field.label, limit=format_plain(field.minimum)))
+        raise Wrong(
+            _("%(label)s must be %(limit)s or more.", label=field.label, limit=_year_limit(field, field.minimum))
+        )
     if field.maximum is not None and year > field.maximum:
-        raise Wrong(_("%(label)s must be %(limit)s or less.", label=field.label, limit=format_plain(field.maximum)))
+        raise Wrong(
+            _("%(label)s must be %(limit)s or less.", label=field.label, limit=_year_limit(field, field.maximum))
+        )
     return Decimal(year)
+
+
+def _year_limit(field: Field, limit: Decimal) -> str:
+    year = format_plain(limit)
+    return format_year(year) if _follows_reader_era(field) else year
 
 
 def _read_common_year(text: str) -> int:

@@ -10,6 +10,7 @@ from flask_babel import lazy_gettext as _l
 INVALID_AMOUNT: Final = _l(
     "Enter an amount in baht, such as 1,250,000.50, with at most two decimal places and up to one trillion."
 )
+INVALID_NUMBER: Final = _l("Enter a number, such as %(example)s.", example="12.5")
 INVALID_YEAR: Final = _l("Enter a year, such as 2028.")
 
 
@@ -20,4 +21,4 @@ def invalid_number_message(example: str = "12.5") -> str:
 
 def invalid_date_message(label: str) -> str:
     """Return the message for a date."""
-    return str(_("%(label)s must be a date, like 22 11 2569.", label=label))
+    return str(_("%(label)s must be a date, like 22 11 2026.", label=label))

@@ -60,7 +60,7 @@ from workflows.organization.geography import NATION, areas_of_code
 from workflows.organization.roles import ADMINISTRATOR
 
 PROBLEM_MESSAGES: Mapping[HolidayProblem, LazyString] = {
-    HolidayProblem.NO_DATE: _l("No valid date was found. Write it as 13/4/2570 or 2027-04-13."),
+    HolidayProblem.NO_DATE: _l("No valid date was found. Write it as 13/4/2027 or 2027-04-13."),
     HolidayProblem.NO_SUCH_DAY: _l("There is no such day: that month is shorter."),
     HolidayProblem.NO_NAME: _l("The holiday has no name."),
     HolidayProblem.NO_AREA: _l("The area is not known. Write a province, a region, or nothing for the whole country."),

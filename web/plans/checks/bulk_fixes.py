@@ -28,7 +28,7 @@ from web.core.record_forms import Form
 from web.core.text.finding_kinds import cause_title
 from web.core.text.formatting import number
 from web.core.text.plan_content import KINDS, LIKENESSES, field_title
-from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
+from web.core.text.value_messages import INVALID_AMOUNT, INVALID_NUMBER, INVALID_YEAR
 from web.core.text.years import year_label
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.display import FindingView
@@ -46,7 +46,7 @@ from workflows.plans.content.checks.fixes.table import CORRECTION, DISMISSAL, LI
 PROBLEMS: Final[Mapping[FixInputProblem, LazyString]] = {
     FixInputProblem.AMOUNT: INVALID_AMOUNT,
     FixInputProblem.SMALL_AMOUNT: _l("Enter 0 or at least 1,000 baht, such as 250,000 or 2.5 ล้าน."),
-    FixInputProblem.NUMBER: _l("Enter a number without its unit, such as 12.5."),
+    FixInputProblem.NUMBER: INVALID_NUMBER,
     FixInputProblem.YEAR: INVALID_YEAR,
     FixInputProblem.CHOICE: _l("This option is no longer available. Choose another."),
     FixInputProblem.REASON: _l("Enter a reason in words, with at most 1,000 characters."),

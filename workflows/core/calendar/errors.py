@@ -32,4 +32,4 @@ class YearUnknown(DomainError):
     """Expected a year of the Buddhist era, but no calendar has it."""
 
     code = "year_unknown"
-    user_message = N_("This year is not valid. Enter a year of the Buddhist era, such as 2570.")
+    user_message = N_("This year is not valid. Enter a year, such as 2027.")

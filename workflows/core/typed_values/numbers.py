@@ -34,6 +34,8 @@ _NEGATIVE: Final = re.compile(r"[-−] ?(.+)|\( ?(.+?) ?\)")
 _ON_TWO_LINES: Final = re.compile(r"\d\s*[\r\n]\s*\d")
 _LEADING_MULTIPLIER: Final = re.compile(rf"(?:{MULTIPLIER_WORD}(?!ละ|ธ) ?)+")
 _UNCLEAR_SCALE: Final = re.compile(rf"{MULTIPLIER_WORD}|000|illion|thousand|%")
+_IMPLIED_PERCENT: Final = re.compile(r"\W*|(?:อัตรา|สัดส่วน|เปอร์เซ)(?!.*ต่อ).*|.*\b(?:rate|ratio|share)", re.IGNORECASE)
+_UNIT_LIKE_A_NUMBER: Final = re.compile(r"[-−+\d., ]+")
 _BAHT_SPELLINGS: Final = (
     (re.compile(r"(?<![ก-๙])ลบ\.$|millions?(?: of)? (?:baht|thb)"), "ล้านบาท"),
     (re.compile(r"thousands?(?: of)? (?:baht|thb)"), "พันบาท"),
@@ -64,15 +66,28 @@ def parse_percent(text: str) -> Decimal | None:
     return parse_number(text, PERCENT)
 
 
-def parse_figure(text: str, unit: str | None = None) -> Decimal | None:
-    """Return a value of a statistic or an indicator, which may be a percentage unless it is money.
+def parse_figure(text: str, unit: str) -> Decimal | None:
+    """Return a value of a statistic, which may be a percentage unless it is money.
 
-    Their units are free text, and many, such as `อัตรา` (rate), mean a percentage without saying so.
-    If the unit is unknown (None), a word such as "million" is refused, because the unit may already include it.
+    Its unit is free text from the publisher, and often means a percentage without saying so.
     """
-    if unit is None or ("%" in text and "%" not in unit and not is_money_unit(unit)):
+    if "%" in text and "%" not in unit and not is_money_unit(unit):
         return parse_percent(text)
     return parse_number(text, unit)
+
+
+def parse_indicator_value(text: str, unit: str) -> Decimal | None:
+    """Return a value of an indicator. A percentage needs a unit that is blank or can mean one, such as `อัตรา` (rate).
+
+    Without a unit, a word such as "million" is refused, because the unit that is entered later may include it.
+    """
+    number = parse_number(text, unit or PERCENT)
+    return parse_percent(text) if number is None and _IMPLIED_PERCENT.fullmatch(canonical(unit)) else number
+
+
+def parse_bare_number(text: str) -> Decimal | None:
+    """Return a number that has no unit, percent sign or word such as "million"."""
+    return None if PERCENT_WORD.search(text) else parse_percent(text)
 
 
 def parse_number(text: str, unit: str = "") -> Decimal | None:
@@ -133,6 +148,8 @@ def _normalize_baht(text: str) -> str:
 
 
 def _without_unit(text: str, unit: str) -> str:
+    if _UNIT_LIKE_A_NUMBER.fullmatch(unit):  # Tables often have "-" for no unit, which must not remove a minus sign.
+        return text
     text = text.removesuffix(unit).removeprefix(unit)
     if PERCENT_WORD.search(unit) and (word := PERCENT_WORD.search(text)):
         text = text.removesuffix(word[0]).removeprefix(word[0])

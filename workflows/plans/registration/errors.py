@@ -19,7 +19,7 @@ class PeriodInvalid(DomainError):
     """Expected a period of four or five years of the Buddhist era, such as 2566-2570."""
 
     code = "registration_period"
-    user_message = N_("Enter a period of four or five years, such as 2566-2570.")
+    user_message = N_("Enter a period of four or five years, such as 2023-2027.")
 
 
 class PeriodTaken(DomainError):

@@ -13,8 +13,11 @@ from web.core.record_forms.fields import Money, Number, TypedDay, WholeNumber
 from web.core.task_forms.values import Wrong, read_value
 from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
 from web.plans.projects.fields import normalise_field_text
+from workflows.budget.action_plans.ranking.commands import RankingAmountInvalid
 from workflows.core.money import format_baht
 from workflows.core.thai import SHORT_MONTHS, comparison_key
+from workflows.core.typed_values.numbers import parse_figure
+from workflows.imports.readers.values.amounts import read_money
 from workflows.plans.content.editing.form_fields import normalize_input, without_unit
 from workflows.plans.content.projects.cell_edits import _parse_cell
 from workflows.plans.data_requests.answers import read_answer
@@ -124,3 +127,31 @@ def test_every_form_reads_the_same_date():
 
 def test_names_are_compared_without_spaces_case_or_the_kind_of_digits():
     assert comparison_key(" OTOP  หมู่ ๕") == comparison_key("otopหมู่5") != comparison_key("otopหมู่6")
+
+
+def test_an_indicator_accepts_a_percentage_only_if_its_unit_can_mean_one():
+    for unit in ("", "-", "%", "ร้อยละ", "อัตรา", "สัดส่วน", "Growth rate"):
+        assert normalize_input("baseline", without_unit("baseline", "12.5%", unit)) == "12.5", unit
+    for unit in ("คน", "ล้านบาท", "อัตราต่อแสนคน"):
+        assert normalize_input("baseline", without_unit("baseline", "12.5%", unit)) == "12.5%", unit
+
+
+def test_a_unit_never_removes_a_sign_or_a_digit():
+    assert parse_figure("-5", "-") == -5
+    assert parse_figure("121", "1") == 121
+
+
+def test_an_import_adds_up_the_terms_of_an_amount_on_one_line():
+    assert read_money("2 ล้าน 5 แสน") == read_money("๒ ล้าน ๕ แสนบาท", scale=1000) == 250_000_000
+    assert read_money("2 ล้าน\n5 แสน") is None
+    assert read_money("5 แสน 2 ล้าน") is None
+
+
+def test_the_ranking_refuses_an_amount_with_the_shared_message():
+    assert RankingAmountInvalid.user_message == str(INVALID_AMOUNT)
+
+
+def test_the_limits_of_a_year_are_shown_in_the_readers_era():
+    field = WholeNumber("Year", within=range(2560, 2581))
+    assert in_record_form(field, "2010") == "Year must be 2017 or more."
+    assert in_record_form(field, "2040") == "Year must be 2037 or less."

@@ -21,6 +21,7 @@ from web.core.record_forms.versions import digest
 from web.core.task_forms.numbers import with_commas
 from web.core.task_forms.values import MAX_TEXTFIELD, RawInputs
 from web.core.task_forms.widgets import WidgetState
+from web.core.text.value_messages import INVALID_NUMBER
 from web.core.text.years import format_years_in, reader_year, uses_common_era
 from workflows.budget.monitoring.reports import form_input
 from workflows.budget.monitoring.reports.money_input import money_inputs
@@ -135,7 +136,8 @@ class ReportWidget:
         entries = []
         for (project_id, field_name), code in (reply.problems or reply.questions).items():
             row = rows[project_id]
-            message = self._message(row, field_name, code)
+            is_unreadable = code == "no_percent" and parse_percent(state.text(self.name(project_id, "percent"))) is None
+            message = str(INVALID_NUMBER) if is_unreadable else self._message(row, field_name, code)
             state.notes[self.name(project_id, field_name)] = message
             entries.append(
                 (

@@ -117,7 +117,7 @@ def describe_reason(reason: LineIssue, proposal: StaffImportProposal) -> str:
 def _format_reason(reason: LineIssue, row: int | None) -> str:
     message = str(REASON_MESSAGES[reason.reason]) % {"line": row or "", "text": reason.text}
     if reason.reason is StaffImportReason.UNREADABLE and reason.field in {"from", "to"}:
-        message = " ".join((message, _("Write a day as 1/10/2570.")))
+        message = " ".join((message, _("Write a day as 1/10/2027.")))
     is_about_cell = reason.field in FIELDS and reason.reason is not StaffImportReason.LEFT_OUT
     return _("%(field)s: %(reason)s", field=FIELDS[reason.field], reason=message) if is_about_cell else message
 

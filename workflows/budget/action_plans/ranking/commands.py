@@ -59,7 +59,9 @@ class RankingAmountInvalid(DomainError):
     """Expected an amount of zero or more, but got something else; the fact `field` names the activity."""
 
     code = "ranking_amount_invalid"
-    user_message = N_("Enter an amount in baht, such as 2,500,000, or 0.")
+    user_message = N_(
+        "Enter an amount in baht, such as 1,250,000.50, with at most two decimal places and up to one trillion."
+    )
 
 
 class MoveResult(NamedTuple):

@@ -14,7 +14,14 @@ from typing import Final
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
 from workflows.core.typed_values.number_words import SPELLED_AMOUNT, spelled_baht
-from workflows.core.typed_values.numbers import CLOSING_MARK, MULTIPLIERS, multiplier_of
+from workflows.core.typed_values.numbers import (
+    BAHT,
+    CLOSING_MARK,
+    MULTIPLIER_WORD,
+    MULTIPLIERS,
+    multiplier_of,
+    parse_number,
+)
 from workflows.imports.readers.sheets import Value, format_cell_value
 from workflows.imports.readers.values.scales import in_unit
 
@@ -31,6 +38,7 @@ _GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:(?:, ?| )\d{3})+")
 GROUPED_BY_POINT: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
 """Matches a number whose point may be a thousands separator."""
 _BY_POINTS: Final = re.compile(r"[1-9]\d{0,2}(?:\.\d{3}){2,}")
+_SEVERAL_TERMS: Final = re.compile(rf"{MULTIPLIER_WORD} *\d")  # On one line, as in "2 ล้าน 5 แสน".
 _SCALE: Final = re.compile(
     rf"(?P<times>(?:{'|'.join(MULTIPLIERS)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?: ?ถ้วน|\.-?)?", re.IGNORECASE
 )
@@ -111,6 +119,9 @@ def _parse_satang(value: Value, scale: int) -> Decimal | None:
         return (
             spelled * SATANG_PER_BAHT if not figures or _parse_satang(figures, 1) == spelled * SATANG_PER_BAHT else None
         )
+    if _SEVERAL_TERMS.search(format_cell_value(value)):
+        baht = parse_number(text, BAHT)
+        return None if baht is None else baht * SATANG_PER_BAHT
     text = f"{text[1:].strip()} บาท" if text.startswith("฿") else text
     match = _NUMBER.match(text) if len(text) <= _MAX_NUMBER_LENGTH else None
     number = _number_from_match(match) if match else None

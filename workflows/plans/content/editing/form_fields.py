@@ -17,7 +17,7 @@ from engine import mended
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.numbers import format_trimmed
 from workflows.core.thai import tidy
-from workflows.core.typed_values.numbers import parse_figure, parse_number
+from workflows.core.typed_values.numbers import parse_bare_number, parse_indicator_value
 from workflows.core.typed_values.years import parse_year
 from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import thai_area_name
@@ -80,9 +80,9 @@ def normalize_input(key: str, text: str) -> str:
 
 def without_unit(key: str, text: str, unit: str) -> str:
     """Return a figure without the unit of its indicator before or behind it: `15000 ไร่`, `ร้อยละ 5`, `2 แสนไร่`."""
-    if not unit or not (key == "baseline" or _YEARLY_FIELD.fullmatch(key)):
+    if not (key == "baseline" or _YEARLY_FIELD.fullmatch(key)):
         return text
-    number = parse_number(clean_content_text(text), unit)
+    number = parse_indicator_value(clean_content_text(text), unit)
     return figure_text(number) if number is not None and is_storable_number(number) else text
 
 
@@ -163,7 +163,7 @@ def _find_year_value(body: Indicator, key: str) -> tuple[str, YearValue]:
 
 
 def _storable_figure(text: str) -> Decimal | None:
-    number = parse_figure(text)
+    number = parse_bare_number(text)
     return number if number is not None and is_storable_number(number) else None
 
 

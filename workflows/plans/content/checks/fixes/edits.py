@@ -13,7 +13,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from workflows.core.money import SATANG_PER_BAHT
-from workflows.core.typed_values.numbers import parse_baht, parse_figure
+from workflows.core.typed_values.numbers import parse_baht, parse_indicator_value
 from workflows.core.typed_values.years import parse_year
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG
 from workflows.imports.readers.values.areas import thai_area_name
@@ -192,7 +192,7 @@ def set_year(field: str, editor: Editor, text: str) -> None:
 def set_baseline(editor: Editor, text: str) -> None:
     """Set a baseline, with the year that was entered for it earlier."""
     body = editor.body(Indicator)
-    value = _parse_number(text)
+    value = _parse_number(text, body.unit)
     editor.change("baseline", baseline=replace(body.baseline, value=value) if body.baseline else Baseline(value=value))
     for typed in body.typed:
         if typed.field == "baseline_year" and parse_year(typed.text) in YEARS:
@@ -201,7 +201,7 @@ def set_baseline(editor: Editor, text: str) -> None:
 
 def set_figure(field: str, editor: Editor, text: str) -> None:
     """Set an indicator's target (`targets.YEAR`) or actual value (`values.YEAR`)."""
-    _write_figure(field, editor, _parse_number(text))
+    _write_figure(field, editor, _parse_number(text, editor.body(Indicator).unit))
 
 
 def remove_target(field: str, editor: Editor, _choice: str) -> None:
@@ -290,8 +290,8 @@ def _parse_amount(text: str) -> int:
     return satang
 
 
-def _parse_number(text: str) -> Decimal:
-    number = parse_figure(text)
+def _parse_number(text: str, unit: str) -> Decimal:
+    number = parse_indicator_value(text, unit)
     if number is None or not is_storable_number(number):
         raise InvalidValue(FixInputProblem.NUMBER)
     return number
