@@ -22,6 +22,7 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import area_choices, area_name
+from web.plans.cycles.views import cycle_header_context
 from workflows.budget.action_plans.ranking.cycle_projects import UNSCREENED, CycleProjectFilter, CycleProjects
 from workflows.budget.ledger.permissions import budget_access_of
 from workflows.budget.ledger.states import ScreeningOutcome
@@ -60,10 +61,10 @@ def cycle_projects(cycle_id: int) -> str | Response:
         }
         return render_template(
             "action_plans/ranking/cycle_projects.html",
-            cycle=cycle,
+            **cycle_header_context(read, cycle.code),
             filters=filters,
             totals=totals,
-            page=page,
+            pagination=page,
             rows=projects.rows(page.offset, page.size),
             areas=[
                 choice for choice in area_choices(clusters_too=True) if choice[0] in codes and len(projects.units) > 1
