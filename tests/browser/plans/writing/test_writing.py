@@ -59,7 +59,7 @@ def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
         desk.select_option("#owner", index=desk.locator("#owner option").count() - 1)
         desk.click("#new .btn-primary")
         assert_accessible(desk, "writing-comments")
-        desk.click(".crumbs a")
+        desk.click(".crumbs a:last-child")
         expect(desk.locator(".is-quoted")).to_have_text("2568")
         assert_accessible(desk, "writing-together")
         phone.click("[data-to-undo]")

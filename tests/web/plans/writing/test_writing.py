@@ -190,7 +190,9 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
         "- รวม 1 โครงการ (ยังไม่ถึงปีดำเนินการ 1) วงเงินตามแผน 5,000 บาท",
     ]
     assert len(fetch_texts(planner, f"{later}/{results}", "//*[@id='writing-unseen']//form")) == 1
-    assert fetch_texts(planner, later, "//*[@data-pinned]/a/@href") == [f"{later}/{days}"]
+    assert fetch_texts(planner, f"{later}?list=section", "//*[@data-pinned]/a/@href") == [f"{later}/{days}"]
+    (pinned_at,) = fetch_texts(planner, f"{later}/comments", "//*[@data-pinned]//span/a/@href")
+    assert len(fetch_texts(planner, pinned_at, f"//*[@id='object-{days}']/*[@data-pinned]")) == 1
     assert fetch_texts(planner, f"{later}/{issue}", "//*[@data-pinned]/span[1]") == ["ทบทวนค่าฐาน"]
     compared = planner.get(later.replace("/content", "/compare")).location
     assert fetch_texts(planner, compared, "//*[@data-sentences]/li | //*[@id='since']/*[@selected]")[1:] == [
