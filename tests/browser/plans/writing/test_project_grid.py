@@ -86,7 +86,8 @@ def test_a_laptop_shows_ten_projects_between_fixed_headings_and_totals(product, 
     tenth = names.nth(9).bounding_box()
     assert tenth["y"] + tenth["height"] <= totals.bounding_box()["y"]
     expect(totals).to_be_in_viewport(ratio=0.9)
-    names.last.focus()
+    desk.locator("#project-grid").evaluate("grid => grid.scrollTo(0, grid.scrollHeight)")
+    expect(names.last).to_be_in_viewport()
     expect(desk.locator("#column-name")).to_be_in_viewport()
 
 
