@@ -29,7 +29,8 @@ def test_the_text_starts_at_the_top_with_its_chart_drawn(prepared, tmp_path, des
         expect(desk.locator(".editor-live svg:visible").first).to_be_in_viewport()
         text = desk.locator(".editor-text").bounding_box()
         assert text["y"] <= 330
-        assert text["width"] >= 720
+        expect(desk.locator(".frame > .rail")).to_be_visible()
+        assert text["width"] >= 580
         assert desk.locator("#messages .notice").bounding_box()["x"] > text["x"] + text["width"]
         for group in desk.locator("#outline .is-group").all():
             expect(group).to_be_in_viewport(ratio=0.95)
