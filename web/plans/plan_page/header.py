@@ -14,7 +14,7 @@ from web.plans.plan_page.overview import book_url, edition_to_display
 from web.plans.plan_page.page import PlanView
 from workflows.core.database.read_cache import shared_row
 from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.access.visibility import sees_plan
+from workflows.plans.access.visibility import sees_document
 from workflows.plans.models import Cycle, Document
 from workflows.plans.queries.plan import PlanSummary
 from workflows.plans.queries.registers import EditionView
@@ -29,13 +29,14 @@ class PlanHeader:
     years: str
     edition: EditionView | None
     book_url: str
+    reads_working_copy: bool
 
 
 def sees_whole_plan(read: Reading, document: Document) -> bool:
     """Return whether the user may open the plan's overview. An office may see only the part that it writes."""
     is_own = classify_reader(current_user.actor.capacity, document) is Reader.OWN
     is_checked_by_view = "plans" in request.blueprints
-    return is_own or is_checked_by_view or sees_plan(read.session, sight(), document.cycle_id, document.unit)
+    return is_own or is_checked_by_view or sees_document(read.session, sight(), document)
 
 
 def plan_header(document: Document, view: PlanView | None = None) -> PlanHeader | None:
@@ -53,4 +54,5 @@ def plan_header(document: Document, view: PlanView | None = None) -> PlanHeader 
             years=official_years(*years),
             edition=edition,
             book_url=book_url(document, edition) if edition else "",
+            reads_working_copy=view.reads_working_copy,
         )
