@@ -8,7 +8,7 @@ from urllib.parse import urljoin
 from playwright.sync_api import expect, sync_playwright
 
 from tests.support.pages.browser import launch
-from tests.support.pages.demo_controls import click, open_sample_proposal
+from tests.support.pages.demo_controls import click, open_sample_proposal, open_start_page
 from tests.support.simulation.demo import running_demo
 
 IMAGES = Path(__file__).resolve().parents[1] / "docs" / "images"
@@ -52,7 +52,7 @@ def main():
         page = launch(playwright).new_page(reduced_motion="reduce")
         for scene in (inbox, editor, deadline_impact, slow_steps, mailbox):
             page.set_viewport_size({"width": 1280, "height": 720})
-            page.goto(address)
+            open_start_page(page, address)
             scene(page)
             page.wait_for_load_state("networkidle")
             page.screenshot(path=IMAGES / f"{scene.__name__}.png")

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.pages.browser import assert_accessible, overflow, served
-from tests.support.pages.demo_controls import click, open_sample_proposal
+from tests.support.pages.demo_controls import click, open_sample_proposal, open_start_page
 from tests.support.simulation.demo import demo_app
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
@@ -14,7 +14,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the dem
 
 def test_the_approver_sees_the_missed_submission_date_and_its_critical_path(desk, tmp_path_factory):
     with demo_app(tmp_path_factory) as app, served(app) as address:
-        desk.goto(address)
+        open_start_page(desk, address)
         open_sample_proposal(desk)
         verdict = desk.locator("[data-deadline-verdict]").first
         expect(verdict).to_contain_text("plans miss the submission date by 55 working days")

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.pages.browser import flaws, overflow, served
-from tests.support.pages.demo_controls import click, complete_first_task, switch_to
+from tests.support.pages.demo_controls import click, complete_first_task, open_start_page, switch_to
 from tests.support.simulation.demo import demo_app
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
@@ -28,7 +28,7 @@ def assert_short(page, language):
 
 def test_the_signing_page_is_short_in_both_languages(desk, tmp_path_factory):
     with demo_app(tmp_path_factory) as app, served(app) as address:
-        desk.goto(address)
+        open_start_page(desk, address)
         click(desk, "Work an inbox")
         complete_first_task(desk)
         switch_to(desk, "Governor")

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.pages.browser import assert_accessible, flaws, served, submit_task
-from tests.support.pages.demo_controls import click, complete_first_task, switch_to
+from tests.support.pages.demo_controls import click, complete_first_task, open_start_page, switch_to
 from tests.support.simulation.demo import demo_app
 from workflows.organization.translations.catalogue import has_thai
 
@@ -134,7 +134,7 @@ def see_the_country(page):
 def test_a_visitor_takes_the_tour_in_english(desk, tmp_path_factory):
     with demo_app(tmp_path_factory) as app, served(app) as address:
         engine = app.extensions["saanphaen"].engine
-        desk.goto(address)
+        open_start_page(desk, address)
         expect(desk.locator("main button:visible")).to_have_count(20)
         assert flaws(desk) == []
         read_a_draft(desk)

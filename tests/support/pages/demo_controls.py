@@ -11,6 +11,14 @@ def click(page, name, role="button"):
     page.get_by_role(role, name=name).first.click()
 
 
+def open_start_page(page, address):
+    """Open the start page in English, although the tests' browser asks for Thai."""
+    page.goto(address)
+    if page.locator("html").get_attribute("lang") != "en":
+        click(page, "English")
+    expect(page.locator("html")).to_have_attribute("lang", "en")
+
+
 def switch_to(page, person):
     page.locator(".demo-toolbar").get_by_role("button", name=person).click()
     expect(page.locator(".demo-toolbar [aria-current]")).to_have_text(person)
