@@ -1,9 +1,9 @@
-// Scrolls the current tab and navigation link into view on narrow screens.
+// Scrolls the current tab and view into view on narrow screens.
 
 export function startTabs() {
   const reveal = (root) => {
-    for (const link of root.querySelectorAll?.(".tabs a[aria-current], .rail a[aria-current]") ?? []) {
-      const bar = link.closest(".tabs, .rail");
+    for (const link of root.querySelectorAll?.(".tabs a[aria-current], .view-switch a[aria-current]") ?? []) {
+      const bar = link.closest(".tabs, .view-switch");
       bar.scrollLeft = link.offsetLeft - (bar.clientWidth - link.clientWidth) / 2;
     }
   };
