@@ -60,7 +60,8 @@ def page():
 
 
 def table(markup):
-    return [[next(cell.itertext()).strip() for cell in row] for row in html.fromstring(markup).xpath("//tbody/tr")]
+    rows = html.fromstring(markup).xpath("//tbody/tr")
+    return [[cell.xpath("string(.//text()[normalize-space()])").strip() for cell in row] for row in rows]
 
 
 EXTREMES = [

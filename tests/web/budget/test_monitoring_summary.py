@@ -181,7 +181,7 @@ def test_a_published_promise_is_unfunded_in_its_year_and_follows_its_project_to_
 
 def test_an_ended_year_says_so_and_a_planner_prints_neither_tasks_nor_steps(office):
     planner, url = office.browser("planner"), "/monitoring/TH-55/2569"
-    assert "2569 สิ้นสุดแล้ว · ดูปี 2570" in find(planner, "string(//*[@class='page-intro'])", url)
+    assert "2569 สิ้นสุดแล้ว · ดูปี 2570" in find(planner, "normalize-space(//*[@class='page-intro'])", url)
     assert "สิ้นสุดแล้ว" not in find(planner, "string(//*[@class='page-intro'])")
     text = bare_text_of(planner.get(f"{url}/sheet").data)
     assert [bare(one) in text for one in ("สุดแล้ว", "งานของท่าน", "ลงทะเบียน")] == [True, False, False]

@@ -66,7 +66,7 @@ def test_a_visitor_reads_every_page_and_its_links_resolve(office, language):
     assert sorted(listed(browser.get("/help"))) == sorted(files)
     for url, path in files.items():
         (article,) = html.fromstring(browser.get(url).text).xpath("//article")
-        assert f"\n# {article.findtext('.//h1')}\n" in path.read_text("utf-8")
+        assert f"\n# {article.xpath('string(//h1)')}\n" in path.read_text("utf-8")
         assert {urljoin(url, link) for link in article.xpath(".//a/@href")} <= files.keys(), url
         assert not re.search(r"\*|\]\(", article.text_content()), f"{url} shows Markdown syntax"
 
@@ -150,7 +150,7 @@ def test_a_search_without_results_says_so_and_keeps_the_query(office, query):
     response = office.browser().get("/help", query_string={"q": query})
 
     assert "ไม่พบคำนี้ในคู่มือ" in response.text
-    assert html.fromstring(response.text).get_element_by_id("help-query").value == query[:100]
+    assert html.fromstring(response.text).xpath("//main//input[@name='q']/@value") == [query[:100]]
 
 
 def test_the_public_site_shows_the_citizens_page_without_a_cookie(office):

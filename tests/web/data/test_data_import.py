@@ -130,7 +130,7 @@ def test_an_undo_shows_its_numbers_and_flags_the_release(product):
 
     release(product)
     assert not texts_at_xpath(planner.get("/data"), "//*[@data-outdated]")
-    assert texts_at_xpath(planner.get(f"{url}/undo"), "//*[@data-warning]/a/@href") == ["/data/measures/1/release"]
+    assert texts_at_xpath(planner.get(f"{url}/undo"), "//*[@data-warning]//a/@href") == ["/data/measures/1/release"]
     product.clock.advance(seconds=1)
     planner.post(f"{url}/undo", {})
     assert texts_at_xpath(planner.get("/data"), "//*[@data-outdated]//a/@href") == ["/data/measures/1/release"]

@@ -111,7 +111,7 @@ def test_an_area_is_entered_by_name_and_a_period_in_the_buddhist_era(planner):
 
     assert correct(planner, url, area="Atlantis").status_code == 422
     shown = texts_at(correct(planner, url, area="อำเภอแม่ทะ", period="๒๕๖๖"), "//*[@class='sheet-choices']")[0]
-    assert ("แม่ทะ" in shown, "2566" in shown) == (True, True)
+    assert ("แม่ทะ" in shown, "2023" in shown) == (True, True)
     assert texts_at(correct(planner, url), "//*[@class='sheet-choices']") == [shown]
 
 

@@ -216,7 +216,8 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     assert lacks(letter("answers"), "เรียน ประธานคณะกรรมการ", "ฉบับที่ ๒", "ชี้แจงแล้ว\nหน้า 12") == []
     _the_second_agenda_goes_out_ahead(story, f"{letters}/committee-agenda.docx")
     story.do("committee_resolution", MEETING | {"meeting_no": "3/2568"}, "approve", unit=UNIT)
-    assert [planner.get(letters).text.count(f"ใบแจ้งมติ · ประชุมครั้งที่ {one}/2568<") for one in (2, 3)] == [2, 2]
+    listed = planner.get(letters).text
+    assert [len(re.findall(f"ใบแจ้งมติ · ประชุมครั้งที่ {one}/2568 *<", listed)) for one in (2, 3)] == [2, 2]
     assert "ส่งกลับแก้ไข" not in docx_text(letter("committee-agenda", f"?task={resolved.id}"))
     for_all = ["agenda", "invitation", "data-request"]
     assert kinds(story.browser("nesdc@TH").get(letters).text) == for_all

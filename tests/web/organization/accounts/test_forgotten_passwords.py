@@ -132,7 +132,7 @@ def test_without_mail_the_page_says_whom_to_ask(sqlite_url: str, tmp_path: Path)
 
     page = staffed.visitor().get("/forgotten").text
     assert "นางวนิดา ดูแลดี" in page
-    assert "<form" not in page.split('class="sign-in')[1]
+    assert "<form" not in page.split("<h1")[1]
     staffed.visitor().post("/forgotten", {"login": "482710"})
     with staffed.engine.unit_of_work(SYSTEM) as uow:
         assert PasswordRequests(staffed.settings).run(uow) == 0

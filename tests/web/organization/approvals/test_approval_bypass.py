@@ -65,7 +65,8 @@ def test_a_head_shortens_and_lengthens_a_term_outside_with_an_administrator(two:
 
 def test_an_end_a_leaving_and_a_move_are_made_and_taken_back_outside_by_two(two: Product, second: Browser) -> None:
     governor, (page, holding) = two.browser(GOVERNOR), placed(two)
-    why, agency = {"v:reason": "ย้าย"}, words(two.browser(GOVERNOR).get(f"/positions/{AGENCY}").text.split("<h1")[1])
+    why = {"v:reason": "ย้าย"}
+    agency = words(two.browser(GOVERNOR).get(f"/positions/{AGENCY}").text.split("<h1")[1].partition(">")[2])
     ways = [
         (f"/positions/{AGENCY}", {"act": "end", "which": f"holding:{holding}"}, "go_on"),
         (page, {"act": "leave", **date_fields("end", TODAY + DAY)}, "return"),

@@ -110,7 +110,7 @@ def test_an_outdated_request_says_so_first_and_closing_it_notifies_the_requester
     second.post(f"{other}/approved")
 
     page = second.get(asked)
-    assert texts(page, "//header/*[@data-state]") == ["ใช้ไม่ได้แล้ว"]
+    assert texts(page, "//header//*[@data-state]") == ["ใช้ไม่ได้แล้ว"]
     assert "ต้องส่งคำขอใหม่" in texts(page, "//*[@data-outdated][following::table]")[0]
     (form,) = html.fromstring(page.text).xpath("//*[@data-outdated]//form")
     second.post(form.action, dict(form.form_values()))
