@@ -50,7 +50,7 @@ def test_the_result_page_leads_to_the_undo(product, case):
         assert name in second.get(answer.location).text
         for url in (answer.location, "/approvals"):
             assert html.fromstring(second.get(url).text).xpath(
-                "//*[contains(@class, 'muted')][starts-with(., 'ยกเลิกการนำเข้า')]"
+                "//*[contains(@class, 'muted') or @class='page-meta'][starts-with(., 'ยกเลิกการนำเข้า')]"
             )
         second.post(f"{answer.location}/approved", {})
 

@@ -387,7 +387,7 @@ def test_one_list_and_one_page_lead_to_everything_about_a_consultation(product):
     record_minutes(product)
     browser = planner(product)
     meetings = browser.get(browser.get("/participation/TH-52/invitations").location)
-    (url,) = html.fromstring(meetings.text).xpath("//*[@data-meetings]//@href")
+    (url,) = html.fromstring(meetings.text).xpath("//*[@data-meetings]//a/@href")
     page = html.fromstring(browser.get(url).text)
 
     assert page.xpath("//@data-letter-kind") == ["invitation", "agenda", "invited", "minutes"]

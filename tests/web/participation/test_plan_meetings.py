@@ -63,7 +63,8 @@ def test_a_resolution_task_leads_to_an_agenda_and_then_to_its_item(office):
     refused = older.send({"v:meeting_no": "7/2569", "v:outcome": "approve", **day})
     assert "เรื่องนี้อยู่ในระเบียบวาระการประชุมแล้ว" in refused.text
     assert OpenForm(browser, refused, "v:meeting_no")["v:meeting_no"] == "7/2569"
-    assert found(browser, "/participation/TH-55/meetings", "//*[@data-meetings]//@href") == [f"/meetings/{meeting_id}"]
+    links = found(browser, "/participation/TH-55/meetings", "//*[@data-meetings]//a/@href")
+    assert links == [f"/meetings/{meeting_id}"]
 
 
 @pytest.mark.both_databases

@@ -177,7 +177,7 @@ def test_an_agencys_need_is_adopted_once_with_its_source(office, planner):
     with office.engine.unit_of_work() as uow:
         uow.session.get(DataReturn, reply.id).needs = "1. ขาดน้ำ โทร 0812345678\n\n- ถนนชำรุด"
     url = f"/plans/{office.key}/needs"
-    assert url in planner.get(found(planner, url, "//main//header//a/@href")[0]).text
+    assert url in planner.get(found(planner, url, "//nav[@class='crumbs']/a/@href")[-1]).text
     assert url in planner.get(f"/plans/{office.key}?tab=data").text
     first, second = found(planner, url, "//button[@name='need']/@value")
     for uid in (first, first, "unknown"):

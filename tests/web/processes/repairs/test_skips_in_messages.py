@@ -80,9 +80,9 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     cells = {one.get("href", "").partition("#stage-")[2]: one.text_content() for one in board.xpath(LEFT_OUT_CELLS)}
     assert cells == dict.fromkeys(("consultation", "committee", "submission", "review", "announcement"), BOTH)
     listed = html.fromstring(planner.get("/plans").text)
-    for page, rows in ((board, "//tr/th"), (board, "//li"), (listed, "//li")):
+    for page, rows in ((board, "//tr/th"), (board, "//li"), (listed, "//tr")):
         (marked,) = page.xpath(f"{rows}[.//*[@data-skipped]]")
-        assert marked.xpath("a/@href") == [f"/plans/{LAMPANG}"]
+        assert marked.xpath("(. | th)/a/@href") == [f"/plans/{LAMPANG}"]
         steps, _colon, who = marked.xpath("normalize-space(.//*[@data-skipped])").rpartition(": ")
         assert ("บันทึกมติ ก.บ.จ., ลงนามส่งแผน" in steps, who) == (True, BOTH)
     admin, auditor = drafting.browser(FIRST), drafting.browser(AUDITOR)

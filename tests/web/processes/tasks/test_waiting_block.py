@@ -257,5 +257,5 @@ def test_an_agreement_keeps_the_decisions_of_an_added_approval_in_its_history(of
     office.answer(office.task_of(partnership), "secretary")
     office.answer(office.task_of(partnership), "governor", comment="ตามที่แก้ไข")
 
-    text = Page(office, "planner", url).words("(//main//details)[last()]")
+    text = Page(office, "planner", url).words("(//main//details[not(@data-form)])[last()]")
     assert text.index("เห็นชอบในขั้นตอนที่เพิ่มไว้") < text.index("ตามที่แก้ไข") < text.index("เพิ่มวงเงิน")
