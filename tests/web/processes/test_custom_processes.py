@@ -105,7 +105,7 @@ def test_an_agency_starts_its_own_matter_once_and_no_other(product: Product) -> 
     (task,) = product.engine.tasks(business_key=f"{SUBJECT} · {name}")
     assert task.candidate_groups == (f"agency@{office}",)
     assert first.location == again.location == f"/tasks/{task.id}"
-    assert f"{SUBJECT} · {name}" in agency.get(first.location).text
+    assert f"{SUBJECT} · {name}" in " ".join(agency.get(first.location).text.split())
 
 
 def test_later_steps_read_the_answers_and_a_correction_tells_who_keeps_the_task(product: Product) -> None:
