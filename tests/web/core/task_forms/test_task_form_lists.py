@@ -81,7 +81,7 @@ def test_a_list_shows_again_the_rows_that_were_typed() -> None:
     assert [rows[0].children[0].value(), rows[0].children[1].value(), rows[0].children[2].value("year")] == [
         "ก",
         "4.9",
-        "2569",
+        "2026",
     ]
 
 
