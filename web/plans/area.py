@@ -129,6 +129,7 @@ AREA: Final = WebArea(
             about=_l("Find projects by name, location and budget"),
             section=PLANS,
             order=120,
+            redirects_to=("project_search.on_map",),
             template="projects/search.html",
         ),
         NavigationPage(
@@ -149,6 +150,7 @@ AREA: Final = WebArea(
             about=_l("The files a plan needs at each step"),
             section=SETUP,
             order=170,
+            redirects_to=("findings.rules",),
             template="enclosures/index.html",
         ),
         NavigationPage(

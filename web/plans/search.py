@@ -171,6 +171,8 @@ def _draft_url(search: SearchRequest, plan: VisiblePlan, entry: SearchEntry) -> 
     document = shared_row(session, Document, plan.id)
     if document.is_action_plan and entry.kind == Kind.PROJECT:
         return url_for("proposals.show", document_id=plan.id, uid=entry.part)
+    if entry.kind == Kind.PROJECT:
+        return url_for("projects.overview", **plan_url_arguments(plan.key), uid=entry.part)
     return content_edit_url(_working_copy(session, document), entry.part)
 
 

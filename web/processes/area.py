@@ -44,6 +44,7 @@ AREA: Final = WebArea(
             section=WORK,
             order=20,
             redirects_to=("processes.new_matter", "processes.start"),
+            blueprints=("confirmations",),
             template="tasks/inbox.html",
         ),
         NavigationPage(

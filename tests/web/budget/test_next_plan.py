@@ -96,7 +96,8 @@ def test_a_finished_work_can_be_added_later_and_shows_its_result(office):
 
     assert draft_of(office).money("road") == {2031: 10 * MILLION}
     (road,) = office.rows(YearProject, YearProject.uid == "road")
-    for url in (f"{NEXT}/projects?q=ถนน", f"{NEXT}/projects/road"):
+    assert html.fromstring(planner.get(f"{NEXT}/projects?q=ถนน").text).xpath("//@data-result") == []
+    for url in (f"{NEXT}/projects/road/overview", f"{NEXT}/projects/road"):
         page = html.fromstring(planner.get(url).text)
         assert page.xpath("//@data-result") == ["finished"]
         assert page.xpath("//*[@data-ledger-link]/@href")[0].endswith(f"/{road.year_id}/projects/{road.id}")

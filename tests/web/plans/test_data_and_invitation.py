@@ -255,10 +255,10 @@ def test_time_contact_and_date_of_the_letter_are_told_alike_and_minutes_show_wha
 
     planner, when = browser_in_position(product, PLANNER), "วันศุกร์ที่ 6 มีนาคม 2569 เวลา 09:30 น."
     (letter,) = texts_in(planner.get(f"/plans/{key}/invitation").text, "//*[@class='letter-sheet']")
-    assert letter.startswith("ศาลากลางจังหวัดลำพูน ลงวันที่27 กุมภาพันธ์ 2569")
+    assert letter.startswith("ศาลากลางจังหวัดลำพูน ลงวันที่ 27 กุมภาพันธ์ 2569")
     assert "ด้วยจังหวัดลำพูนได้จัดทำ" in letter
     assert "วันศุกร์ที่ 6 มีนาคม 2569 เวลา 09.30 น. ณ หอประชุม และผ่านสื่ออิเล็กทรอนิกส์" in letter
-    assert letter.endswith("สำนักงานจังหวัดลำพูนโทร. 0 5351")
+    assert letter.endswith("สำนักงานจังหวัดลำพูน โทร. 0 5351")
     giver, task = begin(product, key, "give_opinion", product.task(key, "give_opinion").candidate_groups[0])
     assert "เวลา 09:30 น. ณ หอประชุม · ติดต่อ โทร. 0 5351" in texts_in(giver.get(f"/tasks/{task}").text, "//main")[0]
     theirs = giver.get(f"/plans/{key}/invitation").text

@@ -236,10 +236,13 @@ def test_a_consultation_that_was_ended_without_opinions_is_taken_back(product: P
     seat = following.candidate_groups[0]
     assert planner.confirm(f"/tasks/{task}/take-back", {"reason": "ปิดเร็วไป"}).status_code == 303
     secretary = product.browser(product.holder(seat).actor.id, seat)
-    told = html.fromstring(secretary.get(f"/tasks/{following.id}").text).xpath("string(//*[@data-withdrawn])")
+    told = html.fromstring(secretary.get(f"/tasks/{following.id}").text).xpath("normalize-space(//*[@data-withdrawn])")
     step = product.engine.task(task).name
     assert told.endswith(f" {product.holder(PLANNER).name} ดึงงาน “{step}” กลับ เหตุผล: “ปิดเร็วไป”")
-    assert html.fromstring(planner.get(f"/tasks/{following.id}").text).xpath("string(//*[@data-withdrawn])") == told
+    assert (
+        html.fromstring(planner.get(f"/tasks/{following.id}").text).xpath("normalize-space(//*[@data-withdrawn])")
+        == told
+    )
 
     assert "give_opinion" in before
     assert product.open(key) == before

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 
 from web.core.composition import current_access, current_or_new_reading
 from web.core.text.periods import period_label
-from web.core.text.years import year_label
+from web.core.text.years import uses_common_era, year_label
 from workflows.data.permissions import DataAccess
 from workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for
 from workflows.plans.content.baselines.choices import find_matching_value, series_by_name
@@ -22,10 +22,10 @@ from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Baseline, Citation
 
 
-def baseline_period(baseline: Baseline) -> str:
-    """Return the period that a baseline covers, which pages show beside its number."""
+def baseline_period(baseline: Baseline, *, short: bool = False) -> str:
+    """Return the period that a baseline covers, which pages show beside its number. Tables use the short form."""
     if citation := baseline.citation:
-        return period_label(citation.period, citation.period_kind)
+        return period_label(citation.period, citation.period_kind, short=short and uses_common_era())
     return year_label(baseline.year) if baseline.year else str(_("year not stated"))
 
 

@@ -29,12 +29,12 @@ from workflows.plans.content.projects.budget_totals import money_by_issues, mone
 T = TypeVar("T")
 
 _LISTS: Final[Mapping[str, tuple[LazyString, tuple[Kind, ...]]]] = {
+    "projects": (_l("Projects"), (Kind.PROJECT_SET, Kind.PROJECT)),
     "chapters": (_l("Chapters"), (Kind.SECTION,)),
     "needs": (KINDS[Kind.NEED], (Kind.NEED,)),
     "targets": (KINDS[Kind.TARGET], (Kind.TARGET,)),
     "issues": (_l("Issues and their guidelines"), (Kind.ISSUE,)),
     "programmes": (KINDS[Kind.PROGRAMME], (Kind.PROGRAMME,)),
-    "projects": (_l("Projects"), (Kind.PROJECT_SET, Kind.PROJECT)),
     "data": (_l("Indicator library"), (Kind.INDICATOR,)),
 }
 """For each list's query parameter, its title and the kinds of top-level object that it contains."""

@@ -20,7 +20,7 @@ def desk(product: Product) -> Browser:
 def rows(page: str) -> list[str]:
     """Return the units of the board, in the order of the table."""
     table = page.split('<table class="board"')[1].split("</table>", maxsplit=1)[0]
-    return re.findall(r'<th scope="row"[^>]*><a href="/plans/FY2571-NEW/([^"#]+)"', table)
+    return re.findall(r'<th scope="row"[^>]*>\s*<a href="/plans/FY2571-NEW/([^"#]+)"', table)
 
 
 def cell(page: str, unit: str, stage: str) -> str:

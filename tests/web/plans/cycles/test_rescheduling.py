@@ -65,7 +65,7 @@ def test_one_unit_may_get_its_own_date(product: Product) -> None:
         ({"v:reason": ""}, "เหตุผล"),
         ({"v:order_ref": " "}, "คำสั่งหรือมติที่อ้างอิง"),
         ({"v:due:day": "31", "v:due:month": "2"}, "ไม่มี"),
-        ({"v:due:year": "569"}, "2569"),
+        ({"v:due:year": "569"}, "โปรดกรอกปี เช่น 2571"),
         ({"v:due:day": "9", "v:due:month": "3"}, "วันใหม่ตรงกับกำหนดปัจจุบัน"),
         ({"v:step": "party"}, "ขั้นตอน"),
         ({"v:unit": "TH-58"}, "ใช้กับ"),
@@ -139,7 +139,7 @@ def test_a_date_in_the_past_says_what_closes_at_once(product: Product) -> None:
         html.fromstring(browser.get(one).text) for one in (f"/cycles/{CYCLE}", "/plans", f"/plans/{cluster}")
     )
     assert waits_for in text_at_xpath(plan, "//p[contains(@class, 'answer')]")
-    assert waits_for in text_at_xpath(listed, f"//li[a/@href='/plans/{cluster}']")
+    assert waits_for in text_at_xpath(listed, f"//tr[th/a/@href='/plans/{cluster}']")
     assert board.xpath(f"//tr[th/a/@href='/plans/{cluster}']/td/a/@title") == [waits_for]
 
 

@@ -70,7 +70,7 @@ def test_writers_are_told_what_sending_seals_and_which_opinions_to_work_in(story
 
     page = story.page(opened(story, "amend_draft")[0])
 
-    assert words_at(page, "//*[@data-accepted]//li") == "เครือข่ายขอฝาย รับ เพิ่มให้ เครือข่ายขอตลาด รับบางส่วน เฉพาะปีแรก"
+    assert words_at(page, "//*[@data-accepted]//li") == "เครือข่าย ขอฝาย รับ เพิ่มให้ เครือข่าย ขอตลาด รับบางส่วน เฉพาะปีแรก"
     assert words_at(page, "//*[@data-seals]").startswith(sealed)
 
 

@@ -152,8 +152,8 @@ def test_a_plan_that_cabinet_takes_back_is_not_in_the_circular(bodies: ReviewSto
     plan = text_of(bodies.browser(NESDC).get(f"/plans/{bodies.key('TH-50')}").text, "//main")
     assert "ผ่านการพิจารณาแล้ว รอหนังสือแจ้งมติ" in plan
     listed = bodies.browser(NESDC).get("/plans").text
-    assert "ผ่านการพิจารณาแล้ว รอหนังสือแจ้งมติ" in text_of(listed, "//li[contains(a, 'เชียงใหม่')]")
-    assert "ผ่านการพิจารณาแล้ว" not in text_of(listed, "//li[contains(a, 'ลำปาง')]")
+    assert "ผ่านการพิจารณาแล้ว รอหนังสือแจ้งมติ" in text_of(listed, "//tr[contains(th/a, 'เชียงใหม่')]")
+    assert "ผ่านการพิจารณาแล้ว" not in text_of(listed, "//tr[contains(th/a, 'ลำปาง')]")
     assert re.search(r"คณะรัฐมนตรีมีมติ “อนุมัติ[^”]*” แล้ว รอ[^“]*“แจ้งมติเป็นหนังสือเวียน”", plan)
     circular = bodies.task("circulate")
     listed = text_of(bodies.page(circular).text, "//*[@data-circular]")
@@ -197,7 +197,7 @@ def test_a_committee_and_the_central_team_take_back_what_they_recorded(bodies: R
     first = text_of(bodies.page(bodies.task("criteria_resolution")).text, "//main")
     criteria = bodies.do("criteria_resolution", HELD, "approve", comment="ตามที่เสนอ")
     second = text_of(bodies.page(bodies.task("cabinet_criteria")).text, "//main")
-    for proposed in ("หลักเกณฑ์และที่มามติ ก.น.บ.", "ส่งแผนถึง สศช.19 พฤษภาคม 2569"):
+    for proposed in ("หลักเกณฑ์และที่มา มติ ก.น.บ.", "ส่งแผนถึง สศช. 19 พฤษภาคม 2569"):
         assert (proposed in first, proposed in second) == (True, True)
     assert "ก.น.บ. เห็นชอบ ประชุมครั้งที่ 1/2568 · 20 มิ.ย. 68 “ตามที่เสนอ”" in second
     recall(bodies, criteria)

@@ -97,7 +97,7 @@ def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Prod
     for reader in (signer, browser_in_position(product, PLANNER)):
         waiting = reader.get("/tasks?tab=waiting").text
         assert html.fromstring(waiting).xpath(f"{above}/@href") == [f"/plans/{key}"]
-        assert texts_in(waiting, "//nav[@class='tabs']/a[@aria-current]/span") == ["1"]
+        assert texts_in(waiting, "//nav[@id='page-tabs']/a[@aria-current]/span") == ["1"]
         assert "ไม่มีงานที่รอผู้อื่น" not in waiting
     product.act(key.split("/")[0], "screen", {"fix_by": back, "comment": "ขาดตัวชี้วัด"}, "return")
     assert texts_in(signer.get("/tasks?tab=waiting").text, above) == []
@@ -199,7 +199,7 @@ def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Pro
 
     for page in (before, hers.get(f"/tasks/{task}").text, printed):
         block = html.fromstring(page).xpath('//*[@class="letter-sheet"]/p[last()]/text()')
-        assert " ".join(block) == f"ขอแสดงความนับถือ ({deputy.name}) {IN_HIS_PLACE}"
+        assert " ".join(" ".join(block).split()) == f"ขอแสดงความนับถือ ({deputy.name}) {IN_HIS_PLACE}"
         (order,) = texts_in(page, "//*[@class='letter-sheet']/following-sibling::*[@data-order]")
         assert "ตามคำสั่งที่ 12/2569 ออกคำสั่งในระบบโดย" in order
     assert texts_in(printed, "//*[@class='letter-sheet']//dd")[:2] == ["ลพ 0017.2/1", "2 มีนาคม 2569"]
@@ -324,7 +324,7 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     (without,) = texts_in(card, "//*[@id='edition-1']//*[@data-sent-with-reason]")
     waived = without.removeprefix("ส่งโดยไม่มี: ").partition("“")[0].strip()
     assert [name[:7] for name in waived.split(", ")] == ["แบบ จ.1", "รายงานผ"], "one reason, and each file"
-    assert f"“{LETTER['comment']}”{IN_HIS_PLACE}" in without
+    assert f"“{LETTER['comment']}” {IN_HIS_PLACE}" in without
     history = governor.get(f"/plans/{key}?tab=history").text
     assert ("ตามคำสั่งที่ 12/2569" in history, waived in history) == (True, True)
     assert "12/2569 ลงวันที่" not in history

@@ -280,7 +280,7 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     assert f" {len(texts_at(causes, '//*[@data-cause]'))} เรื่อง" in texts_at(taken, "//*[@data-to-fix]")[0]
     found = html.fromstring(planner.get(f"{LAMPANG}/findings?about={issue}").text).xpath
     (to_targets,) = found("//*[@data-finding='plan_without_target']/p/a")
-    assert (to_targets.text, texts_at(planner.get(to_targets.get("href")), "//h1")) == (
+    assert (to_targets.text, texts_at(planner.get(to_targets.get("href")), "//*[@id='writing-title']/h2")) == (
         "เป้าหมายการพัฒนา",
         ["เป้าหมายการพัฒนา"],
     )

@@ -129,7 +129,7 @@ def test_the_grand_total_is_offered_listed_and_named_by_an_undo(drafting, planne
     planner.post(PICK, {"uid": uid, "value": value})
 
     assert fetch_texts(planner, f"{DESK}?list=indicator", "//a[@data-baseline]") == ["410"]
-    assert fetch_texts(planner, f"{url}/undo", "//*[@data-warning]/a/@href") == [f"{DESK}/{uid}"]
+    assert fetch_texts(planner, f"{url}/undo", "//*[@data-warning]//a/@href") == [f"{DESK}/{uid}"]
 
 
 def test_an_older_page_does_not_replace_a_baseline_that_a_colleague_has_typed(drafting, planner, uid):

@@ -23,7 +23,7 @@ def test_a_drafted_chapter_shows_unreleased_data_and_leads_to_its_release(drafti
         recorded(drafting.engine, {"2023": 4000, "2024": 4321}, released=False),
     )
     planner.post(f"{DESK}/begin", {})
-    offers = "//*[@id='writing-live']//input[@name='from']/@value"
+    offers = "//*[@data-more-actions]//input[@name='from']/@value"
     assert fetch_texts(planner, DESK, offers) == ["data", "tasks"]
     chapter = planner.post(f"{DESK}/draft", {"from": "data"}).location
     planner.post(f"{DESK}/draft", {"from": "tasks"})

@@ -232,7 +232,7 @@ def test_a_cluster_copies_a_sealed_project_of_its_province_once_and_names_its_or
     assert form_in(cluster.get(members), "/members").items() >= named.items()
     (address,) = {cluster.post(members, named).location for _twice in "12"}
 
-    assert (uid in address, fetch_texts(cluster, members, "//*[@data-copy]/@href")) == (False, [address])
+    assert (uid in address, fetch_texts(cluster, members, "//*[@data-copy]/@href")) == (False, [f"{address}/overview"])
     assert fetch_texts(cluster, address, "//*[@data-origin] | //*[@id='sum-all']") == [
         "คัดลอกจาก: ลำปาง · แผนพัฒนา พ.ศ. 2571–2575 · ฉบับที่ 1",
         "2,500,000",

@@ -78,7 +78,7 @@ class DuplicateCandidate:
             return url_for("projects.show_offer", offer_id=self.offered.row.id, **workspace.place)
         if self.source is not None and isinstance(self.project, SealedProject):
             return sealed_project_url(self.project, self.source)
-        return url_for("projects.show", uid=self.uid, **workspace.place)
+        return url_for("projects.overview", uid=self.uid, **workspace.place)
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,6 +13,7 @@ from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
 from web.core.text.bulk_changes import CHANGES
+from web.core.text.value_messages import invalid_number_message
 from web.core.text.years import year_label
 from web.plans.projects.grid.cells import FieldError
 from web.plans.projects.grid.listing import NONE
@@ -77,8 +78,10 @@ class BulkForm:
 
     def _scale(self, *, is_cut: bool) -> ScaleAmounts | FieldError:
         percent = parse_percent(self.values["percent"])
+        if percent is None:
+            return FieldError("bulk-percent", invalid_number_message())
         limit = _MAX_CUT_PERCENT if is_cut else _MAX_RAISE_PERCENT
-        if percent is None or not 0 < percent <= limit or percent != round(percent, _PERCENT_PLACES):
+        if not 0 < percent <= limit or percent != round(percent, _PERCENT_PLACES):
             message = _(
                 "Enter a percentage above 0, such as 10 or 2.5. The limit is 100 for a cut and 999 for a raise."
             )
