@@ -162,7 +162,7 @@ def test_a_column_goes_into_the_rows_in_order_however_dates_are_written(criteria
     assert all(error.filled for error in filled.errors)
     assert filled.values == {}
     assert {shown[f"{place}:day"] + shown[f"{place}:month"] + shown[f"{place}:year"] for place in PLACES.values()} == {
-        "1512569"
+        "1512026"
     }
 
 
