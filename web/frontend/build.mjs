@@ -24,6 +24,9 @@ function writeHashed(name, content) {
   manifest[name] = file;
 }
 
+// The rules of Bootstrap's components that no page uses.
+const UNUSED_RULES = /^\.(?:accordion|breadcrumb|carousel|list-group|modal|navbar|offcanvas|popover|toast|tooltip)\b[^{}]*\{[^{}]*\}/gm;
+
 // Bootstrap selects its dark theme by attribute, which would need a script that runs before the first
 // paint. This plugin moves the dark rules into a media query, so that they follow the system setting.
 const darkBySystem = {
@@ -32,6 +35,7 @@ const darkBySystem = {
     esbuild.onLoad({ filter: /bootstrap\/dist\/css\/bootstrap\.css$/ }, ({ path }) => {
       const dark = [];
       const light = readFileSync(path, "utf8")
+        .replace(UNUSED_RULES, "")
         .replace(/^\[data-bs-theme=dark\][^{}]*\{[^{}]*\}/gm, (rule) => {
           dark.push(rule.replaceAll("[data-bs-theme=dark]", ":root"));
           return "";

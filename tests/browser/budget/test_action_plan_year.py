@@ -128,6 +128,7 @@ def open_project(planner, name):
 
 def request_change(planner):
     open_project(planner, ROAD)
+    planner.page.locator("[data-more-actions] > summary").click()
     planner.press("[data-request-change]")
     planner.fill(budget_0="4,400,000.01", reason="ลดระยะทางที่ซ้ำกับงานของท้องถิ่น")
     planner.page.click("[data-group=target] summary")

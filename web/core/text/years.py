@@ -75,6 +75,11 @@ def official_years(first: int | str, last: int | str | None = None) -> str:
     return str(_("B.E. %(year)s", year=f"{first}–{last}" if last and str(last) != str(first) else first))
 
 
+def fiscal_year_label(common_year: int) -> str:
+    """Label a year of a plan's budget: 2027 is "FY 2027" in English and "พ.ศ. 2570" in Thai."""
+    return format_fiscal_year(to_buddhist_year(common_year)) if uses_common_era() else year_label(common_year)
+
+
 def year_label(common_year: int) -> str:
     """Label a Common Era year, as plan content stores it: 2027 is "2027" in English and "พ.ศ. 2570" in Thai."""
     return str(common_year) if uses_common_era() else with_era(str(to_buddhist_year(common_year)))

@@ -11,7 +11,6 @@ from web.core.display.richtext import install_richtext
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.text.years import year_label
 from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.images import send_archive
 from web.plans.attachments.read_permissions import readable_content
@@ -30,7 +29,6 @@ from workflows.plans.models import Edition
 
 contents = Blueprint("content", __name__)
 contents.record_once(lambda state: install_richtext(state.app))
-contents.add_app_template_filter(year_label, "buddhist_year_label")
 contents.add_app_template_filter(describe_object_origin)
 contents.add_app_template_filter(describe_provinces)
 contents.add_app_template_global(unread_amounts)

@@ -23,7 +23,7 @@ from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.text.years import format_fiscal_year, year_label
+from web.core.text.years import fiscal_year_label, year_label
 from web.plans.checks.display import unresolved_findings
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.page import offers_in_cluster_plan
@@ -34,7 +34,6 @@ from web.plans.projects.office_notices import describe_change_by_others, similar
 from web.plans.projects.working_copy import load_project_workspace
 from web.plans.working_copy import Workspace, load_workspace
 from web.plans.writing.offices import AssignmentForm, submit_assignment_form
-from workflows.core.fiscal_years import to_buddhist_year
 from workflows.plans.content import commands
 from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
@@ -119,7 +118,7 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
             if office or selected_set not in sets
             else _assignment_context(read, space, selected_set, assignment),
             by_year=[(year_label(year), by_year[year]) for year in grid.years],
-            year_headings={year: format_fiscal_year(to_buddhist_year(year)) for year in grid.years},
+            year_headings={year: fiscal_year_label(year) for year in grid.years},
             by_set=set_page.slice(set_totals) if sets and not selected_set else (),
         )
 

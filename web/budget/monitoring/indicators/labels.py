@@ -57,6 +57,3 @@ def chart(row: IndicatorStatus) -> LineChart:
     targets = tuple(Point(dt.date(year, 1, 1), year_label(year), value) for year, value in sorted(row.targets.items()))
     lines = (Line(_("Actual value"), actuals), Line(_("Target"), targets, target=True))
     return LineChart(row.body.display_name, tuple(line for line in lines if line.points), row.body.unit)
-
-
-buddhist_year_label: Final = year_label  # The name that the templates use.
