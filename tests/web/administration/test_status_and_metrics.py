@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import insert, update
 
+from tests.support.pages.page_text import text_of
 from tests.support.web import Office
 from web.administration.operations import health_page
 from web.administration.operations.worker import HEARTBEAT_INTERVAL, LATE_AFTER, HeartbeatWriter
@@ -97,8 +98,8 @@ def test_the_page_shows_workers_backlog_what_was_given_up_and_the_backups(
     night = JobSchedule(ScheduleState.PLANNED, dt.datetime(2026, 11, 24, 19, 15, tzinfo=dt.UTC))
     monkeypatch.setattr(health_page, "next_backup", lambda _folder, _now, **_whose: night)
     page = office.browser("admin").get("/operations/health").text
-    assert "<dd>24 พ.ย. 69 02:15 น.</dd>" in page
-    assert "การสำรองข้อมูลครั้งต่อไป</dt><dd>25 พ.ย. 69 02:15 น.</dd>" in page
+    assert text_of(page, "//*[@aria-labelledby='backup-title']//dd[1]") == "24 พ.ย. 69 02:15 น."
+    assert text_of(page, "//dt[.='การสำรองข้อมูลครั้งต่อไป']/following-sibling::dd[1]") == "25 พ.ย. 69 02:15 น."
     monkeypatch.setattr(health_page, "next_backup", lambda _folder, _now, **_whose: JobSchedule(ScheduleState.STOPPED))
     assert "จะไม่มีการสำรองข้อมูล" in office.browser("admin").get("/operations/health").text
 

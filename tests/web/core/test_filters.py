@@ -139,7 +139,7 @@ class Shown:
         """Choose something, all else of the form as it stands, and send it."""
         form = self.forms[chosen.form]
         entries = {**dict(form.form_values()), chosen.name: value}
-        address = f"{urljoin(self.address, form.action)}?{urlencode(entries)}"
+        address = f"{urlsplit(urljoin(self.address, form.action)).path}?{urlencode(entries)}"
         return self.chosen.setdefault(address, Shown(self.browser, address))
 
     def says(self, chosen: Filter, value: str) -> bool:

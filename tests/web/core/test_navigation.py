@@ -82,7 +82,7 @@ def test_every_page_opens_from_its_section_and_no_shortcut_is_shared(office, per
         assert response.status_code == 200, url
         assert len(html.fromstring(response.text).find_class("tabs")) <= 1, url
     if person == "admin":
-        assert len(reached) == len(PLACES) - 1
+        assert len({url.partition("?")[0] for url in reached}) == len(PLACES) - 2  # Not Audit or Subscriptions.
 
 
 def test_the_entry_that_leads_to_the_current_page_is_marked_in_the_users_language(office):

@@ -278,8 +278,8 @@ def test_days_off_on_several_sheets_are_named_with_them(drafting: Product) -> No
     _heading, hidden, formula = lxml.html.fromstring(shown).xpath("//*[@data-unread-parts]//p//text()")
     assert "ประเทศ" in lxml.html.fromstring(shown).xpath("string(//*[@data-assumed])")
     assert ("“ร่าง”" in hidden, "A3" in formula, "ยังไม่ประกาศ" in shown) == (True, True, False)
-    assert "2570 · 2<" in shown
-    assert "2571 · 2<" in shown
+    cells = {cell.xpath("normalize-space()") for cell in lxml.html.fromstring(shown).iter("td")}
+    assert {"2570 · 2", "2571 · 2"} <= cells
 
 
 def test_a_year_is_handed_out_as_a_file(drafting: Product) -> None:

@@ -154,7 +154,7 @@ def test_an_unrecognised_table_beside_a_hidden_sheet_opens_and_its_text_stays_te
     page = html.fromstring(upload(browser, case, file).text)
 
     assert f"ซ่อน{text}" in page.xpath("string(//main)")
-    assert text in page.xpath("//*[@id='sheet']//td/text()")
+    assert text in [cell.strip() for cell in page.xpath("//*[@id='sheet']//td/text()")]
     assert not page.xpath("//*[@id='typed']")
 
 

@@ -76,7 +76,7 @@ def test_a_screened_plan_waits_for_the_desk_until_the_intake_is_closed(bodies: R
 
     def said() -> list[str]:
         page = text_of(desk.get(f"/plans/{bodies.key('TH-52')}").text, "//main")
-        return [page, text_of(desk.get("/plans").text, "//li[contains(a, 'ลำปาง')]")]
+        return [page, text_of(desk.get("/plans").text, "//tr[contains(th/a, 'ลำปาง')]")]
 
     assert [("“ปิดรับแผนชุดนี้”" in one, "“อ.ก.น.บ. ภาคพิจารณา”" in one) for one in said()] == [(True, False)] * 2
     assert "สศช." in said()[1]
@@ -124,7 +124,7 @@ def test_a_corrected_remark_keeps_its_place_and_its_sub_points(bodies: ReviewSto
         (plan,) = remarks_for_plans(read.session, [bodies.key("TH-52")])
     assert [one.remark.text for one in plan.remarks] == POINTS
     listed = html.fromstring(bodies.page(region).text).xpath("//*[@data-recorded]//li[not(.//li)]")
-    assert POINTS[1] in [one.text_content() for one in listed]
+    assert POINTS[1] in [one.text_content().strip() for one in listed]
 
 
 def test_a_cluster_whose_intake_is_overdue_is_late_in_the_list_as_on_the_board(bodies: ReviewStory) -> None:

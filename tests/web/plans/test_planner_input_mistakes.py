@@ -128,7 +128,7 @@ def test_sealed_minutes_are_superseded_and_stay_as_they_were(product: Product) -
 def test_the_example_of_a_number_is_one_that_the_field_takes(own: dict[str, object], example: str) -> None:
     (error,) = form({"type": "number", "key": "people", "label": "People", **own}).submit({}, typed(people="x")).errors
 
-    assert error.message.endswith(f"like {example}.")
+    assert error.message.endswith(f"such as {example}.")
 
 
 def test_no_field_for_a_text_lets_the_browser_cut_it() -> None:

@@ -26,6 +26,7 @@ NOT_GATED = {
         "static",
         "openapi",
         "docs",
+        "demo.components",
         "help.index",
         "help.show",
         "own_addresses.push_worker",

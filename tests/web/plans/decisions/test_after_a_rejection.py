@@ -69,7 +69,7 @@ def test_a_rejection_and_its_objection_are_told_on_the_page_the_board_and_the_re
     bodies.do("circulate", LETTER)
     report = bodies.browser("auditor@TH").get(f"/audit/plans/{key}").text
     said = text_of(report, "//*[@aria-labelledby='decisions-title']")
-    order = [DOUBT, "“งบจากแผนภาค”", "ขัดกับแผนชาติ", "ขอให้ทบทวนมติ“เป็นคนละพื้นที่”", "คณะรัฐมนตรี อนุมัติ", "หนังสือเวียน"]
+    order = [DOUBT, "“งบจากแผนภาค”", "ขัดกับแผนชาติ", "ขอให้ทบทวนมติ “เป็นคนละพื้นที่”", "คณะรัฐมนตรี อนุมัติ", "หนังสือเวียน"]
     assert sorted(order, key=said.index) == order
 
 

@@ -30,7 +30,13 @@ def test_amounts_left_out_doubles_and_a_skipped_signature_are_told_where_they_co
     for code in ("unreadable", "no_place", "no_office"):
         planner.post(FINDINGS, {"finding": key_of(planner, code), "reason": "รอราคากลาง"})
     planner.post(FINDINGS, {"finding": key_of(planner, "duplicate"), "likeness": "same"})
-    own = {"projects": 3, "projects?q=ฝาย": 0, f"projects/{pond}": 1, f"projects/{pond}/remove": 1, "content": 1}
+    own = {
+        "projects": 3,
+        "projects?q=ฝาย": 0,
+        f"projects/{pond}": 1,
+        f"projects/{pond}/remove": 1,
+        "content?list=section": 1,
+    }
     assert {page: fetch_texts(planner, f"{LAMPANG}/{page}", NOTES).count(one) for page in own} == own
     to_signature(drafting)
     governor, task = taken(drafting, PLAN, "sign_submission")

@@ -145,8 +145,8 @@ def test_what_would_stop_a_wet_signature_is_told_before_anybody_is_asked(nan):
 
     assert nan.open() == ["record_letter"]
     for shown in (page, read(secretary, last_request(nan))):
-        facts = text_at_xpath(shown, "//dl")
-        assert all(fact in facts for fact in (nan.rows(Decision)[-1].edition_hash, "นร 1112/ว 77", "การลงนามลงนาม"))
+        facts = text_at_xpath(shown, "//dt | //dd")
+        assert all(fact in facts for fact in (nan.rows(Decision)[-1].edition_hash, "นร 1112/ว 77", "การลงนาม ลงนาม"))
 
 
 def test_an_agencys_data_and_opinion_are_recorded_in_the_agencys_own_forms(nan):

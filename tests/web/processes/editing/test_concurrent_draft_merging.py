@@ -43,7 +43,7 @@ def test_the_same_step_asks_and_the_answer_counts_only_for_what_was_seen(admin: 
 
     assert (asked.status_code, outdated.status_code, kept.status_code) == (409, 409, 200)
     assert "“ยกร่างแผน”" in asked.json["same"]
-    assert re.findall(r"เป็น (\S+) <button", shown) == ["ของเขา", "ของฉัน", "ตัดสินใหม่"]
+    assert re.findall(r"เป็น (\S+)\s+<button", shown) == ["ของเขา", "ของฉัน", "ตัดสินใหม่"]
     assert _names(office) == ["ของเขา", "ตัดสินใหม่"]
     assert "ของเขา" in kept.json["merged"]
 

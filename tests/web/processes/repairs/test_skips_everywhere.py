@@ -40,7 +40,7 @@ FORM = b'{"id": "f", "type": "default", "components": [{"type": "textfield", "ke
 
 def signature(product: Product, task: str, reader: str) -> str:
     page = html.fromstring(product.browser(reader).get(f"/tasks/{task}").text)
-    return " ".join(page.xpath('//*[@class="letter-sheet"]/p[last()]/text()'))
+    return " ".join(" ".join(page.xpath('//*[@class="letter-sheet"]/p[last()]/text()')).split())
 
 
 def test_a_task_that_ends_with_its_consultation_is_called_skipped_on_every_page(
