@@ -18,7 +18,6 @@ from sqlalchemy.orm import Session
 from workflows.core.richtext.blocks import Align, Block, BlockKind, Cell, NumberFormat, Run
 from workflows.core.richtext.grid import build_table
 from workflows.core.richtext.walk import map_blocks
-from workflows.plans.content.editing.comments import add_comment, owners_for
 from workflows.plans.content.live.building import build_live_query, text_cell
 from workflows.plans.content.live.task_answers import unused_answer_blocks
 from workflows.plans.content.new_plan.default_chapters import numbered_chapters
@@ -37,7 +36,7 @@ def task_answers(unit: str, task: str) -> dict[str, Any]:
 
 
 def write_chapters(uow: UnitOfWork, plan_key: str) -> None:
-    """Extend the chapters that the plan took over from last year, and comment on one passage."""
+    """Extend the chapters that the plan took over from last year."""
     with edit_working_copy(uow, plan_key) as working_copy:
         content = working_copy.content()
         # The answers from completed tasks that no chapter contains yet, as blocks.
@@ -55,13 +54,6 @@ def write_chapters(uow: UnitOfWork, plan_key: str) -> None:
                 for index, block in enumerate(blocks)
             )
             working_copy.change(chapter.uid, replace(chapter.body, blocks=with_ids))
-    comment = _book_spec()["comment"]
-    uid = dict(numbered_chapters(content))[comment["chapter"]].uid
-    owners = owners_for(uow, working_copy.document, content, uid, office_actor=None)
-    owner = min(owners, key=lambda holder: holder.person != uow.actor.id)
-    add_comment(
-        uow, plan_key, uid, comment["text"], owner=owner.person, position=owner.position, quote=comment["quote"]
-    )
 
 
 def _in_thai_digits(block: Block) -> Block:
