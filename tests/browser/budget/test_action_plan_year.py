@@ -99,7 +99,7 @@ def record_review_and_screening(planner, secretary):
     planner.take("ประกาศแผนปฏิบัติราชการ")
     planner.fill(announced_on=ADOPTED, url="https://www.nan.go.th/plan")
     planner.page.check("[name='v:notified']")
-    planner.press("form[data-draft] .btn-primary")
+    planner.press(".outcome button[type=submit]")
     expect(planner.page.locator("[data-answers] dd").last).to_have_text("ใช่")
     planner.press("[data-confirm]")
 

@@ -24,5 +24,6 @@ def test_the_summary_fits_one_screen(sqlite_url, tmp_path, desk, phone):
             assert_accessible(page, "summary")
         assert desk.evaluate("document.documentElement.scrollHeight") <= 800
         rail = phone.locator(".rail")
-        assert rail.get_by_role("link").count() == 6
+        assert rail.get_by_role("link").count() == 4
+        assert rail.locator(".rail-more summary").is_visible()
         assert rail.evaluate("rail => rail.scrollWidth <= 360 && rail.offsetHeight <= 60")

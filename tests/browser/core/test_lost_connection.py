@@ -113,7 +113,7 @@ def test_what_has_finished_its_task_is_not_called_lost(sqlite_url: str, tmp_path
 
         for page in (desk, other):
             page.go_back()
-            expect(page.locator(".task .chip-done").first).to_be_visible()
+            expect(page.locator(".page-head .chip-done").first).to_be_visible()
             wait_for(lambda page=page: page.evaluate(STORED) is None, "the page to ask")
         expect(desk.locator("[data-brought-back]")).to_have_count(0)
         expect(other.locator("[data-brought-back] textarea")).to_have_value("ลำไย")

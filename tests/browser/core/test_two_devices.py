@@ -48,7 +48,7 @@ def test_answers_of_two_devices_are_joined(sqlite_url: str, tmp_path: Path, desk
         keep = phone.get_by_role("button", name="ใช้ที่แก้ไขในหน้านี้")
         expect(keep).to_be_in_viewport()
         with phone.expect_navigation():
-            phone.locator(".outcome .btn-primary").click()
+            phone.locator(".outcome button[type=submit]").click()
         expect(phone.locator(".error-summary")).to_contain_text("มีการแก้ไขช่องเดียวกัน")
         with phone.expect_navigation():
             keep.click()

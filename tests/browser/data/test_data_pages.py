@@ -22,6 +22,7 @@ def test_a_planner_finds_a_number_and_compares_it(sqlite_url, tmp_path, phone):
             record_values(uow.session, {"2022": 1250}, source="กรมการท่องเที่ยว")
         sign_in(phone, address, person=product.holder("province_strategy@TH-52").actor.id)
         phone.goto(f"{address}/tasks")
+        phone.locator(".rail-more summary").click()
         phone.locator(".rail").get_by_role("link", name="ข้อมูล").click()
         expect(phone.locator("[data-measure]")).to_contain_text("1,200 คน")
         assert flaws(phone) == []

@@ -135,7 +135,7 @@ def test_a_visitor_takes_the_tour_in_english(desk, tmp_path_factory):
     with demo_app(tmp_path_factory) as app, served(app) as address:
         engine = app.extensions["saanphaen"].engine
         open_start_page(desk, address)
-        expect(desk.locator("main button:visible")).to_have_count(20)
+        expect(desk.locator("main button:visible")).to_have_count(10)
         assert flaws(desk) == []
         read_a_draft(desk)
         click(desk, "Demo start", "link")

@@ -60,7 +60,7 @@ class Person:
         expect(self.page.locator("form[data-draft]")).to_be_visible()
 
     def finish(self, outcome=""):
-        self.press(f"form[data-draft] button[value='{outcome}']" if outcome else "form[data-draft] .btn-primary")
+        self.press(f"form[data-draft] button[value='{outcome}']" if outcome else ".outcome button[type=submit]")
         if self.page.locator("[data-confirm]").count():
             self.press("[data-confirm]")
         expect(self.page.get_by_text("เลขอ้างอิง")).to_be_visible()

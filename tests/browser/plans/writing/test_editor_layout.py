@@ -28,11 +28,9 @@ def test_the_text_starts_at_the_top_with_its_chart_drawn(prepared, tmp_path, des
 
         expect(desk.locator(".editor-live svg:visible").first).to_be_in_viewport()
         text = desk.locator(".editor-text").bounding_box()
-        toolbar = desk.locator(".page > .toolbar").bounding_box()
-        sheet = desk.locator(".writing-work").bounding_box()
-        toolbar_and_message_height = sheet["y"] - toolbar["y"]
-        assert toolbar_and_message_height <= 150
-        assert text["y"] - toolbar_and_message_height <= 330
+        message = desk.locator(".writing-notices").bounding_box()
+        assert message["height"] <= 50
+        assert text["y"] - message["height"] <= 330
         expect(desk.locator(".frame > .rail")).to_be_visible()
         assert text["width"] >= 720
         expect(desk.locator("#messages .notice")).to_be_in_viewport()

@@ -22,8 +22,8 @@ def test_an_administrator_edits_the_plan_without_scrolling_the_page(desk: Page, 
     edit_new_draft(desk, address, office, bundle("provincial-plan"))
     canvas, findings = desk.locator("[data-canvas]").bounding_box(), desk.locator("[data-findings] > .finding")
     before = findings.count()
-    sidebar = desk.locator(".rail").bounding_box()
-    assert canvas["width"] * canvas["height"] > (1280 - sidebar["width"]) * 800 / 2
+    expect(desk.locator(".rail")).to_be_visible()
+    assert canvas["width"] * canvas["height"] > 1280 * 800 * 0.43
     assert (desk.evaluate(ZOOM), desk.evaluate("() => document.documentElement.scrollHeight")) == (1, 800)
     expect(desk.locator("#findings-title")).to_be_in_viewport(ratio=1)
 
