@@ -60,7 +60,9 @@ def _own_action_plan(search: SearchRequest) -> SubpageTarget | None:
 
 SUBPAGES: Final = (
     subpages(
-        Subpage("action_plans.new", template="action_plans/new.html"),
+        Subpage(
+            "action_plans.new", "budget ceilings envelopes กรอบวงเงิน เพดานงบประมาณ", template="action_plans/new.html"
+        ),
         Subpage("progress_sheet.register"),
         Subpage("spending.units", "disbursement ranking compare การเบิกจ่าย", template="monitoring/spending/units.html"),
         Subpage("spending.targets", "disbursement การเบิกจ่าย", template="monitoring/spending/targets.html"),

@@ -57,7 +57,12 @@ SUBPAGES: Final = (
     subpages(
         Subpage("cycles.new", "new start", template="cycles/new.html"),
         Subpage("registration.new", template="registration/new.html"),
-        Subpage("project_search.on_map", template="projects/map.html"),
+        Subpage(
+            "project_search.on_map",
+            "districts location อำเภอ พื้นที่",
+            names=("projects by district", "โครงการรายอำเภอ"),
+            template="projects/map.html",
+        ),
         Subpage("papers.ask_code", "verify", template="papers/check.html"),
         Subpage("findings.rules", template="findings/rules.html"),
     ),

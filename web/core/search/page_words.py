@@ -1,4 +1,4 @@
-"""Collects the words by which a page is found: its titles, its headings and the help that explains it."""
+"""Collects the words by which a page is found: its titles, headings and actions, and the help that explains it."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from web.core.search.sources import LANGUAGES, SearchRequest
 from workflows.core.search.terms import Rank
 
 _TITLE: Final = re.compile(r"{%-? block (?:title|heading) -?%}.*?{%-? endblock", re.DOTALL)
-_SECTION: Final = re.compile(r"<h[23]\b.*?</h[23]>|ui\.panel\(\s*_\(.*?\"\)", re.DOTALL)
+_SECTION: Final = re.compile(r"<h[23]\b.*?</h[23]>|ui\.(?:panel|menu_item|button)\(\s*_\(.*?\"\)", re.DOTALL)
 _FIXED_TEXT: Final = re.compile(r'\b_\("([^"%]+)"\)')
 _INCLUDE: Final = re.compile(r'{%-? include "([^"]+\.html)"')
 
