@@ -42,7 +42,7 @@ def test_one_comes_in_with_the_account_of_the_office_and_goes_out_of_both(
         phone.goto(f"{address}/sign-out")
         look("signing out")
         phone.go_back()
-        phone.locator("details.menu > summary").last.click()
+        phone.locator(".topbar details.menu > summary").last.click()
         phone.get_by_role("button", name="ออกจากระบบ").click()
         look("signed out")
         phone.get_by_role("link", name="ออกจากระบบที่นั่นด้วย").click()

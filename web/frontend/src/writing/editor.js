@@ -22,6 +22,7 @@ import { startTypedList } from "./typed-list.js";
 import { nodeViews } from "./views.js";
 
 const COLUMNS_BESIDE_FINDINGS = 5;
+const COLUMNS_BESIDE_OUTLINE = 7;
 const SCROLL_MARGINS = { top: 170, bottom: 90, left: 10, right: 10 };
 
 /** The form field `blocks`. */
@@ -95,10 +96,12 @@ class Editor {
     this.onChange();
   }
 
-  /** Give a wide table the space of the findings, which move below the chapter. */
+  /** Give a wide table the space of the findings, and then of the outline. Both move below the chapter. */
   fitTables() {
-    const isWide = this.view.state.doc.children.some(({ attrs }) => attrs.columns?.length > COLUMNS_BESIDE_FINDINGS);
-    this.place.closest(".writing").classList.toggle("has-wide-table", isWide);
+    const columns = this.view.state.doc.children.reduce((most, { attrs }) => Math.max(most, attrs.columns?.length ?? 0), 0);
+    const { classList } = this.place.closest(".writing");
+    classList.toggle("has-wide-table", columns > COLUMNS_BESIDE_FINDINGS);
+    classList.toggle("has-full-width-table", columns > COLUMNS_BESIDE_OUTLINE);
   }
 
   /** Follow a position through the changes that arrive while a dialog is open. */
