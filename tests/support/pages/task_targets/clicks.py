@@ -55,7 +55,8 @@ class Clicks:
             self._navigate(page.locator("[data-claim] button"))
         for key, value in answers.items():
             self._enter(self._form, key, value)
-        submit = self._form.locator(f".outcome button[value={outcome}]" if outcome else ".outcome [type=submit]")
+        button = f"button[value={outcome}]" if outcome else "button[type=submit]"
+        submit = self._form.locator(f".outcome {button}").first
         self._navigate(submit)
         for _ in range(_MAX_SUBMITS):
             if not self._pages.run.is_open(self._task):
