@@ -39,6 +39,12 @@ def filled_form(citizen):
     return dict(html.fromstring(citizen.get(PUBLIC).text).forms[0].form_values()) | {"q1": ROADS}
 
 
+def test_a_survey_offers_deletion_until_it_has_a_reply(planner, citizen):
+    assert "/surveys/1/delete" in planner.get("/surveys/1").text
+    citizen.post(PUBLIC, data=filled_form(citizen))
+    assert "delete-survey" not in planner.get("/surveys/1").text
+
+
 def test_a_reply_counts_once_and_its_text_is_masked_and_expires(office, citizen):
     assert PUBLIC in citizen.get("/p/TH-55").text
     form = filled_form(citizen) | {"q6-text": "ซ่อมถนน โทร 0812345678"}
