@@ -148,7 +148,7 @@ def _success_message(code: str, new_cycle: NewCycle) -> str:
     return str(
         _(
             "The cycle %(name)s is open under the code %(code)s. Next: %(steps)s.",
-            name=new_cycle.name,
+            name=translated(new_cycle.name),
             code=code,
             steps=steps,
         )
