@@ -28,12 +28,13 @@ from web.plans.checks.display import unresolved_findings
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.page import offers_in_cluster_plan
 from web.plans.projects.grid.bulk_form import BulkForm
-from web.plans.projects.grid.cells import ProjectGrid, Refused
+from web.plans.projects.grid.cells import NAME_LENGTH, ProjectGrid, Refused
 from web.plans.projects.grid.listing import ProjectListing, grid_url
 from web.plans.projects.office_notices import describe_change_by_others, similar_projects_of_other_offices
 from web.plans.projects.working_copy import load_project_workspace
 from web.plans.working_copy import Workspace, load_workspace
 from web.plans.writing.offices import AssignmentForm, submit_assignment_form
+from workflows.core.short_names import short_names
 from workflows.plans.content import commands
 from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
@@ -94,6 +95,7 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
             pagination=project_page,
             satang=by_year.total(),
             lines=page_projects,
+            names=short_names((project.name for project in page_projects), NAME_LENGTH),
             is_narrowed=listing.is_filtered,
             set_pagination=set_page,
             unread=unparsed_count,

@@ -102,11 +102,16 @@ def test_bulk_actions_replace_the_toolbar_while_rows_are_selected(product, site,
     expect(desk.locator(".toolbar-actions")).to_be_visible()
 
 
-def test_a_long_name_keeps_its_ending_on_one_line(product, site, desk):
-    name = "ปรับปรุงแหล่งน้ำและระบบกระจายน้ำเพื่อการเกษตร" * 3 + " ระยะที่ 2"
-    plan(product, Item(uid="p", body=Project(name=name)))
+def test_long_names_show_their_differences_and_whole_warnings(product, site, desk):
+    start = "ปรับปรุงแหล่งน้ำและระบบกระจายน้ำเพื่อการเกษตร" * 3
+    projects = {uid: Project(name=f"{start} ระยะที่ {uid} อำเภองาว จังหวัดลำปาง", stated_total=50_000_000) for uid in "12"}
+    plan(product, *(Item(uid=uid, body=body) for uid, body in projects.items()))
     sign_in(desk, site, PLANNER)
     desk.goto(f"{site}/plans/{LAMPANG}/projects")
-    link = desk.get_by_role("link", name=name)
-    expect(link.locator("> :last-child")).to_have_text("ระยะที่ 2")
-    assert link.evaluate("link => link.scrollWidth <= link.clientWidth && link.clientHeight < 30")
+    links = desk.locator("[data-row-link]")
+    expect(links).to_contain_text(["ระยะที่ 1", "ระยะที่ 2"])
+    assert links.first.bounding_box()["height"] < 55
+    expect(desk.locator("[data-no-year]")).to_contain_text(["500,000", "500,000"])
+    for warning in desk.locator(".project-warnings > *").all():
+        expect(warning).to_be_in_viewport(ratio=0.99)
+        assert warning.evaluate("warning => warning.scrollWidth <= warning.clientWidth")

@@ -107,6 +107,12 @@ def test_errors_keep_all_edits_until_they_are_corrected(drafting, planner, offic
     assert state(drafting) == before
 
 
+def test_the_format_of_amounts_is_explained_once(planner):
+    refused = planner.post(CELLS, {"cell:r:2028": "x", "cell:r:2029": "y"})
+    assert len(texts_at(refused, "//*[@data-error-summary]//a")) == 2
+    assert refused.text.count("1,250,000.50") == 1
+
+
 def test_simultaneous_edits_are_merged_by_cell(drafting, planner):
     opened = cells(planner.get(PROJECTS))
     planner.post(CELLS, opened | {"cell:q:2028": "1,000", "cell:q:2029": "2,000"})

@@ -1,13 +1,11 @@
 // The grid of a plan's projects: keyboard, paste from Excel, running totals and ticks for bulk changes.
 import { FIELD, inputAt, linesOf, moveByKey } from "./grid-cells.js";
-import { keepEnding } from "./name-endings.js";
 
 const savedValue = (field) => field.parentElement.querySelector("[type=hidden]")?.value ?? "";
 const isEdited = (field) => field.value !== savedValue(field);
 
 export function startProjectGrid() {
   document.querySelectorAll("form[data-ticks]").forEach(startTicks);
-  document.querySelectorAll(".project-grid [data-row-link]").forEach(keepEnding);
   const form = document.querySelector("form[data-project-grid]");
   if (!form) return;
   const fields = [...form.querySelectorAll(FIELD)];

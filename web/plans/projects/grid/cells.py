@@ -15,13 +15,16 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text.value_messages import INVALID_AMOUNT
 from workflows.core.money import format_baht
+from workflows.core.short_names import short_names
 from workflows.plans.content.objects.kinds import Activity, Body
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import YEARS
+from workflows.plans.content.projects.budget_totals import project_budget
 from workflows.plans.content.projects.cell_edits import OFFICE, CellEdit, CellProblem, grid_cells
 
+NAME_LENGTH: Final = 52  # A name of this many characters fits two lines of the first column.
 _MESSAGES: Final = {
-    CellProblem.NOT_AN_AMOUNT: INVALID_AMOUNT,
+    CellProblem.NOT_AN_AMOUNT: _l("Invalid amount"),
     CellProblem.NOT_AN_OFFICE: _l("Enter the name of an office, not an amount."),
     CellProblem.WHICH_ACTIVITY: _l("Enter this amount in one of the activities below."),
     CellProblem.SUM_DIFFERS: _l("The activities below add up to a different amount."),
@@ -53,6 +56,7 @@ class GridRow(NamedTuple):
     office: GridCell
     years: Sequence[GridCell]
     total: str
+    without_year: int  # the stated total in satang, if no year has an amount
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,21 +106,33 @@ class ProjectGrid:
         return [self._row(self._content.items[uid]), *map(self._row, activities)]
 
     def errors(self) -> list[FieldError]:
-        """Return the errors. Each quotes the entered text, because a removed row can no longer show it."""
+        """Return the errors. Each quotes the entered text, because a removed row can no longer show it.
+
+        Only the first invalid amount explains the format.
+        """
         errors = [self._refused.bulk_error] if self._refused.bulk_error else []
-        for edit, problem in self._refused.problems.items():
+        problems = self._refused.problems
+        names = short_names((self._content.items[uid].body.name for uid in self.edited if uid), NAME_LENGTH)
+        explained = next((edit for edit in problems if problems[edit] is CellProblem.NOT_AN_AMOUNT), None)
+        for edit, problem in problems.items():
             if problem is CellProblem.UNAVAILABLE or (item := self._content.items.get(edit.uid)) is None:
                 errors.append(FieldError("project-grid", f"“{edit.text}”: {_MESSAGES[CellProblem.UNAVAILABLE]}"))
             else:
                 cell = self._cell(edit.uid, edit.column, grid_cells(self._content, item))
-                errors.append(FieldError(f"cell:{cell.key}", f"{item.body.name}, “{edit.text or '-'}”: {cell.error}"))
+                message = INVALID_AMOUNT if edit == explained else cell.error
+                errors.append(
+                    FieldError(f"cell:{cell.key}", f"{names[item.body.name]}, “{edit.text or '-'}”: {message}")
+                )
         return errors
 
     def _row(self, item: Item[Body]) -> GridRow:
         stored = grid_cells(self._content, item)
         amounts = [cell_value for cell_value in stored.values() if isinstance(cell_value, int)]
         office, *years = (self._cell(item.uid, str(column), stored) for column in (OFFICE, *self.years))
-        return GridRow(item.uid, item.body.name, office, years, format_baht(sum(amounts)) if amounts else "")
+        total = format_baht(sum(amounts)) if amounts else ""
+        has_entries = any(value for column, value in stored.items() if column != OFFICE)
+        without_year = 0 if has_entries else project_budget(self._content, item.uid)
+        return GridRow(item.uid, item.body.name, office, years, total, without_year)
 
     def _cell(self, uid: str, column: str, stored: Mapping[str, int | str]) -> GridCell:
         key = f"{uid}:{column}"
