@@ -100,7 +100,7 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
                 html.fromstring(side.browser.get(f"/plans/{key}{page}").text).xpath(f"{path}//text()")
             )
     assert cluster.reads("//*[@data-own-copy]//a/@href | //select[@id='into']", first) == [
-        f"/plans/{CLUSTER}/projects/{shared}"
+        f"/plans/{CLUSTER}/projects/{shared}/overview"
     ]
     assert cluster.reads("//*[@id='into']/option[@value != '']", third) == [
         f"{FIRE} (ลำปาง · แม่ฮ่องสอน · 1,000,000 บาท)"
