@@ -304,7 +304,7 @@ def test_next_year_begins_with_the_plan_in_force_where_there_is_one(year: Year) 
 
 def test_the_cluster_reads_its_members_projects_where_it_decides(year: Year) -> None:
     for step in ("consolidate", "committee_resolution", "sign_submission"):
-        assert "ถนนสายลำพูน" in year.seen[f"{POSTPONED} {step}"].xpath(f"{INPUTS}//li/text()")
+        assert "ถนนสายลำพูน" in map(str.strip, year.seen[f"{POSTPONED} {step}"].xpath(f"{INPUTS}//li/text()"))
 
 
 def test_an_input_after_the_signature_is_kept_for_the_next_edition(year: Year) -> None:
