@@ -8,7 +8,7 @@ from web.core.search.subpages import Subpage, subpages
 
 SUBPAGES: Final = (
     subpages(
-        Subpage("deadlines.index", "late tasks งานล่าช้า งานค้าง เลยกำหนด", names=("งานเกินกำหนด",)),
+        Subpage("deadlines.index", "late tasks overdue work escalated งานล่าช้า งานค้าง เลยกำหนด", names=("งานเกินกำหนด",)),
         Subpage("holidays.index", "public official national days off วันหยุดราชการ วันหยุดนักขัตฤกษ์"),
         Subpage("holidays.announced", template="holidays/announced.html"),
         Subpage("holidays.new", "add new เพิ่มวันหยุด", template="holidays/edit.html"),

@@ -76,7 +76,11 @@ SUBPAGES: Final = (
         Subpage("papers.letters", "letterhead submission invitation หัวหนังสือ หัวกระดาษ", template="papers/letters.html"),
         Subpage("plans.plan", "timeline", title=_l("History"), arguments={"tab": "history"}),
         Subpage("paper_records.index", template="paper_records/index.html"),
-        Subpage("plan_exchange.index", "exchange sealed แลกเปลี่ยน", template="plan_exchange/index.html"),
+        Subpage(
+            "plan_exchange.index",
+            "exchange sealed receive plan PDF email แลกเปลี่ยน ส่งแผนทางอีเมล รับแผน",
+            template="plan_exchange/index.html",
+        ),
         Subpage("plans.readers.index", template="plans/readers.html"),
         locate=_newest_plan,
     ),

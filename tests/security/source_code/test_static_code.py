@@ -74,6 +74,7 @@ ALLOWED = {
     ("web/cli/demo.py", "connects out"): "opens the socket that the demo listens on",
     ("web/cli/serve/", "connects out"): "the socket that it listens on, and lines that callers have opened; opens none",
     ("web/cli/serve/processes.py", "runs code"): "memory for a filter of the kernel on its listening socket",
+    ("web/core/runtime/html_attributes.py", "raw markup"): "attributes of components: every name and value is escaped",
     ("web/core/help/guide.py", "raw markup"): "the shipped Markdown pages, rendered with raw HTML turned off",
     ("web/core/search/excerpts.py", "raw markup"): "every piece goes through Markup.format or join, which escape",
     ("web/core/search/pages.py", "raw markup"): "only strips the tags of the shipped help pages",
