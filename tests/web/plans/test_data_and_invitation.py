@@ -272,7 +272,7 @@ def test_time_contact_and_date_of_the_letter_are_told_alike_and_minutes_show_wha
     page = planner.get(minutes).text
     assert texts_in(page, "//*[@data-written-count]/strong") == ["ความเห็นที่ส่งผ่านระบบแล้ว (2)"]
     first, second = texts_in(page, "//*[@data-written]//li")
-    assert (first.endswith("ขอฝาย"), "เรื่อง" in first, second.endswith("เรื่อง ถนนขอไฟ")) == (True, False, True)
+    assert (first.endswith("ขอฝาย"), "เรื่อง" in first, second.endswith("เรื่อง ถนน ขอไฟ")) == (True, False, True)
     product.clock.advance(days=2)
     product.act(key, "hold_meeting", {"held_on": product.day(0), "opinions": [], "summary": "สรุป"})
     for reader, place in ((PLANNER, f"/plans/{key}?tab=consultations"), ("auditor@TH", f"/audit/plans/{key}")):

@@ -158,7 +158,7 @@ def filled(installed: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
         assert re.findall(r"Loading demo data: (\d+) %", demo.output) == [str(n) for n in range(0, 101, 10)]
         assert not old_clock.exists()
         page = sign_in_page(port)
-        assert "Watch a deadline escalate" in page
+        assert "ดูการแจ้งเมื่องานเกินกำหนด" in page
         assert "ผู้ว่าราชการจังหวัดลำปาง" in page
         assert "สำนักงานจังหวัด" in page
         wait_for(lambda: workers(folder) == 1)

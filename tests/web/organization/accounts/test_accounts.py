@@ -169,7 +169,7 @@ def test_an_administrator_who_gets_an_office_too_stays_one_until_they_choose(off
     assert f'value="{ADMIN}"' in again.get("/operations/watch").text
     refused = again.get("/users?q=a&page=2")
     assert refused.status_code == 403
-    back = re.search(r'name="next" value="([^"]+)">\s*<button[^>]+value="([^"]+)"', refused.text)
+    back = re.search(r'name="next" value="([^"]+)">\s*<button[^>]+name="capacity" value="([^"]+)"', refused.text)
     assert back is not None
     led = again.post("/capacity", {"next": unescape(back[1]), "capacity": back[2]})
     assert led.location == "/users?q=a&page=2"
