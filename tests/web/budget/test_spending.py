@@ -66,7 +66,7 @@ def test_a_report_imported_before_the_year_is_its_control_total(office):
     page = office.browser("governor").get("/budget/1/spending")
     assert cells(page, "//tr[@data-amount='paid']") == ["1", "50,000,000", "-49,999,999"]
     assert cells(page, "//tr[@data-amount='uncommitted']") == ["–", "138,999,999.93", "–"]
-    share, target, _median, rank = cells(page, "//*[@data-measure='used']//table/tbody/tr[1]")
+    share, target, _median, rank = cells(page, "(//*[@data-measure='used']//table)[1]/tbody/tr[1]")
     assert (share, target, rank) == ("44.4%", "61.5%", "76/76")
     assert "data-dates" in page.text
 
