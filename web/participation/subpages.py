@@ -37,6 +37,7 @@ def _newest_round(search: SearchRequest) -> SubpageTarget | None:
 
 
 SUBPAGES: Final = (
+    subpages(Subpage("opinions.index", "public hearings under way ประชาพิจารณ์")),
     subpages(
         Subpage("stakeholders.new", "new office stakeholder เพิ่มหน่วยงาน", template="stakeholders/entry.html"),
         Subpage("stakeholders.merge", "offices organisations รวมหน่วยงานซ้ำ", template="stakeholders/merge.html"),

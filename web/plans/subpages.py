@@ -97,7 +97,9 @@ SUBPAGES: Final = (
         Subpage("projects.text_form", "imports upload", template="projects/text_form.html"),
         Subpage("projects.offers", "cluster offers ข้อเสนอโครงการกลุ่มจังหวัด", template="projects/offers_sent.html"),
         Subpage("needs.index", template="plans/agency_needs.html"),
-        Subpage("findings.index", "check plan errors ตรวจแผน", template="findings/index.html"),
+        Subpage(
+            "findings.index", "check draft plan errors problems what is wrong ตรวจแผน", template="findings/index.html"
+        ),
         Subpage("findings.above", "alignment strategy ความสอดคล้อง ยุทธศาสตร์ชาติ", template="findings/above.html"),
         Subpage("findings.compare_newest", "compare changes เปรียบเทียบ", template="findings/compare.html"),
         Subpage("findings.names", template="findings/names.html"),

@@ -14,6 +14,9 @@ from workflows.simulation.replay.people import agency_position
 
 AGENCY, NO = agency_position("TH-52"), {"disposition": "declined", "reason": "อยู่ในเขตป่า"}
 
+# The desk is a tab of the plan, so its own heading stands below the plan's.
+HEADING = "(//h1 | //h2[@class='opinions-heading'])[last()]"
+
 
 def standing(product):
     """Return topic and disposition of each opinion."""
@@ -30,27 +33,27 @@ def test_the_desk_leads_from_unsorted_opinions_to_the_task(hearing):
     enter_opinions(hearing, "ไฟดับ", on_what="ถนนหมู่ 6")
     (alone,) = enter_opinions(hearing, "ขอบคุณ")
     desk = me.open()
-    assert text_at_xpath(desk, "//h1") == "6 opinions left to sort"
+    assert text_at_xpath(desk, HEADING) == "6 opinions left to sort"
 
-    assert text_at_xpath(me.send(me.open("/sort"), "/by-object"), "//h1") == "1 opinion left to sort"
+    assert text_at_xpath(me.send(me.open("/sort"), "/by-object"), HEADING) == "1 opinion left to sort"
     single = me.open(f"/register/{alone}")
     for _twice in range(2):
         page = me.send(single, f"/{alone}", topic=WEIR, disposition="noted", reason="ยินดี")
-    assert text_at_xpath(page, "//h1") == "2 topics left to answer"
+    assert text_at_xpath(page, HEADING) == "2 topics left to answer"
     assert "ขอฝาย identical text, sent 2 times" in text_at_xpath(page, "//*[@id='wordings']//li[1]")
     page = me.send(page, "/topics/1", **NO)
     me.send(page, "/topics/2", disposition="accepted", reason="จะซ่อมปีหน้า")
     desk = me.open()
 
     assert standing(hearing) == [(WEIR, "declined")] * 3 + [("ถนน หมู่ ๖", "accepted")] * 2 + [(WEIR, "noted")]
-    assert text_at_xpath(desk, "//h1") == "1 accepted topic shows no effect"
+    assert text_at_xpath(desk, HEADING) == "1 accepted topic shows no effect"
     assert desk.xpath("//*[@data-round-task]//a/@href")[-1].startswith("/tasks/")
     assert "6 of 6 opinions answered" in me.browser.get("/opinions").text
     enter_opinions(hearing, "ไม่เอาฝาย", **weir)
     me.send(me.open("/sort"), "/by-object")
     assert standing(hearing)[-1] == (WEIR, None), "it got an answer that was written without it"
     enter_opinions(hearing, "ซื้อหวย", state="held")
-    assert text_at_xpath(me.open(), "//h1") == "1 held opinion to review"
+    assert text_at_xpath(me.open(), HEADING) == "1 held opinion to review"
 
 
 @pytest.mark.both_databases
@@ -169,7 +172,7 @@ def test_an_owner_reads_its_topics_veiled_and_reviewers_nothing_that_is_held(hea
 
     desk, page = agency.open(), agency.open(own)
 
-    assert text_at_xpath(desk, "//h1").startswith("1 topic left to answer, by Thursday")
+    assert text_at_xpath(desk, HEADING).startswith("1 topic left to answer, by Thursday")
     shown = text_at_xpath(desk, "/html") + text_at_xpath(page, "/html")
     assert [one for one in ("ขอฝาย", "สมปอง", "5678", "ตลาดนัด") if one in shown] == ["ขอฝาย"]
     assert (agency.status(other), agency.status("/register")) == (404, 403)

@@ -12,6 +12,9 @@ from workflows.simulation.replay.people import agency_position
 
 STAGE = "//main//*[@aria-current='step']"
 
+# The desk is a tab of the plan, so its own heading stands below the plan's.
+HEADING = "(//h1 | //h2[@class='opinions-heading'])[last()]"
+
 
 def test_each_save_opens_the_next_item_from_reading_to_publishing(hearing):
     me, texts = OpinionRegisterClient(hearing), ["ขอฝาย", "ไฟดับ"]
@@ -21,10 +24,10 @@ def test_each_save_opens_the_next_item_from_reading_to_publishing(hearing):
     page = me.open("/held")
     for _text in texts:
         page = me.send(page, "/held", act="in", line=page.xpath("//*[@name='line']/@value")[0])
-    assert (text_at_xpath(page, STAGE), text_at_xpath(page, "//h1")) == ("Read opinions", "2 opinions left to sort")
+    assert (text_at_xpath(page, STAGE), text_at_xpath(page, HEADING)) == ("Read opinions", "2 opinions left to sort")
     for text in texts:
         page = me.send(page, "/sort", **{f"topic-{digest_of(text)}": text})
-    assert (text_at_xpath(page, STAGE), text_at_xpath(page, "//h1")) == ("Write answers", "2 topics left to answer")
+    assert (text_at_xpath(page, STAGE), text_at_xpath(page, HEADING)) == ("Write answers", "2 topics left to answer")
     topics = stored_opinion_values(hearing, "group_id", ids)
     for topic in topics:
         page = me.send(page, f"/topics/{topic}", disposition="accepted", reason="จะทำปีหน้า")
@@ -37,7 +40,7 @@ def test_each_save_opens_the_next_item_from_reading_to_publishing(hearing):
     page = me.send(page, "/release")
 
     assert stored_opinion_values(hearing, "public_text", ids) == texts
-    assert text_at_xpath(page, "//h1") == "All opinions have been answered"
+    assert text_at_xpath(page, HEADING) == "All opinions have been answered"
     assert page.xpath("//*[@data-next]/@href")[0].startswith("/tasks/")
 
 
@@ -49,7 +52,7 @@ def test_the_last_sorting_can_be_undone_from_the_page_that_follows(hearing):
 
     page = me.send(page, "/undo")
 
-    assert (text_at_xpath(page, "//h1"), stored_opinion_values(hearing, "group_id", ids)) == (
+    assert (text_at_xpath(page, HEADING), stored_opinion_values(hearing, "group_id", ids)) == (
         "1 opinion left to sort",
         [None],
     )
