@@ -172,6 +172,7 @@ def test_a_refusal_stands_above_the_messages_at_once(
 
     sending.courier.deliver(EMAIL)
 
-    head = sending.office.browser("admin").get("/deliveries").text.partition("page-intro")[2].partition("<form")[0]
+    below_filters = sending.office.browser("admin").get("/deliveries").text.partition("filter-bar")[2]
+    head = below_filters.partition("<form")[0]
     assert (f"({answer[:9]})" in head, "ไม่มีข้อความตกค้าง" in head) == (is_told, not is_told)
     assert [vars(line)["answer"] for line in caplog.records if line.msg == "not_delivered"] == [answer[:9]]

@@ -62,7 +62,7 @@ def test_answered_opinions_are_not_called_unread(hearing):
     promise(hearing, enter_opinions(hearing, "ก", "ข"))
 
     table = public_page_text(hearing, f"{PAGES}/opinions", "//table")
-    assert ("ตอบแล้ว แต่ยังไม่เผยแพร่ข้อความ2" in table, "รอเจ้าหน้าที่อ่าน" in table) == (True, False)
+    assert ("ตอบแล้ว แต่ยังไม่เผยแพร่ข้อความ 2" in table, "รอเจ้าหน้าที่อ่าน" in table) == (True, False)
     assert "2 texts are not published yet" in OpinionRegisterClient(hearing).open().text_content()
 
 
