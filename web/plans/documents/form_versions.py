@@ -250,7 +250,7 @@ def _problems(read: Reading, fields: Mapping[str, str], *, needs_note: bool) -> 
     if first not in _YEARS:
         problems["from_year"] = _("Enter a fiscal year, such as 2028.")
     elif last and (last not in _YEARS or last < first):
-        problems["to_year"] = _("Enter a year from %(year)s on, or leave this empty.", year=format_year(str(first)))
+        problems["to_year"] = _("Enter a year from %(year)s on, or leave this empty.", year=format_year(first))
     for name in _BUILTIN_TEXTS:
         if not fields[name].strip() or len(fields[name]) > MAX_SOURCE_LENGTH:
             problems[name] = _("A template has between 1 and 100,000 characters.")
@@ -265,13 +265,13 @@ def _typed_year(text: str) -> str:
     return canonical(text) if year is None else str(to_buddhist_year(year))
 
 
-def _years(first: object, last: object) -> str:
+def _years(first: int | str, last: int | str | None) -> str:
     if last:
         return str(
             _(
                 "for the cycles of fiscal years %(first)s to %(last)s",
-                first=format_year(str(first)),
-                last=format_year(str(last)),
+                first=format_year(first),
+                last=format_year(last),
             )
         )
     return str(_("from the cycles of fiscal year %(year)s", year=format_year(first)))
