@@ -160,14 +160,14 @@ def test_a_warning_outlasts_a_reply_and_ends_with_its_fact(office):
         )
     url = f"{office.url}/{office.signal().id}"
     governor, agency = office.browser("governor"), office.browser("agency")
-    heading = find(governor.get(url), "string(//main//h2)")
+    heading = find(governor.get(url), "string(//h1)")
     task = assign()
     assert find(agency.get(task), "//legend/a[@href='/budget/1/projects/1']/text()") == [PROJECTS["road"][0]]
     assert agency.post(f"{task}/complete", answer(answer="") | {"v:comment": "รับทราบ"}).status_code == 422
     agency.post(f"{task}/complete", answer(milestone="procuring", contracted_1="0") | {"v:comment": "รออุทธรณ์"})
     office.engine.run_due()
     page = governor.get(url)
-    assert "8,000,000" in heading == find(page, "string(//main//h2)")
+    assert "8,000,000" in heading == find(page, "string(//h1)")
     assert find(page, "string(//*[@data-standing])") == "มอบหมายแล้ว ตอบแล้ว แต่ยังไม่ก่อหนี้ผูกพัน"
     assert "รออุทธรณ์" in find(page, "string(//*[@data-reply])")
     assert office.rows(SignalDecision)[0].replied_by == office.actor("agency").id

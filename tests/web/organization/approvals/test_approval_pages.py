@@ -101,7 +101,7 @@ def test_the_inbox_counts_requests_and_their_titles_name_the_action(two, first, 
             assert title.startswith(str(ACTION_LABELS[action]))
     assert "แก้ไขข้อความที่ระบบส่ง: งานเกินกำหนด" in notifications
     for page in (inbox, second.get("/tasks?tab=waiting", follow_redirects=True)):
-        assert texts(page, "//nav[@class='tabs']/a")[0] == f"ต้องทำ {len(numbers)}"
+        assert texts(page, "//nav[@id='page-tabs']/a")[0] == f"ต้องทำ {len(numbers)}"
 
 
 def test_an_outdated_request_says_so_first_and_closing_it_notifies_the_requester(two, first, second):
