@@ -172,7 +172,7 @@ def test_a_refusal_stands_above_the_messages_at_once(
 
     sending.courier.deliver(EMAIL)
 
-    below_filters = sending.office.browser("admin").get("/deliveries").text.partition("filter-bar")[2]
-    head = below_filters.partition("<form")[0]
+    page = sending.office.browser("admin").get("/deliveries").text.partition("<h1")[2]
+    head = page.partition('data-units="delivery"')[0]
     assert (f"({answer[:9]})" in head, "ไม่มีข้อความตกค้าง" in head) == (is_told, not is_told)
     assert [vars(line)["answer"] for line in caplog.records if line.msg == "not_delivered"] == [answer[:9]]
