@@ -145,7 +145,9 @@ def test_untranslated_names_are_marked_as_thai_for_screen_readers(office, decide
     governor, planner = (in_english(office.browser(person)) for person in ("wichai", "somchai"))
     form = planner.get(f"/tasks/{office.taken(key='plan:TH-51').id}").text
 
-    assert html.fromstring(governor.get(f"/tasks/{decided.id}").text).xpath("//h1[@lang='th']/text()") == ["พิจารณาแผน"]
+    assert html.fromstring(governor.get(f"/tasks/{decided.id}").text).xpath("//h1/*[@lang='th']/text()") == [
+        "พิจารณาแผน"
+    ]
     assert "ชื่อแผน" in html.fromstring(form).xpath("//label/span[@lang='th']/text()")
 
 
