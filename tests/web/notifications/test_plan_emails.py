@@ -218,7 +218,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     _the_second_agenda_goes_out_ahead(story, f"{letters}/committee-agenda.docx")
     story.do("committee_resolution", MEETING | {"meeting_no": "3/2568"}, "approve", unit=UNIT)
     listed = planner.get(letters).text
-    assert [len(re.findall(f"ใบแจ้งมติ · ประชุมครั้งที่ {one}/2568 *<", listed)) for one in (2, 3)] == [2, 2]
+    assert [len(re.findall(f"ใบแจ้งมติ · ประชุมครั้งที่ {number}/2568 *<", listed)) for number in (2, 3)] == [2, 2]
     assert "ส่งกลับแก้ไข" not in docx_text(letter("committee-agenda", f"?task={resolved.id}"))
     for_all = ["agenda", "invitation", "data-request"]
     assert kinds(story.browser("nesdc@TH").get(letters).text) == for_all

@@ -109,7 +109,7 @@ def test_a_returned_plan_keeps_its_date_at_the_closing_and_its_remarks_in_the_fo
     assert boxes
     assert not set(boxes) & set(json.loads(saved.headers["HX-Trigger"])["draft-saved"]["hidden"])
     shown = html.fromstring(page.text).xpath("//*[@data-remarks]//*[@class='typed']")
-    assert POINTS[1] in [one.text_content() for one in shown]
+    assert POINTS[1] in [item.text_content() for item in shown]
 
 
 @once_screened
@@ -124,7 +124,7 @@ def test_a_corrected_remark_keeps_its_place_and_its_sub_points(bodies: ReviewSto
         (plan,) = remarks_for_plans(read.session, [bodies.key("TH-52")])
     assert [one.remark.text for one in plan.remarks] == POINTS
     listed = html.fromstring(bodies.page(region).text).xpath("//*[@data-recorded]//li[not(.//li)]")
-    assert POINTS[1] in [one.text_content().strip() for one in listed]
+    assert POINTS[1] in [item.text_content().strip() for item in listed]
 
 
 def test_a_cluster_whose_intake_is_overdue_is_late_in_the_list_as_on_the_board(bodies: ReviewStory) -> None:

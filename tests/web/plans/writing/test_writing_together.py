@@ -90,7 +90,8 @@ def test_writers_see_each_other_and_comments_are_settled_before_the_hand_over(dr
     page = office.get(told, follow_redirects=True)
     assert texts_at(page, "//blockquote") == ["14 จุด"]
     assert [
-        "ภายใน" in one.text for one in (page, office.get(f"{DESK}/{own}"), planner.get(f"{DESK}?list=section"))
+        "ภายใน" in response.text
+        for response in (page, office.get(f"{DESK}/{own}"), planner.get(f"{DESK}?list=section"))
     ] == [
         False,
         False,
