@@ -16,7 +16,8 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.forms.page_forms import UNTIL_TODAY, date_field, page_form, schema
+from web.core.forms.date_ranges import UNTIL_TODAY
+from web.core.forms.page_forms import date_field, page_form, schema
 from web.core.forms.people_picker import whole_register
 from web.core.http.preferences import select_locale
 from web.core.pagination import cursor_page, int_cursor

@@ -11,7 +11,8 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.record_forms import EditForm, LegacyRevision, LongText, Parameter, Text
+from web.core.inputs import Parameter
+from web.core.record_forms import EditForm, LegacyRevision, LongText, Text
 from web.notifications.messages import template_language
 from workflows.core.errors import DomainError
 from workflows.notifications.template_syntax import MAX_BODY_LENGTH, MAX_SUBJECT_LENGTH, InvalidTemplate, check_template

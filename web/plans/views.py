@@ -19,11 +19,11 @@ from web.core.permissions.access_expectations import describe_route, set_access_
 from web.core.permissions.partner_masking import hidden_office_label, is_partner
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
-from web.core.task_forms.values import clean_text
 from web.core.task_panels.briefing import Concern, Fact, Severity
 from web.core.text.areas import areas_asked, cluster_name, is_within, region_name
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.labels import pending_step_label
+from web.core.text.typed_text import clean_text
 from web.plans.plan_page.header import plan_header, sees_whole_plan
 from web.plans.plan_page.overview import edition_to_display, find_file
 from web.plans.plan_page.page import (

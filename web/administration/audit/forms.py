@@ -11,16 +11,8 @@ from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import QueryableAttribute
 
 from web.core.composition import Reading
-from web.core.forms.page_forms import (
-    UNTIL_TODAY,
-    choice_field,
-    choices,
-    date_field,
-    limit_years_from_today,
-    page_form,
-    person_field,
-    schema,
-)
+from web.core.forms.date_ranges import UNTIL_TODAY, limit_years_from_today
+from web.core.forms.page_forms import choice_field, choices, date_field, page_form, person_field, schema
 from web.core.forms.people_picker import whole_register
 from web.core.task_forms import BoundForm
 from web.core.text.template_texts import language

@@ -19,7 +19,8 @@ from web.administration.service_accounts import labels
 from web.administration.service_accounts.labels import FIELDS, SCOPES, scope_label
 from web.core.composition import Reading, composition, reading, transact
 from web.core.forms.change_commands import register_change_command, register_value_kind
-from web.core.forms.page_forms import OFFICES, limit_years_from_today
+from web.core.forms.date_ranges import limit_years_from_today
+from web.core.forms.page_forms import OFFICES
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading

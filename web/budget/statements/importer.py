@@ -21,7 +21,8 @@ from web.budget.ledger.entry_form import transfers_field
 from web.budget.statements import labels
 from web.budget.statements.comparison import StatementComparison, statement_label
 from web.core.composition import Reading
-from web.core.forms.page_forms import UNTIL_TODAY, date_field, page_form, schema, text_field
+from web.core.forms.date_ranges import UNTIL_TODAY
+from web.core.forms.page_forms import date_field, page_form, schema, text_field
 from web.core.task_forms import BoundForm, TaskForm
 from web.core.text.formatting import bangkok_date
 from web.core.text.imports.causes import notices

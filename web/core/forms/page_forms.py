@@ -10,10 +10,11 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading, evaluate
 from web.core.forms.confirm_questions import PageForm
+from web.core.forms.date_ranges import WIDE_DATE_LIMITS, DateRange
 from web.core.forms.form_dates import holiday_name_lookup
 from web.core.forms.people_picker import Offices, People, Positions, anybody
 from web.core.task_forms import BoundForm, Control, FormError, Records, TaskForm, parse_form
-from web.core.task_forms.date_limits import DAYS_PER_YEAR, TODAY, Days
+from web.core.task_forms.date_limits import Days
 from web.core.task_forms.schema import FormSchema
 from web.core.text.formatting import bangkok_date
 from workflows.organization.roles import IN_PROVINCES
@@ -21,29 +22,6 @@ from workflows.organization.roles import IN_PROVINCES
 PEOPLE: Final = "people"
 POSITIONS: Final = "positions"
 OFFICES: Final = "offices"
-DateRange = Mapping[str, object]
-"""The earliest and latest value of a date field, in the format of form schemas."""
-
-
-def limit_years_from_today(years: int, *, ask: bool = False) -> Mapping[str, object]:
-    """Return a date limit `years` after today, or before it if negative. With `ask`, users may override it."""
-    return {"day": TODAY, "days": years * DAYS_PER_YEAR, "ask": ask}
-
-
-WIDE_DATE_LIMITS: Final[DateRange] = {"earliest": limit_years_from_today(-60), "latest": limit_years_from_today(60)}
-"""The limits for a date that may be far in the past or future."""
-ISSUED_DATE_LIMITS: Final[DateRange] = {
-    "earliest": [limit_years_from_today(-60), limit_years_from_today(-5, ask=True)],
-    "latest": TODAY,
-}
-"""The limits for the date of an order or announcement that has already been issued."""
-UNTIL_TODAY: Final[DateRange] = {"earliest": limit_years_from_today(-60), "latest": TODAY}
-"""The limits for a date in a search for past events."""
-DUE_DATE_LIMITS: Final[DateRange] = {
-    "earliest": [limit_years_from_today(-5), limit_years_from_today(-1, ask=True)],
-    "latest": [limit_years_from_today(10), limit_years_from_today(2, ask=True)],
-}
-"""The limits for a new due date, which may be set retroactively."""
 
 
 def schema(name: str, *components: Mapping[str, object]) -> FormSchema:

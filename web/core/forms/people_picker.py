@@ -26,10 +26,10 @@ from web.core.permissions.access_expectations import describe_route, set_access_
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import Hits, Option, Records
 from web.core.task_forms.record_search import LONGEST, describe_hits
-from web.core.task_forms.values import clean_text
 from web.core.text.areas import area_name
 from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
+from web.core.text.typed_text import clean_text
 from web.core.users.directory_port import Colleague
 from workflows.organization.authority import Authority
 from workflows.organization.directory.office_search import find_offices

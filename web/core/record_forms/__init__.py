@@ -23,11 +23,10 @@ from web.core.record_forms.fields import (
     WholeNumber,
 )
 from web.core.record_forms.form import Form, Saved
-from web.core.record_forms.parameters import Button, Hidden, LegacyRevision, LegacyVersion, Parameter, RowId
+from web.core.record_forms.parameters import Hidden, LegacyRevision, LegacyVersion, RowId
 from web.core.record_forms.uploads import FileField, Upload
 
 __all__ = [
-    "Button",
     "Checkbox",
     "Checklist",
     "Choice",
@@ -45,7 +44,6 @@ __all__ = [
     "LongText",
     "Money",
     "Number",
-    "Parameter",
     "RowId",
     "Rows",
     "Saved",

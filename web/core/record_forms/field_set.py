@@ -14,6 +14,7 @@ from typing import Any, ClassVar, Final, Generic, Self, TypeAlias, TypedDict, Ty
 from flask_babel import LazyString
 from typing_extensions import override
 
+from web.core.inputs import Input
 from web.core.task_forms import Field, FieldType
 from web.core.task_forms.checks import Check
 from workflows.core.form_values import rows
@@ -143,7 +144,7 @@ class FieldSet:
     def __init_subclass__(cls, **options: Any) -> None:
         super().__init_subclass__(**options)
         for key, field in vars(cls).items():
-            if isinstance(field, FormField) and _is_reserved(cls, key):
+            if isinstance(field, FormField | Input) and _is_reserved(cls, key):
                 raise TypeError(f"{cls.__name__}.{key} hides a member of the form. Rename it, and set its `name`.")
 
     def __init__(self) -> None:
@@ -263,4 +264,4 @@ def declared_fields(owner: type[FieldSet]) -> dict[str, FormField[Any]]:
 
 def _is_reserved(owner: type[FieldSet], key: str) -> bool:
     inherited = [vars(base)[key] for base in owner.__mro__[1:] if key in vars(base)]
-    return key in _INSTANCE_MEMBERS or any(not isinstance(member, FormField) for member in inherited)
+    return key in _INSTANCE_MEMBERS or any(not isinstance(member, FormField | Input) for member in inherited)

@@ -17,7 +17,8 @@ from flask_babel import gettext as _
 from typing_extensions import override
 
 from web.core.forms.confirm_questions import amount_question
-from web.core.forms.page_forms import PEOPLE, WIDE_DATE_LIMITS, DateRange
+from web.core.forms.date_ranges import WIDE_DATE_LIMITS, DateRange
+from web.core.forms.page_forms import PEOPLE
 from web.core.record_forms.field_set import DisplayText, FieldOptions, FormField, Submission, Value
 from web.core.task_forms import Field, FieldType, Option
 from web.core.task_forms.date_limits import read_limits

@@ -23,6 +23,7 @@ from web.core.forms.change_commands import submit_change
 from web.core.forms.confirm_questions import require_confirmation
 from web.core.forms.page_forms import add_control_error, page_form
 from web.core.forms.people_picker import People, Positions
+from web.core.inputs import Action
 from web.core.record_forms.field_set import FieldSet, Submission
 from web.core.record_forms.parameters import Hidden, LegacyRevision, LegacyVersion
 from web.core.record_forms.uploads import FileField, Upload
@@ -44,7 +45,7 @@ class Saved(Generic[Result]):
     result: Result
 
 
-class Form(FieldSet):
+class Form(FieldSet, Action):
     """A form that creates a record or performs an action. A form that changes stored values is an `EditForm`.
 
     Args:

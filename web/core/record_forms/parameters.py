@@ -12,8 +12,11 @@ from web.core.record_forms.field_set import FieldSet, FormField, Value
 from web.core.record_forms.versions import VERSION_PREFIX
 
 
-class Parameter(FormField[Value | None]):
-    """A value that the template sends by its own markup. It is None if it is missing or `convert` refuses it."""
+class Hidden(FormField[Value | None]):
+    """A hidden input. It shows the form's initial value, and after a refusal the value that was sent.
+
+    It is None if it is missing or `convert` refuses it.
+    """
 
     control_type = None
 
@@ -24,23 +27,6 @@ class Parameter(FormField[Value | None]):
     @override
     def read(self, fields: FieldSet) -> Value | None:
         return request.form.get(self.name or self.key, type=self.convert)
-
-
-class Hidden(Parameter[Value]):
-    """A hidden input. It shows the form's initial value, and after a refusal the value that was sent."""
-
-
-class Button(FormField[bool]):
-    """Whether the submit button of this name was pressed. The template draws the button."""
-
-    control_type = None
-
-    def __init__(self, *, name: str = "") -> None:
-        super().__init__("", required=False, name=name, stored=False)
-
-    @override
-    def read(self, fields: FieldSet) -> bool:
-        return (self.name or self.key) in request.form
 
 
 class LegacyRevision(FormField[int | None]):

@@ -7,8 +7,8 @@ import re
 from collections.abc import Mapping
 
 from web.core.task_forms.checks import Evaluate
-from web.core.task_forms.values import clean_text
 from web.core.text.formatting import date_time, long_date
+from web.core.text.typed_text import clean_text
 from workflows.core.numbers import without_exponent
 
 _PLACEHOLDER = re.compile(r"\{\{(.+?)\}\}")

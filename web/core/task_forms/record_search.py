@@ -9,7 +9,8 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web.core.task_forms.schema import Option
-from web.core.task_forms.values import RawInputs, Wrong, clean_text
+from web.core.task_forms.values import RawInputs, Wrong
+from web.core.text.typed_text import clean_text
 
 LONGEST = 100
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-import unicodedata
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
@@ -14,13 +13,12 @@ from flask_babel import gettext as _
 
 from web.core.task_forms.numbers import mismatched_unit, normalize_numbers, unit_from_label
 from web.core.task_forms.schema import Field, FieldType, Option
-from web.core.text.typed_text import close_bidi_controls, normalize_line_endings
+from web.core.text.typed_text import clean_text
 from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR, invalid_date_message, invalid_number_message
 from web.core.text.years import format_year, reader_year
 from workflows.core.calendar import BANGKOK
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.numbers import format_number, format_plain, format_trimmed
-from workflows.core.thai import trimmed
 from workflows.core.typed_values.numbers import BAHT, PERCENT, PERCENT_WORD, is_money_unit, parse_baht, parse_number
 from workflows.core.typed_values.years import parse_year
 from workflows.organization.directory.shared_emails import EMAIL_ADDRESS
@@ -38,7 +36,6 @@ _TIME = re.compile(r"([01]?\d|2[0-3])[:.]([0-5]\d)")
 _PHONE = re.compile(r"\+?[0-9 ()-]{6,20}")
 _MENTIONS_YEAR = re.compile(r"ปี|พ\.ศ\.|\b[Yy]ear\b")
 _ENDS_AS_YEAR = re.compile(r"^ปี.*พ\.ศ\.\)?\s*$")
-_CONTROL = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]")
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,12 +49,6 @@ class FieldInput:
 
 class Wrong(Exception):
     """What was typed cannot be used; the message is for the person who typed it."""
-
-
-def clean_text(text: str) -> str:
-    """Normalise text for storage: uniform line endings, no control characters, ำ as one character, trimmed."""
-    text = unicodedata.normalize("NFC", _CONTROL.sub("", normalize_line_endings(text)))
-    return close_bidi_controls(trimmed(text.replace("\u0e4d\u0e32", "\u0e33")))
 
 
 def read_value(field: Field, raw: RawInputs, options: Sequence[Option]) -> object:

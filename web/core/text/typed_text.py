@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import re
+import unicodedata
 from itertools import groupby
 from typing import Final
 
 from flask_babel import gettext as _
 from markupsafe import Markup, escape
 
+from workflows.core.thai import trimmed
+
+_CONTROL: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]")
 _DIRECTION: Final = re.compile("[\u202a-\u202e\u2066-\u2069]")
 _END_OF_EMBEDDING = "\u202c"
 _END_OF_ISOLATE = "\u2069"
@@ -49,6 +53,12 @@ def too_long_message(length: object, max_length: object) -> str:
             limit=max_length,
         )
     )
+
+
+def clean_text(text: str) -> str:
+    """Normalise text for storage: uniform line endings, no control characters, ำ as one character, trimmed."""
+    text = unicodedata.normalize("NFC", _CONTROL.sub("", normalize_line_endings(text)))
+    return close_bidi_controls(trimmed(text.replace("\u0e4d\u0e32", "\u0e33")))
 
 
 def normalize_line_endings(text: str) -> str:

@@ -15,9 +15,7 @@ from typing_extensions import override
 
 from web.core.composition import Reading
 from web.core.forms.confirm_questions import OpenQuestions, Questions
-from web.core.forms.page_forms import (
-    UNTIL_TODAY,
-)
+from web.core.forms.date_ranges import UNTIL_TODAY
 from web.core.record_forms import Choice, Day, Form, Hidden, Text
 from web.core.task_forms.checks import read_confirmed_marks
 from web.core.text.formatting import display_year

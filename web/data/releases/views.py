@@ -14,8 +14,7 @@ from web.core.composition import Reading, current_access, current_or_new_reading
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import validate_text_length
+from web.core.text.typed_text import clean_text, validate_text_length
 from web.data.catalogues import visible_measure
 from web.data.releases.forms import ReleaseForm
 from web.data.releases.submission import MeasureSubmission

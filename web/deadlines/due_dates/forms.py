@@ -14,7 +14,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS
+from web.core.forms.date_ranges import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS
 from web.core.record_forms import (
     Choice,
     Day,

@@ -12,18 +12,10 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import ISSUED_DATE_LIMITS, limit_years_from_today
+from web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
+from web.core.inputs import Parameter
 from web.core.permissions.installation_scope import served_area_choices
-from web.core.record_forms import (
-    Choice,
-    Day,
-    EditForm,
-    Form,
-    LongText,
-    Parameter,
-    Text,
-    TimeOfDay,
-)
+from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text, TimeOfDay
 from web.core.record_forms.field_set import DisplayText
 from web.core.text.formatting import short_date
 from web.core.text.labels import HOLIDAY_KINDS

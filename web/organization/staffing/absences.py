@@ -21,10 +21,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
 from web.core.display.acting_orders import cover_gap_message_for_absentee
-from web.core.forms.page_forms import (
-    ISSUED_DATE_LIMITS,
-    limit_years_from_today,
-)
+from web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
 from web.core.forms.people_picker import People, holders_of
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route

@@ -16,10 +16,8 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from web.core.composition import Reading, directory, reading
-from web.core.forms.page_forms import (
-    ISSUED_DATE_LIMITS,
-    last_administrator_message,
-)
+from web.core.forms.date_ranges import ISSUED_DATE_LIMITS
+from web.core.forms.page_forms import last_administrator_message
 from web.core.forms.people_picker import People, anybody, holders_of
 from web.core.record_forms import (
     Choice,

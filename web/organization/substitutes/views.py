@@ -19,7 +19,7 @@ from engine import UnitOfWork
 from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import register_change_command, register_value_kind
-from web.core.forms.page_forms import limit_years_from_today
+from web.core.forms.date_ranges import limit_years_from_today
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role

@@ -21,7 +21,8 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading, composition
 from web.core.forms.confirm_questions import OpenQuestions, read_answers
-from web.core.forms.page_forms import DUE_DATE_LIMITS, folded, page_form, schema
+from web.core.forms.date_ranges import DUE_DATE_LIMITS
+from web.core.forms.page_forms import folded, page_form, schema
 from web.core.record_forms import (
     Checkbox,
     Checklist,

@@ -11,18 +11,8 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.record_forms import (
-    Button,
-    Checkbox,
-    Checklist,
-    Choice,
-    EditForm,
-    LegacyVersion,
-    LongText,
-    Parameter,
-    Text,
-    WholeNumber,
-)
+from web.core.inputs import Button, Parameter
+from web.core.record_forms import Checkbox, Checklist, Choice, EditForm, LegacyVersion, LongText, Text, WholeNumber
 from web.core.record_forms.field_set import Submission
 from workflows.participation.committees.agenda import MAX_TEXT
 from workflows.participation.committees.models import Meeting

@@ -11,8 +11,8 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
+from web.core.inputs import Button
 from web.core.record_forms import (
-    Button,
     Choice,
     EditForm,
     Form,

@@ -17,8 +17,7 @@ from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import validate_text_length
+from web.core.text.typed_text import clean_text, validate_text_length
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import load_round_for_editing, load_round_page
 from web.participation.opinions.queue import redirect_to_next_step

@@ -11,20 +11,9 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.forms.page_forms import limit_years_from_today
-from web.core.record_forms import (
-    Button,
-    Checkbox,
-    Choice,
-    Day,
-    EditForm,
-    LegacyRevision,
-    Lines,
-    LongText,
-    Parameter,
-    Text,
-    WholeNumber,
-)
+from web.core.forms.date_ranges import limit_years_from_today
+from web.core.inputs import Button, Parameter
+from web.core.record_forms import Checkbox, Choice, Day, EditForm, LegacyRevision, Lines, LongText, Text, WholeNumber
 from web.participation.surveys.labels import KINDS
 from workflows.core.calendar import day_of
 from workflows.core.thai import tidy

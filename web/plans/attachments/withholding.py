@@ -19,8 +19,7 @@ from web.core.http.uploads import UploadProblem
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import validate_text_length
+from web.core.text.typed_text import clean_text, validate_text_length
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
 from workflows.plans.access.withheld_files import get_withholdable_file, set_withheld
 from workflows.plans.editions.lifecycle import get_document

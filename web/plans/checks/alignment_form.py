@@ -15,8 +15,9 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.record_forms import Choice, EditForm, LongText, Parameter
-from web.core.task_forms.values import clean_text
+from web.core.inputs import Parameter
+from web.core.record_forms import Choice, EditForm, LongText
+from web.core.text.typed_text import clean_text
 from workflows.plans.content.checks import finding_responses
 from workflows.plans.content.checks.alignment import alignment_ratings_for
 from workflows.plans.content.commands import version_digest

@@ -19,7 +19,7 @@ from web.core.composition import reading
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms.values import clean_text
+from web.core.text.typed_text import clean_text
 from web.plans.checks.alignment_form import AlignmentForm
 from web.plans.checks.blueprint import blueprint
 from web.plans.editions.object_descriptions import name_of

@@ -25,9 +25,8 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
-from web.core.task_forms.values import clean_text
 from web.core.text.plan_content import KINDS
-from web.core.text.typed_text import close_bidi_controls, normalize_line_endings, too_long_message
+from web.core.text.typed_text import clean_text, close_bidi_controls, normalize_line_endings, too_long_message
 from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.read_permissions import readable_file
 from web.plans.checks.blueprint import blueprint

@@ -22,10 +22,10 @@ from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms.values import clean_text
 from web.core.text.finding_kinds import FindingGroup
 from web.core.text.formatting import number
 from web.core.text.plan_content import LIKENESSES
+from web.core.text.typed_text import clean_text
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.display import FindingView, kinds_among, working_copy_findings
 from web.plans.checks.unreleased_data import NEEDS_RELEASE

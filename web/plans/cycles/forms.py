@@ -12,12 +12,11 @@ from functools import cache
 from flask_babel import gettext as _
 
 from web.core.composition import Reading
+from web.core.forms.date_ranges import DUE_DATE_LIMITS, limit_years_from_today
 from web.core.forms.page_forms import (
-    DUE_DATE_LIMITS,
     choice_field,
     choices,
     date_field,
-    limit_years_from_today,
     page_form,
     reason_field,
     schema,

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.record_forms import Form, Parameter, Text
+from web.core.inputs import Parameter
+from web.core.record_forms import Form, Text
 from workflows.plans.documents.official_letters.context import LetterContext
 
 

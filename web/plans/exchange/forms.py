@@ -19,7 +19,8 @@ from werkzeug.datastructures import FileStorage
 from web.core.composition import composition, current_or_new_reading
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.http.uploads import largest_file
-from web.core.record_forms import Button, Choice, Day, FileField, Form, Text
+from web.core.inputs import Button
+from web.core.record_forms import Choice, Day, FileField, Form, Text
 from web.core.text.exchange_files import outgoing_label, recipient_label
 from web.organization.approvals.forms import ApprovalForm
 from web.plans.paper_records.letter_fields import RECENT_PAST

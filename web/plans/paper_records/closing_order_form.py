@@ -12,7 +12,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, reading
 from web.core.forms.confirm_effects import MARK, sent_again
-from web.core.forms.page_forms import limit_years_from_today
+from web.core.forms.date_ranges import limit_years_from_today
 from web.core.record_forms import Day, LongText, Text
 from web.core.task_forms import told
 from web.core.task_forms.date_limits import TODAY

@@ -14,7 +14,7 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Task
 from web.core.composition import Reading
-from web.core.forms.page_forms import limit_years_from_today
+from web.core.forms.date_ranges import limit_years_from_today
 from web.core.record_forms import Choice, Day, FormField, Group, LongText, Text
 from web.core.text.formatting import long_date
 from web.core.text.labels import BODIES, label

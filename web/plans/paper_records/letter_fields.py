@@ -12,7 +12,7 @@ from typing_extensions import override
 from werkzeug.datastructures import FileStorage
 
 from web.core.composition import current_or_new_reading
-from web.core.forms.page_forms import DateRange, limit_years_from_today
+from web.core.forms.date_ranges import DateRange, limit_years_from_today
 from web.core.http.uploads import largest_file
 from web.core.record_forms import FileField, Form, Upload
 from web.core.task_forms.date_limits import TODAY

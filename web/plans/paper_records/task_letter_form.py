@@ -18,7 +18,8 @@ from engine import Task
 from web.core.composition import Reading, composition, directory, evaluate
 from web.core.forms.form_dates import task_reference_dates
 from web.core.forms.page_forms import date_field, schema, text_field
-from web.core.record_forms import FileField, Parameter
+from web.core.inputs import Parameter
+from web.core.record_forms import FileField
 from web.core.task_forms import BoundForm, TaskForm, told
 from web.core.task_forms.translation import translated_form
 from web.core.task_panels.briefing import Concern

@@ -18,7 +18,7 @@ from werkzeug.datastructures import FileStorage
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, composition, file_store, reading
-from web.core.forms.page_forms import UNTIL_TODAY
+from web.core.forms.date_ranges import UNTIL_TODAY
 from web.core.http.uploads import describe_file_refusal
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading

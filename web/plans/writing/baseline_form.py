@@ -7,7 +7,8 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.record_forms import Button, EditForm, Parameter, Text
+from web.core.inputs import Button, Parameter
+from web.core.record_forms import EditForm, Text
 from workflows.plans.content.baselines.catalogue import citation_key
 from workflows.plans.content.baselines.commands import lock_baseline
 from workflows.plans.content.commands import version_digest

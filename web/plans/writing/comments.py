@@ -18,7 +18,7 @@ from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms.values import clean_text
+from web.core.text.typed_text import clean_text
 from web.plans.editions.block_labels import place_name
 from web.plans.editions.outline import Outline
 from web.plans.working_copy import load_workspace

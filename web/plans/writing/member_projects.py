@@ -16,8 +16,8 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
-from web.core.task_forms.values import clean_text
 from web.core.text.exchange_files import incoming_label
+from web.core.text.typed_text import clean_text
 from web.plans.working_copy import load_workspace, plan_to_write
 from web.plans.writing.views import blueprint
 from workflows.plans.content.objects.tree import ObjectOrigin

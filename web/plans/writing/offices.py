@@ -17,8 +17,9 @@ from typing_extensions import override
 
 from engine import Task, UnitOfWork
 from web.core.composition import Reading, directory, reading
-from web.core.forms.page_forms import limit_years_from_today
-from web.core.record_forms import Choice, Day, EditForm, LongText, Parameter
+from web.core.forms.date_ranges import limit_years_from_today
+from web.core.inputs import Parameter
+from web.core.record_forms import Choice, Day, EditForm, LongText
 from web.core.task_forms.date_limits import TODAY
 from web.core.task_panels.slots import Contribution
 from web.plans.checks.display import build_finding_views, is_own_plan

@@ -18,7 +18,7 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
-from web.core.task_forms.values import clean_text
+from web.core.text.typed_text import clean_text
 from web.processes.blueprint import blueprint
 from web.processes.drafts.file_pages import is_background_request
 from web.processes.models import DraftComment

@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 from engine import Draft, DraftState
 from web.core.composition import Reading, evaluate
 from web.core.forms.confirm_questions import PageForm
-from web.core.forms.page_forms import limit_years_from_today
+from web.core.forms.date_ranges import limit_years_from_today
 from web.core.http.preferences import select_locale
 from web.core.task_forms import BoundForm, parse_form
 from web.core.task_forms.date_limits import TODAY

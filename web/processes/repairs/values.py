@@ -17,7 +17,7 @@ from flask_babel import gettext as _
 
 from engine import Instance, Process
 from web.core.composition import Reading, evaluate
-from web.core.forms.page_forms import WIDE_DATE_LIMITS
+from web.core.forms.date_ranges import WIDE_DATE_LIMITS
 from web.core.forms.repair_fields import EntryError, TypedRepair
 from web.core.task_forms import Control, Field, FieldType, Option, TaskForm
 from web.core.task_forms.date_limits import read_limits

@@ -16,16 +16,8 @@ from flask_babel import gettext as _
 
 from engine import Task
 from web.core.composition import Reading, evaluate, evaluate_typed_feel
-from web.core.forms.page_forms import (
-    add_error,
-    choice_field,
-    choices,
-    date_field,
-    limit_years_from_today,
-    page_form,
-    schema,
-    text_field,
-)
+from web.core.forms.date_ranges import limit_years_from_today
+from web.core.forms.page_forms import add_error, choice_field, choices, date_field, page_form, schema, text_field
 from web.core.http.preferences import select_locale
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form

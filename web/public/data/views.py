@@ -21,7 +21,7 @@ from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
-from web.core.task_forms.values import clean_text
+from web.core.text.typed_text import clean_text
 from web.data.labels import kind_label, period_label
 from web.data.releases import labels
 from web.public.blueprint import blueprint, cacheable_response

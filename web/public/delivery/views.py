@@ -18,7 +18,7 @@ from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
-from web.core.task_forms.values import clean_text
+from web.core.text.typed_text import clean_text
 from web.plans.attachments.images import send_image
 from web.public.blueprint import CACHE_SECONDS, blueprint, cacheable_response
 from web.public.output_masking import masked

@@ -16,8 +16,7 @@ from tests.support.plans.task_steps import to_the_draft
 from tests.support.product import Product
 from tests.support.web import Office
 from web.core.task_forms import binding, field_tree
-from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import as_typed
+from web.core.text.typed_text import as_typed, clean_text
 from web.processes.tasks.completion.error_display import attach_error_to_form
 from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort, ReasonRequired
 from workflows.plans.models import Opinion

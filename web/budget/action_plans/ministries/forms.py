@@ -19,7 +19,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.budget.action_plans.overview.page import visible_action_plan
 from web.core.composition import Reading, reading
-from web.core.forms.page_forms import UNTIL_TODAY
+from web.core.forms.date_ranges import UNTIL_TODAY
 from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Money, Text, Upload
 from web.core.text.translated_names import translated
 from web.core.text.value_messages import INVALID_YEAR

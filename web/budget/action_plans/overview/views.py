@@ -18,16 +18,8 @@ from web.budget.action_plans.overview.envelope_form import EnvelopeForm, read_en
 from web.budget.action_plans.overview.page import action_plan_request, action_plan_tabs, visible_action_plan
 from web.core.composition import Reading, reading, transact
 from web.core.forms.confirm_questions import amount_question, require_confirmation
-from web.core.forms.page_forms import (
-    DUE_DATE_LIMITS,
-    ISSUED_DATE_LIMITS,
-    add_error,
-    date_field,
-    folded,
-    page_form,
-    schema,
-    text_field,
-)
+from web.core.forms.date_ranges import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS
+from web.core.forms.page_forms import add_error, date_field, folded, page_form, schema, text_field
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import own_unit

@@ -26,10 +26,10 @@ from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms.values import clean_text
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.core.text.translated_names import translated
+from web.core.text.typed_text import clean_text
 from web.plans.working_copy import load_workspace, plan_url_arguments, reads_working_copy
 from web.processes.text.expressions.known_values import contract_values
 from web.processes.text.tables.cells import describe_cells

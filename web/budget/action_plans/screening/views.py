@@ -29,9 +29,9 @@ from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms.values import clean_text
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
+from web.core.text.typed_text import clean_text
 from web.core.text.value_messages import INVALID_AMOUNT
 from web.imports import flow, pages
 from workflows.budget.action_plans.screening.commands import SCREENERS, record_results, recording_position

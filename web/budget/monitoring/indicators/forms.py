@@ -10,7 +10,8 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.record_forms import Checkbox, Choice, EditForm, Number, Parameter, Text
+from web.core.inputs import Parameter
+from web.core.record_forms import Checkbox, Choice, EditForm, Number, Text
 from web.core.text.years import year_label
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.models import BudgetYear

@@ -20,7 +20,8 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.budget.layout import load_readable_year, load_writable_year
 from web.core.composition import Reading, current_access, reading
-from web.core.forms.page_forms import UNTIL_TODAY, add_error, date_field, page_form, schema
+from web.core.forms.date_ranges import UNTIL_TODAY
+from web.core.forms.page_forms import add_error, date_field, page_form, schema
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_files
 from web.core.pagination import int_cursor, offset_page

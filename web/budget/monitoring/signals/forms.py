@@ -11,8 +11,9 @@ from flask_babel import lazy_gettext as _l
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import limit_years_from_today
-from web.core.record_forms import Choice, Day, Form, LongText, Parameter, Text
+from web.core.forms.date_ranges import limit_years_from_today
+from web.core.inputs import Parameter
+from web.core.record_forms import Choice, Day, Form, LongText, Text
 from web.core.task_forms.date_limits import TODAY
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.signals import commands

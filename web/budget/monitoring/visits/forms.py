@@ -17,7 +17,7 @@ from engine import UnitOfWork
 from web.budget.monitoring.visits.labels import VERDICTS
 from web.core.composition import Reading, directory, present_user
 from web.core.error_pages.user_messages import user_message
-from web.core.forms.page_forms import ISSUED_DATE_LIMITS, limit_years_from_today
+from web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
 from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text
 from web.core.task_forms.date_limits import TODAY
 from workflows.budget.ledger.command_support import MAX_TEXT

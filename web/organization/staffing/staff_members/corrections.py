@@ -9,8 +9,7 @@ from flask import request
 from flask_babel import gettext as _
 
 from web.core.composition import Reading
-from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import validate_text_length
+from web.core.text.typed_text import clean_text, validate_text_length
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.edit_conflicts import shown_values_of
 from web.organization.staffing.forms import MAX_REASON_LENGTH

@@ -18,14 +18,11 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
+from web.core.inputs import Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import (
-    Checklist,
-    Parameter,
-    Text,
-)
+from web.core.record_forms import Checklist, Text
 from web.core.task_forms.values import RawInputs
 from web.core.text.formatting import bangkok_date, long_date
 from web.organization.staffing.forms import MAX_REASON_LENGTH, staffing_field_error

@@ -15,12 +15,13 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import limit_years_from_today
-from web.core.record_forms import Button, Choice, Day, EditForm, Form, LongText, Parameter, Text, conflict_message
+from web.core.forms.date_ranges import limit_years_from_today
+from web.core.inputs import Button, Parameter
+from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text, conflict_message
 from web.core.record_forms.field_set import declared_fields
 from web.core.task_forms.date_limits import TODAY
-from web.core.task_forms.values import clean_text
 from web.core.text.labels import DISPOSITIONS
+from web.core.text.typed_text import clean_text
 from web.participation.opinions.current_round import RoundPage
 from workflows.participation.opinions import listing
 from workflows.participation.opinions.answers.group_commands import get_or_create_named_group

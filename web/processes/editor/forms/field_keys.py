@@ -8,7 +8,7 @@ from collections.abc import Collection
 from typing import Any, Final
 
 from engine import ONE_WORD, THAI_MARKS, is_variable_path
-from web.core.task_forms.values import clean_text
+from web.core.text.typed_text import clean_text
 from web.processes.editor.forms.document import FormDocument
 
 MAX_KEY_LENGTH: Final = 100

@@ -27,8 +27,7 @@ from engine import (
 )
 from web.core.composition import reading, transact
 from web.core.task_forms import BoundForm
-from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import validate_text_length
+from web.core.text.typed_text import clean_text, validate_text_length
 from web.processes.editor.building_blocks import BUILDING_BLOCKS, EVENTS
 from web.processes.editor.steps.page import open_steps_page, step_hash
 from web.processes.editor.views import requested_diagram_name

@@ -19,14 +19,13 @@ from werkzeug.wrappers import Response
 
 from engine import RepairRefused, Task, TaskList
 from web.core.composition import Reading, reading, unit_of_work
+from web.core.forms.date_ranges import DateRange, limit_years_from_today
 from web.core.forms.form_dates import task_reference_dates
 from web.core.forms.page_forms import (
-    DateRange,
     add_error,
     choice_field,
     choices,
     date_field,
-    limit_years_from_today,
     page_form,
     reason_field,
     schema,
