@@ -16,13 +16,14 @@ from web.core.record_forms.fields import (
     LongText,
     Money,
     Number,
+    Password,
     Search,
     Text,
     TimeOfDay,
     TypedDay,
     WholeNumber,
 )
-from web.core.record_forms.form import Form, Saved
+from web.core.record_forms.form import FilterForm, Form, Saved
 from web.core.record_forms.parameters import Hidden, LegacyRevision, LegacyVersion, RowId
 from web.core.record_forms.uploads import FileField, Upload
 
@@ -34,6 +35,7 @@ __all__ = [
     "EditForm",
     "FieldSet",
     "FileField",
+    "FilterForm",
     "Form",
     "FormField",
     "Group",
@@ -44,6 +46,7 @@ __all__ = [
     "LongText",
     "Money",
     "Number",
+    "Password",
     "RowId",
     "Rows",
     "Saved",

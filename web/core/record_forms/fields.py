@@ -81,6 +81,36 @@ class LongText(Text):
         return replace(super().schema_field(numbers, name_prefix), height=self.height)
 
 
+class Password(FormField[str]):
+    """A password, exactly as it was typed. The form never shows it again.
+
+    Its name must be one that `sent_again` leaves out, so that no other page carries it either.
+    """
+
+    def __init__(
+        self,
+        label: DisplayText,
+        *,
+        autocomplete: Literal["current-password", "new-password", "off"] = "current-password",
+        limit: int | None = None,
+        required: bool = True,
+        **options: Unpack[FieldOptions],
+    ) -> None:
+        super().__init__(label, required=required, **options)
+        self.autocomplete = autocomplete
+        self.limit = limit
+
+    @override
+    def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
+        field = super().schema_field(numbers, name_prefix)
+        attributes = (*field.attributes, ("autocomplete", self.autocomplete))
+        return replace(field, max_length=self.limit, text_kind="password", attributes=attributes)
+
+    @override
+    def to_value(self, answer: Any) -> object:
+        return answer or ""
+
+
 class Lines(FormField[tuple[str, ...]]):
     """A list with one entry on each line. Empty lines are dropped, and `limit` applies to the whole text."""
 

@@ -14,6 +14,7 @@ from itertools import count, groupby
 from typing import Any, ClassVar, Final, Generic, TypeVar
 
 from flask import render_template, request
+from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, transact
@@ -23,7 +24,7 @@ from web.core.forms.change_commands import submit_change
 from web.core.forms.confirm_questions import require_confirmation
 from web.core.forms.page_forms import add_control_error, page_form
 from web.core.forms.people_picker import People, Positions
-from web.core.inputs import Action
+from web.core.inputs import Action, Query
 from web.core.record_forms.field_set import FieldSet, Submission
 from web.core.record_forms.parameters import Hidden, LegacyRevision, LegacyVersion
 from web.core.record_forms.uploads import FileField, Upload
@@ -102,7 +103,7 @@ class Form(FieldSet, Action):
         Raises:
             OpenQuestions: The entries are valid, but the user has to confirm some. The application shows that page.
         """
-        if request.method != "POST":
+        if not self._is_sent():
             return False
         if not self.is_submitted:
             self.is_submitted = True
@@ -147,7 +148,7 @@ class Form(FieldSet, Action):
 
     def submission(self) -> Submission:
         """Return the inputs of the request. An override can rename those that older clients send."""
-        submission = request.form.to_dict(flat=False)
+        submission = self.sent_values().to_dict(flat=False)
         for field in self.schema.walk():
             if field.key in self.fields:
                 self.fields[field.key].accept_older_input(field.name, submission)
@@ -222,6 +223,9 @@ class Form(FieldSet, Action):
     def control(self, key: str) -> Control:
         """Return the control of a field, for a template that places the fields itself."""
         return next(control for control in self.bound.walk() if control.field.key == key and not control.field.scope)
+
+    def _is_sent(self) -> bool:
+        return request.method == "POST"
 
     def _bind(self) -> None:
         """Validate the submission, receive its files, convert its values and ask any open questions."""
@@ -314,3 +318,11 @@ class Form(FieldSet, Action):
 
         rows = (control for control in self.bound.walk() if control.row and key in {"", control.field.key})
         return [row for row in rows if is_filled(row)]
+
+
+class FilterForm(Form, Query):
+    """A GET form with typed values, such as dates. `validate` reads the URL's arguments, whatever the method is."""
+
+    @override
+    def _is_sent(self) -> bool:
+        return True

@@ -83,7 +83,7 @@ class Field:
     decimal_digits: int | None = None
     pattern: SafePattern | None = None
     pattern_message: str = ""
-    text_kind: str = ""  # email or phone
+    text_kind: str = ""  # email, phone or password
     subtype: str = "date"  # For datetime fields: date, time or datetime.
     limits: tuple[Limit, ...] = ()  # The allowed range of a date.
     # Whether the user must confirm a date on which offices are closed.

@@ -99,7 +99,8 @@ def _first_input(raw: RawInputs, name: str) -> str:
 
 def _read_text(field_input: FieldInput) -> object:
     field = field_input.field
-    text = clean_text(_first_input(field_input.raw, field_input.field.name))
+    typed = _first_input(field_input.raw, field.name)
+    text = typed if field.text_kind == "password" else clean_text(typed)
     if not text:
         return None
     limit = field.max_length or (MAX_TEXTAREA if field.type is FieldType.TEXTAREA else MAX_TEXTFIELD)
