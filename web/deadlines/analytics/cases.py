@@ -7,11 +7,12 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-from flask import abort, render_template, request
+from flask import abort, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, composition, reading, update_analytics
+from web.core.inputs import Code, OneOf, Parameter, Query
 from web.core.pagination import PAGE_SIZE, offset_page, page_number
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -25,6 +26,17 @@ from web.deadlines.analytics.views import blueprint
 from workflows.deadlines.analytics import CasePage, Selection, Subset, escalation_cases, path_cases, step_cases
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.units import unit_names
+
+
+class FigureQuery(Query):
+    """The step, escalation level or path whose cases are listed."""
+
+    step = Code()
+    called_process = Code(name="of")
+    subset = Parameter(str, default=Subset.MEASURED.value)
+    level = Code()
+    acted = OneOf(["1"])
+    path = Code()
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,22 +82,19 @@ def cases() -> str:
 
 def _figure(read: Reading, selection: Selection) -> SelectedFigure:
     """Return the number that the query string selects: that of a step, an escalation level or a path."""
-    query = request.args
-    if step := query.get("step"):
-        subset = next((member for member in Subset if member == query.get("subset", Subset.MEASURED)), None) or abort(
-            404
-        )
-        # The parameter `of` names the step's process, if that is a called one.
-        find = partial(step_cases, read, selection, query.get("of") or selection.process_id, step, subset=subset)
+    query = FigureQuery()
+    if step := query.step:
+        subset = next((member for member in Subset if member == query.subset), None) or abort(404)
+        find = partial(step_cases, read, selection, query.called_process or selection.process_id, step, subset=subset)
         tab = "returns" if subset in {Subset.RETURNS, Subset.REWORK} else "heatmap"
         return SelectedFigure(tab, str(labels.SUBSETS[subset]), find, is_step=True)
-    if text := query.get("level"):
+    if text := query.level:
         if not re.fullmatch(r"-?[0-9]{1,6}", text):
             abort(404)
         level = int(text)
-        acted = query.get("acted") == "1"
+        acted = bool(query.acted)
         label = f"{describe_timing(level)} · {_('Followed by action') if acted else _('Times fired')}"
         return SelectedFigure("escalations", label, partial(escalation_cases, read, selection, level, acted=acted))
-    if path := query.get("path"):
+    if path := query.path:
         return SelectedFigure("paths", _("Cases that took this path"), partial(path_cases, read, selection, path))
     return SelectedFigure("heatmap", _("All cases"), partial(path_cases, read, selection))

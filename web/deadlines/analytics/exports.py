@@ -6,11 +6,12 @@ from contextlib import ExitStack
 from tempfile import TemporaryFile
 from typing import Final
 
-from flask import Response, abort, request
+from flask import Response, abort
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading, update_analytics
 from web.core.http.downloads import download
+from web.core.inputs import Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -23,6 +24,12 @@ from web.deadlines.analytics.views import blueprint
 from workflows.deadlines.analytics import event_log
 
 _MEDIA_TYPES: Final = {"xes": "application/xml", "csv": "text/csv"}
+
+
+class EventLogQuery(Query):
+    """The file format of the event log."""
+
+    format = Parameter(str, default="xes")
 
 
 @blueprint.get("/diagram.bpmn")
@@ -42,7 +49,7 @@ def diagram() -> Response:
 )
 def export() -> Response:
     """Return the event log of the selected cases. A temporary file keeps a slow download out of the transaction."""
-    file_format = request.args.get("format", "xes")
+    file_format = EventLogQuery().format
     media_type = _MEDIA_TYPES.get(file_format) or abort(404)
     with ExitStack() as on_error, heavy_computation(), export_years():
         update_analytics(batches=None)

@@ -8,12 +8,13 @@ from functools import cached_property
 from typing import Final
 from urllib.parse import urlencode
 
-from flask import abort, current_app, request
+from flask import abort, current_app
 from flask_babel import gettext as _
 
 from engine import ProcessDefinition
 from web.core.composition import Reading, present_user
 from web.core.http.url_cache import cached_url_for
+from web.core.inputs import Code, Parameter, Query
 from web.core.pagination import int_cursor
 from web.core.permissions.route_guards import may_open
 from web.core.permissions.visibility import sight
@@ -25,6 +26,16 @@ from workflows.organization.geography import clusters
 from workflows.organization.name_order import name_order
 
 _FILTERS: Final = ("version", "cycle", "region", "unit")
+
+
+class AnalyticsQuery(Query):
+    """The process and the filters of an analytics page."""
+
+    process = Code()
+    previous = Parameter(str)
+    cycle = Code()
+    region = Code()
+    unit = Code()
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,20 +70,20 @@ class Filters:
 def read_filters(read: Reading) -> Filters:
     """Read the request. A process or version that the user cannot choose gives 404."""
     visibility = sight()
-    query = request.args
+    query = AnalyticsQuery()
     home_process = "cluster-plan" if visibility.home in clusters() else "provincial-plan"
     latest = {definition.key: definition for definition in definitions(read)}
     default = home_process if home_process in latest else next(iter(latest), None) or abort(404)
     offered = {
         key: latest[key] for key in dict.fromkeys((default, *visible_processes(read, visibility))) if key in latest
     }
-    process = query.get("process") or default
+    process = query.process or default
     if process not in offered:
         if not process.isprintable() or not may_open(current_app, "processes.index", present_user()):
             abort(404)
         offered[process] = read.deployments.latest(process)
     # The form names its previous process, whose version numbers mean nothing in another one.
-    version = int_cursor("version") if query.get("previous", process) == process else None
+    version = int_cursor("version") if query.previous in {None, process} else None
     definition = offered[process]
     if version is not None:
         definition = next(
@@ -82,9 +93,9 @@ def read_filters(read: Reading) -> Filters:
         process,
         visibility,
         version,
-        cycle=query.get("cycle", ""),
-        region=query.get("region", ""),
-        unit=query.get("unit", ""),
+        cycle=query.cycle,
+        region=query.region,
+        unit=query.unit,
     )
     return Filters(
         selection, definition, {key: translated(candidate.name) or key for key, candidate in offered.items()}

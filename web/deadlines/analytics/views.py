@@ -7,13 +7,14 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from flask import Blueprint, render_template, request
+from flask import Blueprint, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import ElementKind, Process
 from web.core.composition import reading, update_analytics
 from web.core.display.stages import labelled_stages
+from web.core.inputs import OneOf, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
@@ -36,6 +37,12 @@ _COLOUR_LEVELS: Final = 4
 
 blueprint = Blueprint("analytics", __name__, url_prefix="/analytics")
 set_access_heading(blueprint, "deadlines")
+
+
+class TabQuery(Query):
+    """The selected tab."""
+
+    tab = OneOf(labels.TABS, default="heatmap")
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,7 +145,7 @@ def _badge(row: HeatmapRow) -> dict[str, str]:
 @describe_route(_l("Slow steps"), expect.ANY_USER, trace=_l("The figures derived from history are updated."))
 def index() -> str:
     """Name the slowest step, and show the figures of the selected tab."""
-    tab = request.args["tab"] if request.args.get("tab") in labels.TABS else "heatmap"
+    tab = TabQuery().tab
     is_complete = update_analytics()
     with reading() as read:
         filters = read_filters(read)

@@ -5,10 +5,11 @@ from __future__ import annotations
 import datetime as dt
 from typing import Final
 
-from flask import render_template, request
+from flask import render_template
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, composition, directory, reading
+from web.core.inputs import Code, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
@@ -26,6 +27,13 @@ DAYS_AHEAD: Final = 11
 _MAX_DAYS_AHEAD: Final = 366
 
 
+class DryRunQuery(Query):
+    """The day and the unit of a dry run."""
+
+    day = Parameter(dt.date.fromisoformat)
+    unit = Code()
+
+
 @blueprint.get("/ahead")
 @requires_admin_or_auditor
 @describe_route(_l("Preview recipients for a date"), expect.ADMINS_AND_AUDITORS)
@@ -34,14 +42,15 @@ def ahead() -> str:
     with reading() as read:
         today = bangkok_date(read.now)
         days = _working_days(read)
-        day = _parse_day(request.args.get("day", ""), today, next(day for day in days if day > today))
-        unit = request.args.get("unit", "")
+        query = DryRunQuery()
+        day = query.day or next(day for day in days if day > today)
+        day = min(max(day, today), today + dt.timedelta(days=_MAX_DAYS_AHEAD))
         forecast = forecast_reminders(
             read.session,
             day,
             positions=OrganizationPositions(),
             areas_of=lambda _session, code: areas_or_nation(code),
-            unit=unit,
+            unit=query.unit,
         )
         people = {recipient.person for expected in forecast.expected for recipient in expected.people}
         names = unit_names(read.session, {expected.unit for expected in forecast.expected})
@@ -51,7 +60,7 @@ def ahead() -> str:
             found=forecast,
             day=day,
             days=days,
-            unit=unit,
+            unit=query.unit,
             units=served_area_choices(clusters_too=True),
             unit_names=names,
             names=directory().names_of(read.session, people) if people else {},
@@ -68,11 +77,3 @@ def _working_days(read: Reading) -> list[dt.date]:
     while len(days) < DAYS_AHEAD:
         days.append(days_off.next_working(days[-1] + dt.timedelta(days=1)))
     return days
-
-
-def _parse_day(text: str, today: dt.date, default: dt.date) -> dt.date:
-    try:
-        day = dt.date.fromisoformat(text)
-    except ValueError:
-        return default
-    return min(max(day, today), today + dt.timedelta(days=_MAX_DAYS_AHEAD))

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
@@ -28,12 +29,18 @@ from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 
 
+class NewHolidayQuery(Query):
+    """The name that a link suggests for a new holiday."""
+
+    name = Code()
+
+
 @blueprint.get("/new")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("The form for a holiday"), expect.ADMINS)
 def new() -> str:
     """Show the form for a new holiday."""
-    return _render_edit_page(HolidayForm(name=request.args.get("name", "")))
+    return _render_edit_page(HolidayForm(name=NewHolidayQuery().name))
 
 
 @blueprint.post("/new")
@@ -91,7 +98,7 @@ def withdraw_submit(holiday_id: int) -> str | tuple[str, int] | Response:
         form = WithdrawalForm()
         if not form.validate() or not form.is_confirmed:
             return _render_withdrawal_page(existing, form, preview_moved_due_dates(read, change)), form.status
-    revision = apply_calendar_change(change, note=form.note)
+    revision = apply_calendar_change(change, form.previewed_revision, note=form.note)
     if revision is None:
         with reading() as read:
             return _render_withdrawal_page(existing, form, preview_moved_due_dates(read, change), changed=True), 409
@@ -111,7 +118,7 @@ def _submit(holiday_id: int | None) -> str | tuple[str, int] | Response:
         if not form.is_confirmed:
             return _render_edit_page(form, existing, preview_moved_due_dates(read, change))
     try:
-        revision = apply_calendar_change(change, note=form.reason())
+        revision = apply_calendar_change(change, form.previewed_revision, note=form.reason())
     except (HolidayRefused, HolidayNotFound):  # Somebody else changed the calendar first.
         revision = None
     if revision is None:

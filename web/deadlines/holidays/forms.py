@@ -47,6 +47,7 @@ class PreviewedForm(Form):
 
     # The submit button that was pressed.
     act = Parameter(str)
+    previewed_revision = Parameter(int, default=0, name="seen")
 
     @property
     def is_confirmed(self) -> bool:

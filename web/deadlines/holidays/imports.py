@@ -25,6 +25,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.http.post_redirect_get import keep_page
+from web.core.inputs import Action, Button, Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
@@ -81,6 +82,18 @@ PROBLEM_MESSAGES: Mapping[HolidayProblem, LazyString] = {
 
 MAX_FILE_BYTES: Final = 1_000_000
 MAX_NOTE_LENGTH: Final = 1_000
+
+
+class HolidayImportAction(Action):
+    """The button, the hidden values and the source of an upload or its preview."""
+
+    act = Parameter(str)
+    import_id = Parameter(int)
+    has_preview = Button(name="import_id")
+    revision = Parameter(int)
+    calendar_revision = Parameter(int, default=0, name="seen")
+    area = Parameter(str, default=NATION)
+    text = Parameter(str, default="")
 
 
 @dataclass(frozen=True, slots=True)
@@ -182,7 +195,7 @@ class HolidayImporter(TableImporter):
 
     @override
     def form(self, _read: Reading, /) -> ImportPage:
-        return ImportPage("holidays/import.html", {"areas": served_area_choices()})
+        return ImportPage("holidays/import.html", {"areas": served_area_choices(), "sent": HolidayImportAction()})
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> HolidayReader:
@@ -221,6 +234,7 @@ class HolidayImporter(TableImporter):
             "chosen": days,
             "moves": preview_moved_due_dates(read, CalendarChange(add=days)) if days else None,
             "changed": False,
+            "is_revised": HolidayImportAction().has_preview,
             "notices": file_notices(findings),
             "note": request.form.get("note", draft.get("note", "")),
             "troubles": PROBLEM_MESSAGES,
@@ -244,7 +258,7 @@ class HolidayImporter(TableImporter):
         lines = compare_with_calendar(uow, load_holidays(stored.content).lines, request.form)
         if not selected_holidays(lines) or any(line.is_unseen for line in lines):
             return None
-        previewed_revision = request.form.get("seen", 0, type=int)
+        previewed_revision = HolidayImportAction().calendar_revision
         return ChangeCalendar(
             CalendarChange(add=selected_holidays(lines)),
             _note(request.form),
@@ -288,17 +302,18 @@ def file_form() -> str:
 def file_submit() -> tuple[str, int] | Response:
     """Preview a file's holidays and the due dates that they would move, or import them."""
     importer = HolidayImporter()
-    import_id = request.form.get("import_id", 0, type=int)
+    sent = HolidayImportAction()
+    import_id = sent.import_id or 0
     errors = []
     try:
         is_unchanged = False
         if import_id and not flow.uploaded_file():
-            import_id, is_unchanged = _update_preview(importer, import_id)
-        elif request.form.get("act") == "shipped":
+            import_id, is_unchanged = _update_preview(importer, import_id, sent.revision)
+        elif sent.act == "shipped":
             import_id = flow.store_file(importer, _shipped_file())
         else:
             import_id = flow.store_file(importer, flow.uploaded_file() or _typed_text_as_file(_("Text of the file")))
-        if request.form.get("act") == "confirm" and (is_unchanged or "import_id" not in request.form):
+        if sent.act == "confirm" and (is_unchanged or not sent.has_preview):
             flow.apply_once(importer, import_id)
     except flow.ReadingRefused as refusal:
         return pages.upload_page(importer, refusal.args), 422
@@ -317,12 +332,12 @@ def file_submit() -> tuple[str, int] | Response:
     return redirect(url_for("holidays.change", revision=outcome["revision"]), code=303)
 
 
-def _update_preview(importer: HolidayImporter, import_id: int) -> tuple[int, bool]:
+def _update_preview(importer: HolidayImporter, import_id: int, seen_revision: int | None) -> tuple[int, bool]:
     """Read a preview again if its text or area was edited. Return the id to show, and whether nothing was edited."""
-    flow.save_draft(importer, import_id, request.form.get("revision", type=int))
+    flow.save_draft(importer, import_id, seen_revision)
     with reading() as read:
         stored = importer.find(read, import_id)
-        require_preview(stored, request.form.get("revision", type=int))
+        require_preview(stored, seen_revision)
         options = options_of(stored)
         name = stored.name
         revision = stored.revision
@@ -361,7 +376,7 @@ def _shipped_file() -> tuple[str, io.BytesIO]:
 
 
 def _typed_text_as_file(name: str) -> tuple[str, io.BytesIO]:
-    return name, io.BytesIO(request.form.get("text", "").encode())
+    return name, io.BytesIO(HolidayImportAction().text.encode())
 
 
 def _area(form: Mapping[str, str]) -> str:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from time import monotonic
 
-from flask import flash, request
+from flask import flash
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
@@ -84,9 +84,8 @@ def _effect(deadline: MovedDeadline) -> Effect:
     )
 
 
-def apply_calendar_change(change: CalendarChange, *, note: str) -> int | None:
+def apply_calendar_change(change: CalendarChange, previewed_revision: int, *, note: str) -> int | None:
     """Apply a change and return its revision, or None if the calendar has changed since the preview."""
-    previewed_revision = request.form.get("seen", 0, type=int)
     try:
         revision = submit_change(ChangeCalendar(change, note, previewed_revision))
     except RequestOutdated:

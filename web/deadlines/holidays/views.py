@@ -6,12 +6,13 @@ import datetime as dt
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from flask import Blueprint, Response, render_template, request
+from flask import Blueprint, Response, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
 from web.core.http import downloads
+from web.core.inputs import Code, OneOf, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import own_unit, served_area_choices
@@ -29,6 +30,15 @@ from workflows.organization.geography import NATION, areas_or_nation, provinces_
 YEARS_AHEAD = 6
 blueprint = Blueprint("holidays", __name__, url_prefix="/holidays")
 set_access_heading(blueprint, "administration")
+
+
+class HolidayQuery(Query):
+    """The year and the area of a list of holidays, and the format of its file."""
+
+    year = Parameter(int)
+    year_type = Code(name="by")
+    area = Code()
+    format = OneOf(["csv", "ics"], default="csv", name="as")
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,7 +114,7 @@ def index() -> str:
 @describe_route(_l("Export holidays"), expect.ANY_USER, heading="cycles")
 def download() -> Response:
     """Download the holidays of a year as a CSV or iCalendar file."""
-    kind = "ics" if request.args.get("as") == "ics" else "csv"
+    kind = HolidayQuery().format
     with reading() as read:
         criteria = _filter_from_request(bangkok_date(read.now))
         holidays = holidays_between(read.session, criteria.first, criteria.last, criteria.areas)
@@ -116,10 +126,11 @@ def download() -> Response:
 
 
 def _filter_from_request(today: dt.date) -> HolidayFilter:
-    fiscal = request.args.get("by") == "fiscal"
+    query = HolidayQuery()
+    fiscal = query.year_type == "fiscal"
     current_year = fiscal_year(today) if fiscal else to_buddhist_year(today.year)
-    year = request.args.get("year", type=int) or current_year
-    area = request.args.get("area", "")
+    year = query.year or current_year
+    area = query.area
     valid_areas = {code for code, _name in served_area_choices()}
     return HolidayFilter(year if 2500 <= year <= 2699 else current_year, fiscal, area if area in valid_areas else "")  # noqa: PLR2004
 

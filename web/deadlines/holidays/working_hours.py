@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.http.preferences import select_locale
+from web.core.inputs import Parameter, QueryOrAction
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
@@ -37,6 +38,12 @@ from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.units import unit_names, units_below
 
 
+class HoursQuery(QueryOrAction):
+    """The province whose offices the form for working hours lists."""
+
+    province = Parameter(lambda code: code if code in provinces() else "", default="", name="of")
+
+
 @blueprint.get("/hours")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("View working hours"), expect.ADMINS)
@@ -58,7 +65,7 @@ def hours_submit() -> str | tuple[str, int] | Response:
         change = form.calendar_change()
         if not form.is_confirmed:
             return _render_hours_page(read, form, preview_moved_due_dates(read, change))
-    revision = apply_calendar_change(change, note=form.note)
+    revision = apply_calendar_change(change, form.previewed_revision, note=form.note)
     if revision is None:
         with reading() as read:
             return _render_hours_page(read, form, preview_moved_due_dates(read, change), changed=True), 409
@@ -117,20 +124,15 @@ def _render_hours_page(read: Reading, form: Form, moves: MovedDueDates | None = 
         default_hours=DEFAULT_HOURS,
         moves=moves,
         changed=changed,
-        selected_province=_province(),
+        selected_province=HoursQuery().province,
         provinces=[(code, name) for code, name in served_area_choices() if code in provinces()],
     )
 
 
-def _province() -> str:
-    """Return the province whose offices the form lists, or "" if the request names none."""
-    code = request.values.get("of", "")
-    return code if code in provinces() else ""
-
-
 def _areas(read: Reading) -> dict[str, str]:
     """Return the choices for whose hours are set: all areas, and the selected province's offices."""
-    offices = units_below(read.session, [_province()]) if _province() else ()
+    province = HoursQuery().province
+    offices = units_below(read.session, [province]) if province else ()
     office_choices = [
         (unit.code, unit_name(unit, language=select_locale()))
         for unit in sorted(offices, key=lambda office: office.name_order)

@@ -6,12 +6,13 @@ import datetime as dt
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from flask import render_template, request, url_for
+from flask import render_template, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import Reading, composition, reading
 from web.core.http.preferences import select_locale
+from web.core.inputs import Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import hidden_office_label, hides_entry_author
@@ -37,6 +38,22 @@ _FIRST_YEAR = 2000
 _LAST_YEAR = 2150
 
 
+def _supported_day(text: str) -> dt.date | None:
+    day = dt.date.fromisoformat(text)
+    return day if _FIRST_YEAR <= day.year <= _LAST_YEAR else None
+
+
+class CalendarQuery(Query):
+    """The selected day or month of the calendar."""
+
+    day = Parameter(_supported_day)
+    month = Parameter(lambda text: _supported_day(f"{text}-01"))
+
+    def first_of_month(self, now: dt.datetime) -> dt.date:
+        """Return the first day of the selected month, or else of the current month."""
+        return (self.day or self.month or day_of(now)).replace(day=1)
+
+
 @dataclass(frozen=True, slots=True)
 class CalendarGridDay:
     """One day of the grid."""
@@ -55,11 +72,12 @@ class CalendarGridDay:
 @describe_route(_l("The calendar of due dates"), expect.ANY_USER)
 def calendar() -> str:
     """Show a month with its holidays and the number of steps due each day, and list a selected day's steps."""
-    filters = DeadlineFilters.from_query(request.args)
+    filters = DeadlineFilters.from_query()
     with reading() as read:
         today = day_of(read.now)
-        selected_day = _parse_date(request.args.get("day", ""))
-        month = requested_month(request.args, read.now)
+        query = CalendarQuery()
+        selected_day = query.day
+        month = query.first_of_month(read.now)
         extent = filters.narrow_units(current_visible_units(read))
         next_month = month_after(month)
         days = due_days(read.session, extent, month, next_month, now=read.now)
@@ -77,6 +95,7 @@ def calendar() -> str:
             "deadlines/calendar.html",
             filters=filters,
             month=month,
+            exported_month=f"{month:%Y-%m}" if query.day or query.month else None,
             before=month_after(month, -1),
             next_month=next_month,
             weeks=[grid[start : start + _WEEK] for start in range(0, len(grid), _WEEK)],
@@ -95,12 +114,6 @@ def calendar() -> str:
                 "deadlines.calendar", **{**filters.query(show=None, step=None, fold=None), **parts}
             ),
         )
-
-
-def requested_month(query: Mapping[str, str], now: dt.datetime) -> dt.date:
-    """Return the first day of the month that the URL's `day` or `month` names, or else of the current month."""
-    requested = _parse_date(query.get("day", "")) or _parse_date(f"{query.get('month', '')}-01")
-    return (requested or day_of(now)).replace(day=1)
 
 
 def _owner_labeller(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueStep], str]:
@@ -156,12 +169,3 @@ def _grid(
             steps=tuple(sorted(by_day.get(date, ()), key=lambda step: not step.is_open)),
         )
         date += dt.timedelta(days=1)
-
-
-def _parse_date(text: str) -> dt.date | None:
-    """Parse a date in the URL. Return None if it is invalid or outside the supported years."""
-    try:
-        date = dt.date.fromisoformat(text)
-    except ValueError:
-        return None
-    return date if _FIRST_YEAR <= date.year <= _LAST_YEAR else None

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from flask import render_template, request, url_for
+from flask import render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
@@ -34,7 +34,7 @@ MONTH = 22
 @describe_route(_l("View the overdue map"), expect.ANY_USER)
 def country() -> str:
     """Show which provinces are late, and by how much."""
-    filters = DeadlineFilters.from_query(request.args)
+    filters = DeadlineFilters.from_query()
     with reading() as read:
         full_extent = current_visible_units(read)
         extent = filters.narrow_units(full_extent)

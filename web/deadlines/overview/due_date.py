@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
@@ -20,6 +20,7 @@ from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.display.due_date_explanations import render_due_date_explanation
 from web.core.http.preferences import safe_local_url
+from web.core.inputs import Action, Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import mask_for_partner_by_key
@@ -41,6 +42,12 @@ from workflows.deadlines.due_dates import find_deadline
 from workflows.deadlines.overview import Cause, WorkItem, find_work_item, record_cause, remind
 from workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH, add_remark, lock_cause
 from workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
+
+
+class Reminder(Action):
+    """The page to which the user returns after sending a reminder."""
+
+    next = Code()
 
 
 class CauseForm(EditForm[WorkItem]):
@@ -111,7 +118,7 @@ class RemarkForm(Form):
 def show(clock_id: int) -> str:
     """Show one deadline with its owner, its history and the cause of its delay."""
     with reading() as read:
-        return _render(read, clock_id)
+        return _render(read, _visible_work_item(read, clock_id))
 
 
 @blueprint.get("/<int:clock_id>/why")
@@ -140,7 +147,7 @@ def remind_owner(clock_id: int) -> Response:
         flash(_("Nobody holds this position, nor one above it: nobody could be reminded."), "late")
     else:
         flash(ngettext("%(num)d person was reminded.", "%(num)d people were reminded.", len(recipients)), "done")
-    return redirect(safe_local_url(request.form.get("next"), url_for("deadlines.show", clock_id=clock_id)), code=303)
+    return redirect(safe_local_url(Reminder().next, url_for("deadlines.show", clock_id=clock_id)), code=303)
 
 
 @blueprint.post("/<int:clock_id>/cause")
@@ -156,7 +163,7 @@ def give_cause(clock_id: int) -> Response | tuple[str, int]:
         form = CauseForm(work_item) if is_own else RemarkForm(clock_id)
     if not form.submit(form.write):
         with reading() as read:
-            return _render(read, clock_id, form), form.status
+            return _render(read, _visible_work_item(read, clock_id), form), form.status
     flash(_("The cause is recorded.") if is_own else _("The remark has been added to this deadline's history."), "done")
     return redirect(url_for("deadlines.show", clock_id=clock_id), code=303)
 
@@ -174,8 +181,7 @@ def _visible_work_item(read: Reading, clock_id: int) -> WorkItem:
     return work_item
 
 
-def _render(read: Reading, clock_id: int, form: Form | None = None) -> str:
-    work_item = _visible_work_item(read, clock_id)
+def _render(read: Reading, work_item: WorkItem, form: Form | None = None) -> str:
     if not (is_own := may_act(read, "explain")(work_item.unit)):
         work_item = mask_for_partner_by_key(read, work_item.business_key, work_item)
     deadline = find_deadline(read.session, work_item.task_id)
@@ -188,7 +194,7 @@ def _render(read: Reading, clock_id: int, form: Form | None = None) -> str:
         item=work_item,
         deadline=deadline,
         history=describe_deadline_history(read, deadline),
-        form=form or (CauseForm(work_item) if is_own else RemarkForm(clock_id)),
+        form=form or (CauseForm(work_item) if is_own else RemarkForm(work_item.clock_id)),
         now=read.now,
         may_act=may_act(read),
         is_own=is_own,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Final
 
-from flask import Response, request
+from flask import Response
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
@@ -19,7 +19,7 @@ from web.core.text import labels
 from web.core.text.formatting import bangkok_date, describe_received_overdue, month_name
 from web.core.text.translated_names import translated
 from web.core.text.years import export_years
-from web.deadlines.overview.calendar import requested_month
+from web.deadlines.overview.calendar import CalendarQuery
 from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
 from web.deadlines.overview.list_rows import build_deadline_rows
 from web.deadlines.overview.views import blueprint, place_title
@@ -49,7 +49,7 @@ from workflows.organization.roles import UnitKind
 @describe_route(_l("Export deadlines"), expect.ANY_USER)
 def export(part: str, kind: str) -> Response:
     """Download one page as a file. Lists of steps have at most 5,000 rows, the earliest due first."""
-    filters = DeadlineFilters.from_query(request.args)
+    filters = DeadlineFilters.from_query()
     with reading() as read, export_years():
         return download_sheet(
             _SHEET_BUILDERS[part](read, filters.narrow_units(current_visible_units(read)), filters), kind
@@ -125,7 +125,7 @@ def _days_since_late_arrival(item: WorkItem) -> int | None:
 
 
 def _calendar_sheet(read: Reading, extent: VisibleUnits, _filters: DeadlineFilters) -> ExportSheet:
-    month = requested_month(request.args, read.now)
+    month = CalendarQuery().first_of_month(read.now)
     steps = steps_due(read.session, extent, month, month_after(month), now=read.now, limit=MAX_EXPORTED_ROWS)
     subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps if step.business_key}))
     rows = [

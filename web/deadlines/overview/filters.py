@@ -8,13 +8,13 @@ from functools import cache
 
 from flask_login import current_user
 from sqlalchemy.orm import Session
-from werkzeug.datastructures import MultiDict
 
 from engine import NotAuthorized
 from web.core.composition import Reading
+from web.core.inputs import Code, Many, OneOf, Query
 from web.core.pagination import page_number
 from web.core.permissions.visibility import sight
-from web.core.text.areas import areas_asked
+from web.core.text.areas import is_within
 from workflows.core.calendar import DaysOff, read_calendar
 from workflows.deadlines.overview import COLUMNS, Lateness, VisibleUnits, find_visible_units
 from workflows.deadlines.overview.board import NonWorkingDaysLookup
@@ -25,6 +25,17 @@ from workflows.organization.positions.capacities import Directory
 MAX_COLLAPSED_GROUPS = 60
 _POLICY = Authority(Directory())
 _COLUMNS = frozenset(column.code for column in COLUMNS)
+
+
+class DeadlineQuery(Query):
+    """The arguments that all deadline pages accept."""
+
+    region = Code(limit=50)
+    cluster = Code(limit=50)
+    unit = Code(limit=50)
+    step = OneOf(_COLUMNS, default="")
+    show = OneOf(["soon", "on_time", "all"], default="")
+    folded = Many(str, name="fold")
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,19 +53,17 @@ class DeadlineFilters:
     folded: tuple[str, ...] = ()
 
     @classmethod
-    def from_query(cls, query: MultiDict[str, str]) -> DeadlineFilters:
-        """Parse a query string."""
-        show = query.get("show", "")
-        step = query.get("step", "")
-        region, cluster = areas_asked(query)
+    def from_query(cls) -> DeadlineFilters:
+        """Read the URL. A cluster of another region is ignored, because it was selected before the region changed."""
+        query = DeadlineQuery()
         return cls(
-            region=region,
-            cluster=cluster,
-            unit=query.get("unit", "")[:50],
-            step=step if step in _COLUMNS else "",
-            show=show if show in {"soon", "on_time", "all"} else "",
-            page=page_number(values=query),
-            folded=tuple(sorted({code[:50] for code in query.getlist("fold")[:MAX_COLLAPSED_GROUPS] if code})),
+            region=query.region,
+            cluster=query.cluster if is_within(query.cluster, query.region) else "",
+            unit=query.unit,
+            step=query.step,
+            show=query.show,
+            page=page_number(),
+            folded=tuple(sorted({code[:50] for code in query.folded[:MAX_COLLAPSED_GROUPS] if code})),
         )
 
     @property

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from flask import render_template, request
+from flask import render_template
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
+from web.core.inputs import OneOf, Query
 from web.core.pagination import UncountedPage
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -28,12 +29,18 @@ from workflows.deadlines.overview import (
 from workflows.deadlines.overview.on_time_rates import count_arrived_overdue
 
 
+class CauseQuery(Query):
+    """The cause whose steps are listed. An empty one selects the steps without a cause."""
+
+    cause = OneOf(["", *map(str, COUNTED_CAUSES)])
+
+
 @blueprint.get("/rates")
 @signed_in
 @describe_route(_l("On-time rates by unit and month"), expect.ANY_USER)
 def rates() -> str:
     """Show the share of each month's due dates that each unit met."""
-    filters = DeadlineFilters.from_query(request.args)
+    filters = DeadlineFilters.from_query()
     with reading() as read:
         full_extent = current_visible_units(read)
         months = months_until(read.now)
@@ -66,9 +73,8 @@ def rates() -> str:
 @describe_route(_l("The causes of delay"), expect.ANY_USER)
 def causes() -> str:
     """Count the late steps by cause, and list those with the selected cause."""
-    filters = DeadlineFilters.from_query(request.args)
-    cause = request.args.get("cause")
-    selected_cause = cause if cause in {"", *COUNTED_CAUSES} else None
+    filters = DeadlineFilters.from_query()
+    selected_cause = CauseQuery().cause
     with reading() as read:
         full_extent = current_visible_units(read)
         extent = filters.narrow_units(full_extent)

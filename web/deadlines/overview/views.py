@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from itertools import groupby
 from typing import Any
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
@@ -76,7 +76,7 @@ class BoardGroup:
 @describe_route(_l("Overdue work in your area"), expect.ANY_USER)
 def index() -> str:
     """Show the board of units and stages, and list the steps, the most overdue first."""
-    filters = DeadlineFilters.from_query(request.args)
+    filters = DeadlineFilters.from_query()
     with reading() as read:
         extent = current_visible_units(read)
         days_off = unit_holidays_lookup(read.session)
