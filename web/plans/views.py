@@ -6,13 +6,14 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from flask import Blueprint, Response, make_response, redirect, render_template, request, url_for
+from flask import Blueprint, Response, make_response, redirect, render_template, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import Reading, current_or_new_reading, directory, reading
 from web.core.display.skipped_step_labels import skipped_step_labels_by_plan
+from web.core.inputs import Code, Query, SearchText
 from web.core.pagination import Page, page_number
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -20,15 +21,15 @@ from web.core.permissions.partner_masking import hidden_office_label, is_partner
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.task_panels.briefing import Concern, Fact, Severity
-from web.core.text.areas import areas_asked, cluster_name, is_within, region_name
+from web.core.text.areas import cluster_name, is_within, region_name
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.labels import pending_step_label
-from web.core.text.typed_text import clean_text
 from web.plans.plan_page.header import plan_header, sees_whole_plan
 from web.plans.plan_page.overview import edition_to_display, find_file
 from web.plans.plan_page.page import (
     ALL_PARTS_TAB,
     CONTENT_TABS,
+    PlanQuery,
     PlanView,
     are_drafts_hidden_from,
     render_page,
@@ -66,6 +67,16 @@ blueprint.add_app_template_global(describe_waiting_time)
 blueprint.add_app_template_filter(to_million_baht)
 
 
+class PlanListQuery(Query):
+    """The arguments in the URL of the plan list."""
+
+    cycle = Code(limit=50)
+    region = Code(limit=50)
+    cluster = Code(limit=50)
+    state = Code()
+    text = SearchText(limit=100, name="q")
+
+
 @dataclass(frozen=True, slots=True)
 class PlanListCriteria:
     """The filters and the page number in the URL of the plan list."""
@@ -78,17 +89,18 @@ class PlanListCriteria:
     page: int = 1
 
     @classmethod
-    def from_query(cls, query: Mapping[str, str]) -> PlanListCriteria:
+    def from_query(cls, query: PlanListQuery) -> PlanListCriteria:
         """Parse a query string, ignoring invalid values."""
-        state = query.get("state", "")
-        region, cluster = areas_asked(query)
+        state = query.state
+        region = query.region
+        cluster = query.cluster if is_within(query.cluster, region) else ""
         return cls(
-            cycle=query.get("cycle", "")[:50],
+            cycle=query.cycle,
             region=region,
             cluster=cluster,
             state=state if state in STATES else "",
-            text=clean_text(query.get("q", ""))[:100],
-            page=page_number(values=query),
+            text=query.text,
+            page=page_number(),
         )
 
     def query(self, **changes: str | int) -> dict[str, str | int]:
@@ -219,7 +231,7 @@ def index() -> str:
     with reading() as read:
         return render_template(
             "plans/index.html",
-            view=read_plan_list(read, PlanListCriteria.from_query(request.args)),
+            view=read_plan_list(read, PlanListCriteria.from_query(PlanListQuery())),
             states=STATES,
             may_open_cycle=may_open_cycle(read.session, current_user.actor.groups),
         )
@@ -233,7 +245,7 @@ def plan(cycle: str, unit: str) -> str | AnyResponse:
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         view = PlanView(read, current_user, document)
-        requested_tab = request.args.get("tab", "")
+        requested_tab = PlanQuery().tab
         tab = (
             requested_tab
             if requested_tab in {ALL_PARTS_TAB, *CONTENT_TABS, *(part.code for part in view.parts)}
@@ -244,7 +256,7 @@ def plan(cycle: str, unit: str) -> str | AnyResponse:
             if content := find_file(edition, FileRole.CONTENT):
                 part = "text" if tab == "chapters" else None
                 return redirect(url_for("plans.content.show", cycle=cycle, unit=unit, file_id=content.id, part=part))
-        return render_page(read, document, view, tab=tab, instance_id=request.args.get("run", ""))
+        return render_page(read, document, view, tab=tab, instance_id=PlanQuery().instance_id)
 
 
 @blueprint.get("/<cycle>/<unit>/diagram.bpmn")
@@ -254,7 +266,7 @@ def diagram(cycle: str, unit: str) -> Response:
     """Return the BPMN diagram of one of the plan's process instances."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
-        instance = select_instance(list_plan_instances(read, document), request.args.get("run", ""))
+        instance = select_instance(list_plan_instances(read, document), PlanQuery().instance_id)
         if instance is None:
             raise PlanNotFound(f"Expected a running process of {document.plan_key}, but there is none.")
         response = make_response(diagram_for_reader(read.deployments.drawing(instance.definition_id)))

@@ -21,6 +21,7 @@ from engine import NotAuthorized, StateConflict, Task, TaskNotActive, UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.http.uploads import UploadOptions, describe_file_refusal, receiving, sent_files
+from web.core.inputs import Action, Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -38,6 +39,12 @@ from workflows.plans.schedule.cycles import plan_key
 from workflows.processes.claiming import can_work_on, claim_for_work
 
 returns = Blueprint("returns", __name__)
+
+
+class FileRemoval(Action):
+    """The button that removes an attached file."""
+
+    file_id = Code(name="attached")
 
 
 def agency_files_panel(read: Reading, task: Task) -> Contribution | None:
@@ -111,7 +118,7 @@ def detach(task_id: str) -> AnyResponse:
     def remove_file(uow: UnitOfWork) -> str | None:
         _editable_data_return(uow, visible_task(uow, current_user, task_id))
         return agency_files.detach(
-            uow.session, _editable_data_return(uow, claim_for_work(uow, task_id)), request.form.get("attached", "")
+            uow.session, _editable_data_return(uow, claim_for_work(uow, task_id)), FileRemoval().file_id
         )
 
     name = transact(remove_file)

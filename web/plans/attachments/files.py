@@ -36,6 +36,7 @@ from web.core.http.uploads import (
     receiving,
     sent_files,
 )
+from web.core.inputs import Action, Code, Flag, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -67,6 +68,19 @@ files.add_app_template_global(describe_accepted_types)
 files.add_app_template_global(largest_file)
 files.record_once(lambda state: state.app.jinja_env.globals.update(withholdable=WITHHOLDABLE))
 files.add_app_template_global(accepted_endings)
+
+
+class UploadOrigin(Action):
+    """The page from which a file is uploaded or removed."""
+
+    is_on_task_page = Flag(name="beside")
+    return_url = Code(name="next")
+
+
+class FileQuery(Query):
+    """With `show=1`, a PDF opens in the browser."""
+
+    show = Code()
 
 
 @files.post("/<cycle>/<unit>/files")
@@ -190,7 +204,7 @@ def serve_file(file: PlanFile | ReturnFile) -> AnyResponse:
 def serve_verified_bytes(file: PlanFile | ReturnFile, stream: BinaryIO, size: int) -> AnyResponse:
     """Log the access, then send a file's bytes, which have already been verified."""
     name = file.name
-    is_inline = file.media_type == PDF and request.args.get("show") == "1"
+    is_inline = file.media_type == PDF and FileQuery().show == "1"
     range_start = request.range.ranges[0][0] if request.range is not None else 0
     try:
         if isinstance(file, PlanFile):
@@ -338,15 +352,15 @@ def _render_documents(
             problems=problems,
             success_message=message,
             still_open=copies_warning,
-            beside=bool(request.form.get("beside")),
-            back=safe_local_url(request.form.get("next"), ""),
+            beside=UploadOrigin().is_on_task_page,
+            back=safe_local_url(UploadOrigin().return_url, ""),
         )
 
 
 def _return_url(key: str, edition: int | None = None) -> str:
     """Return the URL of the user's task, with the new edition selected, or else of the plan's documents."""
     cycle, _slash, unit = key.partition("/")
-    back = safe_local_url(request.form.get("next"), "")
+    back = safe_local_url(UploadOrigin().return_url, "")
     if not back:
         return url_for("plans.plan", cycle=cycle, unit=unit, tab="documents", _anchor="parts")
     if edition is None:

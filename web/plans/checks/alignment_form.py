@@ -10,12 +10,11 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
-from flask import request
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.inputs import Parameter
+from web.core.inputs import Many, Parameter
 from web.core.record_forms import Choice, EditForm, LongText
 from web.core.text.typed_text import clean_text
 from workflows.plans.content.checks import finding_responses
@@ -34,14 +33,16 @@ class AlignmentForm(EditForm[Sequence[Alignment]]):
         _l("How well it supports them (a rating needs a reason)"), required=False, empty="", stored=False
     )
     reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, required=False, stored=False)
+    added = Many(str, name="node")
+    removed = Many(str, name="remove")
     seen = Parameter(str.split)  # the versions that an older client sends
 
     def __init__(self, content: Content, uid: str) -> None:
         super().__init__(content.items[uid].body.alignments if uid in content.items else ())
         self._plan_key = content.frame.plan
         self.uid = uid
-        self.removes = "remove" in request.form
-        self.ticked = request.form.getlist("remove" if self.removes else "node")
+        self.removes = bool(self.removed)
+        self.ticked = self.removed or self.added
         self.change("judgement", choices={level: level for level in alignment_ratings_for(content.frame)})
 
     @override

@@ -20,6 +20,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
 from web.core.forms.confirm_questions import GO_BACK, amount_question, require_confirmation
+from web.core.inputs import Action, Button, Code, Many, Query
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -78,6 +79,23 @@ _INDIVIDUAL_GAPS: Final = (Gap.NO_NAME, Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.SE
 _MAX_OPTIONS: Final = 5_000
 
 
+class FixTable(Action):
+    """The selected rows of the table, and the versions that it showed."""
+
+    seen = Code()
+    unlisted = Code()
+    ticked = Many(str, name="row")
+    whole_page = Button(name="all")
+    other_pages = Button(name="rest")
+    goes_back = Button(name=GO_BACK)
+
+
+class CauseQuery(Query):
+    """The cause whose findings are fixed."""
+
+    cause = Code()
+
+
 @blueprint.get("/plans/<cycle>/<unit>/findings/fix")
 @signed_in
 @describe_route(_l("Fix all findings of one cause"), expect.PLAN_STAFF)
@@ -95,23 +113,21 @@ def fix_cause(cycle: str, unit: str) -> Response | tuple[str, int]:
         plan = plan_to_write(read, cycle, unit).plan_key
     row_values = _entered()
     shared = row_values.pop(_SHARED, {})
-    seen_versions = dict(token.partition(":")[::2] for token in request.form.get("seen", "").split())
+    seen_versions = dict(token.partition(":")[::2] for token in FixTable().seen.split())
     row_values = {key: cells for key, cells in row_values.items() if key in seen_versions}
     selected = _selected(seen_versions)
     if not (selected if shared else row_values):
         error = _("Select the rows that get this value.") if shared else _("Enter at least one value.")
         return _page(cycle, unit, {}, error), HTTPStatus.UNPROCESSABLE_ENTITY
     values = row_values | {key: shared | row_values.get(key, {}) for key in selected if shared}
-    if GO_BACK in request.form:
+    if FixTable().goes_back:
         return _page(
             cycle, unit, {}, _("Not submitted yet. Your input is still below")
         ), HTTPStatus.UNPROCESSABLE_ENTITY
     require_confirmation(Form().bound, _amount_questions(values))
     try:
         saved = transact(
-            lambda uow: apply_bulk_fix(
-                uow, plan, request.args.get("cause", ""), values, seen_versions=set(seen_versions.values())
-            )
+            lambda uow: apply_bulk_fix(uow, plan, CauseQuery().cause, values, seen_versions=set(seen_versions.values()))
         )
     except FindingGone:
         error = _("Somebody has changed some of this in the meantime. Review it again, then save.")
@@ -128,9 +144,10 @@ def fix_cause(cycle: str, unit: str) -> Response | tuple[str, int]:
 
 def _selected(seen: Iterable[str]) -> list[str]:
     """Return the keys of the ticked rows. `all` adds the rows of this page, and `rest` those of the other pages."""
-    unlisted = set(request.form.get("unlisted", "").split())
-    added = [key for key in seen if ("rest" if key in unlisted else "all") in request.form]
-    return [*request.form.getlist("row"), *added]
+    table = FixTable()
+    unlisted = set(table.unlisted.split())
+    added = [key for key in seen if (table.other_pages if key in unlisted else table.whole_page)]
+    return [*table.ticked, *added]
 
 
 def _amount_questions(values: Mapping[str, Mapping[str, str]]) -> list[str]:
@@ -168,7 +185,7 @@ def _shared_columns(rows: Sequence[FixRow]) -> dict[str, Mapping[str, str] | Non
 
 
 def _page(cycle: str, unit: str, problems: Mapping[str, FixInputProblem], error: str = "") -> str:
-    cause = request.args.get("cause", "")
+    cause = CauseQuery().cause
     entered = _entered()
     with reading() as read:
         workspace = load_workspace(read, cycle, unit)
@@ -176,7 +193,7 @@ def _page(cycle: str, unit: str, problems: Mapping[str, FixInputProblem], error:
         options = max((len(cell.choices) for row in rows for cell in row.cells.values() if cell.choices), default=1)
         url = url_for("findings.fix_form", cycle=cycle, unit=unit, cause=cause)
         pagination = offset_page("page", len(rows), size=max(1, min(PAGE_SIZE, _MAX_OPTIONS // options)))
-        selected = set(request.form.getlist("row"))
+        selected = set(FixTable().ticked)
         shared = _shared_columns(rows)
         visible = {row.key for row in pagination.slice(rows)} | entered.keys() | selected
         inputs = {(row.key, column) for row in rows for column in row.cells} | {(_SHARED, column) for column in shared}
@@ -199,6 +216,8 @@ def _page(cycle: str, unit: str, problems: Mapping[str, FixInputProblem], error:
             pagination=pagination,
             shared_columns=shared,
             selected=selected,
+            fix_table=FixTable(),
+            entered={f"{key}:{column}": text for key, cells in entered.items() for column, text in cells.items()},
             row_versions=[f"{row.key}:{row.version}" for row in rows if row.cells],
             other_page_keys=[row.key for row in rows if row.cells and row.key not in visible],
             unsaved_inputs=[

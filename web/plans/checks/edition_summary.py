@@ -160,5 +160,5 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             ),
             remarks=remarks,
         )
-    log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(request.args))
+    log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(request.query_string))
     return make_response(page)

@@ -10,16 +10,16 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from flask import flash, redirect, request, url_for
+from flask import flash, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading
+from web.core.inputs import Code, Query, SearchText
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.text.typed_text import clean_text
 from web.plans.checks.alignment_form import AlignmentForm
 from web.plans.checks.blueprint import blueprint
 from web.plans.editions.object_descriptions import name_of
@@ -30,7 +30,12 @@ from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.projects.project_issues import issue_ids_of
 from workflows.plans.references.trees import MAX_CHOICES, search_nodes
 
-_MAX_SEARCH_LENGTH = 200
+
+class GoalQuery(Query):
+    """The object to link, and the search for goals."""
+
+    uid = Code()
+    text = SearchText(name="q")
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,11 +59,11 @@ def above(cycle: str, unit: str) -> tuple[str, int]:
 
 
 def _page(cycle: str, unit: str, rejected_form: AlignmentForm | None = None) -> tuple[str, int]:
-    search_text = clean_text(request.args.get("q", ""))[:_MAX_SEARCH_LENGTH]
+    search_text = GoalQuery().text
     with reading() as read:
         workspace = load_workspace(read, cycle, unit)
         content = workspace.content
-        selected = workspace.content.items.get(request.args.get("uid", ""))
+        selected = workspace.content.items.get(GoalQuery().uid)
         trees = load_reference_trees(read.session, content)
         linked_names = defaultdict(list)
         for content_object in [selected] if selected else content.items.values():
@@ -92,7 +97,7 @@ def align(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Link an object to goals, or remove a link."""
     with reading() as read:
         plan_to_write(read, cycle, unit)
-        form = AlignmentForm(load_workspace(read, cycle, unit).content, request.args.get("uid", ""))
+        form = AlignmentForm(load_workspace(read, cycle, unit).content, GoalQuery().uid)
     if not form.submit(form.save):
         return _page(cycle, unit, form)
     flash(_("The link has been removed.") if form.removes else _("The link is saved."), "done")

@@ -6,12 +6,13 @@ existing object or creates a new one.
 
 from __future__ import annotations
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
+from web.core.inputs import Action, ByKey, Code, Many, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -26,6 +27,19 @@ from workflows.plans.content.editing.shared_numbers import match_with_answers
 from workflows.plans.content.objects.unmatched_names import best_guess, count_without_issue, list_unmatched_names
 
 
+class NameMatches(Action):
+    """The choice for each name, by the name's key."""
+
+    chosen = ByKey("")
+    additions = Many(str, name="add_rest")
+
+
+class NameQuery(Query):
+    """The field whose names are matched."""
+
+    field = Code()
+
+
 @blueprint.get("/plans/<cycle>/<unit>/names")
 @signed_in
 @describe_route(_l("Match typed names"), expect.PLAN_STAFF)
@@ -33,7 +47,7 @@ def names(cycle: str, unit: str) -> str:
     """List each unmatched name once, with its possible matches."""
     with reading() as read:
         workspace = load_workspace(read, cycle, unit)
-        field_filter = request.args.get("field") or None
+        field_filter = NameQuery().field or None
         unmatched = [
             typed_name
             for typed_name in list_unmatched_names(workspace.content)
@@ -76,15 +90,16 @@ def match_names(cycle: str, unit: str) -> Response | str:
     """Match each name to the chosen object, or create a new object for it."""
     with reading() as read:
         plan = plan_to_write(read, cycle, unit).plan_key
-    chosen = request.form.to_dict()
+    matches = NameMatches()
+    chosen = matches.chosen
     # "add_rest" holds KEY=CHOICE defaults for the names that the user left unanswered.
-    for addition in " ".join(request.form.getlist("add_rest")).split():
+    for addition in " ".join(matches.additions).split():
         key, _equals, choice = addition.partition("=")
         chosen[key] = chosen.get(key) or choice
     with reading() as read:
         question = NumberQuestion(load_workspace(read, cycle, unit), chosen)
         if question.is_open:
-            return question.render()
+            return question.render(NameQuery().field or None)
     matched_count, stale = transact(lambda uow: match_with_answers(uow, plan, chosen, question.answers))
     if matched_count:
         flash(_("Names matched throughout the plan: %(count)s", count=matched_count), "done")
@@ -93,5 +108,5 @@ def match_names(cycle: str, unit: str) -> Response | str:
         flash(_("Some of what you chose no longer exists. Choose again for the names that are left."), "due")
     elif not matched_count:
         flash(_("Nothing has been changed."), "due")
-    next_endpoint = "findings.index" if request.args.get("field") else "findings.names"
+    next_endpoint = "findings.index" if NameQuery().field else "findings.names"
     return redirect(url_for(next_endpoint, cycle=cycle, unit=unit), code=303)

@@ -30,11 +30,12 @@ class NumberQuestion:
         }
         self.is_open = len(self.answers) < len(self._questions)
 
-    def render(self) -> str:
+    def render(self, field_filter: str | None) -> str:
         """Return the page, which sends all earlier choices again."""
         content = self._space.content
         return render_template(
             "findings/shared_numbers.html",
+            field_filter=field_filter,
             space=self._space,
             questions=self._questions,
             answers=self.answers,

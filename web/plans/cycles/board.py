@@ -9,14 +9,22 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
 
-from werkzeug.datastructures import MultiDict
-
-from web.core.text.areas import areas_asked
+from web.core.inputs import Code, Many, OneOf, Query
+from web.core.text.areas import is_within
 from workflows.plans.queries import Board, BoardRow, CellState, UnitBoardStatus, count_by_status
 
 MAX_COLLAPSED_GROUPS = 40
 Namer = Callable[[str], str]
 """Names a region or cluster by its code."""
+
+
+class BoardQuery(Query):
+    """The arguments in the board's URL."""
+
+    region = Code(limit=50)
+    cluster = Code(limit=50)
+    state = OneOf(UnitBoardStatus)
+    collapsed = Many(str, name="fold")
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,15 +37,15 @@ class BoardFilter:
     collapsed_codes: tuple[str, ...]
 
     @classmethod
-    def from_query(cls, query: MultiDict[str, str]) -> BoardFilter:
+    def from_query(cls, query: BoardQuery) -> BoardFilter:
         """Read the filter from the query string."""
-        status = query.get("state", "")
-        region, cluster = areas_asked(query)
+        region = query.region
+        cluster = query.cluster if is_within(query.cluster, region) else ""
         return cls(
             region=region,
             cluster=cluster,
-            status=UnitBoardStatus(status) if status in set(UnitBoardStatus) else None,
-            collapsed_codes=tuple(sorted({code[:50] for code in query.getlist("fold")[:MAX_COLLAPSED_GROUPS] if code})),
+            status=query.state,
+            collapsed_codes=tuple(sorted({code[:50] for code in query.collapsed[:MAX_COLLAPSED_GROUPS] if code})),
         )
 
     def query(self, **changes: str | Sequence[str] | None) -> dict[str, str | Sequence[str]]:

@@ -9,10 +9,11 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import Final
 
-from flask import render_template, request
+from flask import render_template
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
+from web.core.inputs import OneOf, Query
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -32,14 +33,19 @@ from workflows.plans.schedule.cycles import get_cycle, plan_key
 DECISIONS_PER_PAGE: Final = 100
 
 
+class DecisionQuery(Query):
+    """The body whose decisions are listed."""
+
+    body = OneOf(DecisionBody)
+
+
 @blueprint.get("/<code>/decisions")
 @signed_in
 @describe_route(_l("What was decided in a cycle"), expect.CYCLE_VIEWERS)
 def decisions(code: str) -> str:
     """List the valid decisions of all bodies or of one, most recently recorded first."""
-    body_code = request.args.get("body", "")
     before = int_cursor("before")
-    body = DecisionBody(body_code) if body_code in set(DecisionBody) else None
+    body = DecisionQuery().body
     with reading() as read:
         # This raises an error if the user may not see the cycle.
         read_board(read, code)

@@ -5,10 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Final
 
-from flask import render_template, request
+from flask import render_template
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
+from web.core.inputs import Code, Query
 from web.core.pagination import cursor_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -24,6 +25,12 @@ from workflows.plans.states import ObservationState
 PLANS_PER_PAGE: Final = 20
 
 
+class RemarkQuery(Query):
+    """The unit after which the page starts."""
+
+    after = Code()
+
+
 @blueprint.get("/<code>/remarks")
 @signed_in
 @describe_route(_l("The open remarks of a cycle"), expect.CYCLE_VIEWERS)
@@ -31,7 +38,8 @@ def remarks(code: str) -> str:
     """List the open remarks of the plans that the user can see."""
     with reading() as read:
         units = {row.unit for row in read_board(read, code).rows}
-        after = request.args.get("after", "") if request.args.get("after") in units else ""
+        query = RemarkQuery()
+        after = query.after if query.after in units else ""
         documents = plans_with_open_remarks(
             read.session, get_cycle(read.session, code), sight(), after=after, limit=PLANS_PER_PAGE + 1
         )

@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache, partial
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -24,7 +24,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import cluster_name, region_name
 from web.core.text.translated_names import translated
-from web.plans.cycles.board import BoardFilter, build_board_view, by_cluster, visible_statuses
+from web.plans.cycles.board import BoardFilter, BoardQuery, build_board_view, by_cluster, visible_statuses
 from web.plans.cycles.labels import STATUS_ICONS, STATUS_TONES, CellLabeller, current_step_label, set_back_lines
 from web.processes.tasks.assignees import describe_candidate_positions
 from workflows.organization.authority import may_perform
@@ -121,7 +121,7 @@ def index() -> str:
 @describe_route(_l("The board of a cycle"), expect.CYCLE_VIEWERS)
 def show(code: str) -> str:
     """Show a cycle's board, with the progress and delays of each unit."""
-    criteria = BoardFilter.from_query(request.args)
+    criteria = BoardFilter.from_query(BoardQuery())
     with reading() as read:
         cycle_board = read_board(read, code)
         view = build_board_view(cycle_board, criteria, region_name=region_name, cluster_name=cluster_name)

@@ -21,6 +21,7 @@ from web.core.display.change_authors import describe_authors
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.forms.change_commands import register_change_command, register_value_kind, submit_change
 from web.core.forms.repair_fields import reason_problem
+from web.core.inputs import Action, Code, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
@@ -86,13 +87,26 @@ register_value_kind("money_unit", lambda _read, code: _MONEY[code])
 register_value_kind("line", lambda _read, number: _("line %(number)s", number=number))
 
 
+class VersionQuery(Query):
+    """The change request or the version with which the editor starts."""
+
+    request_id = Parameter(int, name="asked")
+    source_id = Parameter(str, name="from")
+
+
+class EditorAction(Action):
+    """The requested preview, and the newest version that the editor showed."""
+
+    sample = Code()
+    seen = Parameter(int)
+
+
 @blueprint.get("/forms")
 @requires_admin_or_auditor
 @describe_route(_l("Form versions"), expect.ADMINS_AND_AUDITORS, heading="administration")
 def index() -> str:
     """List the versions with a form for a new one, prefilled from the newest, a chosen or a requested version."""
-    # "asked" is the ID of a change request whose version is to be shown.
-    if (number := request.args.get("asked", type=int)) is None:
+    if (number := VersionQuery().request_id) is None:
         return _page(_initial_fields(), {})
     with reading() as read:
         change = get_change(read.session, number)
@@ -143,7 +157,7 @@ def _initial_fields() -> dict[str, str]:
     with reading() as read:
         versions = form_versions.list_versions(read.session)
         year = to_buddhist_year(day_of(read.now).year)
-    source_id = request.args.get("from")
+    source_id = VersionQuery().source_id
     default = Template(unit="", from_year=year, digits=Digits.THAI, money=MoneyUnit.BAHT, font=BUNDLED_FONT)
     source = next((version for version in versions if source_id in {None, str(version.id)}), default)
     fields = _fields_of(source)
@@ -158,7 +172,7 @@ def _initial_fields() -> dict[str, str]:
 def save() -> Response:
     """Test a new version, then preview a document with it or put it in force. Errors name the faulty line."""
     fields = _normalize_fields(request.form)
-    sample = next((form for form in SAMPLES if request.form.get("sample") == form), None)
+    sample = next((form for form in SAMPLES if EditorAction().sample == form), None)
     with reading() as read:
         if problems := _problems(read, fields, needs_note=sample is None):
             return make_response(_page(fields, problems), 422)
@@ -190,7 +204,7 @@ def _ensure_latest_seen(uow: UnitOfWork, command: AddFormVersion) -> AddFormVers
 
     A new version replaces the earlier one entirely.
     """
-    if (seen := request.form.get("seen", type=int)) is not None:
+    if (seen := EditorAction().seen) is not None:
         form_versions.require_no_newer_version(uow.session, seen, by=uow.actor.id)
     return command
 

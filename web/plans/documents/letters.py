@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
-from flask import abort, flash, make_response, redirect, request, url_for
+from flask import abort, flash, make_response, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -19,6 +19,7 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
 from web.core.composition import Reading, composition, reading, transact
+from web.core.inputs import Action, Button, Code, Parameter, Query
 from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -65,6 +66,22 @@ _LETTERS_URL: Final = "/plans/<cycle>/<unit>/letters"
 blueprint.add_app_template_global(minutes_advice)
 
 
+class LetterQuery(Query):
+    """The task whose letter is downloaded, or a superseded copy."""
+
+    task = Code()
+    copy_id = Parameter(str, name="print")
+
+
+class LetterAction(Action):
+    """The letter that a button regenerates or numbers."""
+
+    kind = Code()
+    task = Code()
+    replaces = Parameter(int, default=0, name="print")
+    only_seal = Button()
+
+
 @blueprint.get(_LETTERS_URL)
 @signed_in
 @describe_route(_l("The letters and minutes of a plan"), expect.PLAN_VIEWERS)
@@ -88,14 +105,15 @@ def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
         if suffix not in SUFFIXES:
             abort(404)
         stored_copies = list_stored_letters(read.session, document)
-    if "print" in request.args:
-        requested_key = (request.args["print"], kind) if current_reader(document) in FULL_ACCESS_READERS else None
+    query = LetterQuery()
+    if query.copy_id is not None:
+        requested_key = (query.copy_id, kind) if current_reader(document) in FULL_ACCESS_READERS else None
         requested_copy = next(
             (candidate for candidate in stored_copies if (str(candidate.id), candidate.kind) == requested_key), None
         ) or abort(404)
         return _serve_stored_letter(document, requested_copy.id, suffix)
     with reading() as read:
-        letter_context = _requested_letter(read, document, kind, request.args.get("task", ""))
+        letter_context = _requested_letter(read, document, kind, query.task)
     try:
         if letter_context.is_draft:
             return _serve_draft(letter_context, suffix)
@@ -111,16 +129,11 @@ def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
 def renew_letter(cycle: str, unit: str) -> Response:
     """Regenerate a letter with the current seal and, optionally, letterhead and version. The old copy is kept."""
     with reading() as read:
-        document = visible_document(read, current_user, plan_key(cycle, unit))
-        if not may_draft(current_user, document):
-            raise NotAuthorized
-        letter_context = _requested_letter(read, document, request.form.get("kind", ""), request.form.get("task", ""))
+        document, letter_context = _letter_to_change(read, cycle, unit)
     if letter_context.is_draft:
         abort(404)
     try:
-        _render_and_store(
-            letter_context, replaces=request.form.get("print", 0, type=int), only_seal="only_seal" in request.form
-        )
+        _render_and_store(letter_context, replaces=LetterAction().replaces, only_seal=LetterAction().only_seal)
     except NotPrinted as error:
         return _rendering_error_response(document, error)
     flash(_("The letter has been regenerated. The previous copy is kept."), "done")
@@ -133,10 +146,7 @@ def renew_letter(cycle: str, unit: str) -> Response:
 def save_number(cycle: str, unit: str) -> Response:
     """Record the registry's number of a letter that was signed online."""
     with reading() as read:
-        document = visible_document(read, current_user, plan_key(cycle, unit))
-        if not may_draft(current_user, document):
-            raise NotAuthorized
-        signed = _requested_letter(read, document, request.form.get("kind", ""), request.form.get("task", ""))
+        document, signed = _letter_to_change(read, cycle, unit)
         if not signed.takes_number:
             abort(404)
         form = LetterNumberForm(signed)
@@ -147,6 +157,14 @@ def save_number(cycle: str, unit: str) -> Response:
         return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)
     with reading() as read:
         return make_response(letters_page(read, document, refused_number=form), form.status)
+
+
+def _letter_to_change(read: Reading, cycle: str, unit: str) -> tuple[Document, LetterContext]:
+    document = visible_document(read, current_user, plan_key(cycle, unit))
+    if not may_draft(current_user, document):
+        raise NotAuthorized
+    action = LetterAction()
+    return document, _requested_letter(read, document, action.kind, action.task)
 
 
 def _requested_letter(read: Reading, document: Document, kind: str, task_id: str) -> LetterContext:

@@ -5,9 +5,10 @@ from __future__ import annotations
 import threading
 from typing import Final
 
-from flask import Response, abort, request
+from flask import Response, abort
 
 from web.core.http.downloads import download
+from web.core.inputs import Code, Query
 from workflows.plans.documents.forms import MEDIA_TYPES
 from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.reports.digits import report_in_digits
@@ -18,9 +19,15 @@ RENDERING_LOCK: Final = threading.Lock()
 """Held while a request prints: each printer may take much memory."""
 
 
+class ReportQuery(Query):
+    """The file format of a report."""
+
+    suffix = Code(name="format")
+
+
 def requested_format() -> str:
     """Return the suffix that the `format` parameter names; the default is PDF."""
-    suffix = request.args.get("format") or "pdf"
+    suffix = ReportQuery().suffix or "pdf"
     if suffix not in SUFFIXES:
         abort(404)
     return suffix

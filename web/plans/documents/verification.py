@@ -16,6 +16,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import composition, present_user, reading
 from web.core.error_pages.user_messages import user_message
 from web.core.http.request_limits import ordinary_limit, takes_files
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
@@ -30,12 +31,18 @@ _VERIFICATION_LOCK: Final = threading.Lock()  # Anybody can send files, and a ch
 _WAIT_SECONDS: Final = 3
 
 
+class CodeQuery(Query):
+    """The printed code to look up."""
+
+    code = Code()
+
+
 @blueprint.get("/check/", strict_slashes=False)
 @public
 @describe_route(_l("Check a document"), expect.ANYONE)
 def ask_code() -> Response | tuple[str, int]:
     """Ask for a document's code. The full URL from the document's footer is accepted too."""
-    typed = request.args.get("code", "").strip()
+    typed = CodeQuery().code.strip()
     code = "".join(canonical(typed).rstrip("/").rpartition("/")[2].split())
     if re.fullmatch(r"[0-9A-Za-z]{1,64}", code):
         return redirect(url_for("papers.check", mark=code))

@@ -20,6 +20,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, composition, current_or_new_reading, reading, transact
 from web.core.forms.repair_fields import reason_problem
+from web.core.inputs import Action, Code, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import background, signed_in
@@ -57,6 +58,19 @@ _GENERATED_DOCUMENTS_URL: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/pap
 blueprint = Blueprint("papers", __name__)
 set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(troubles_of)
+
+
+class DocumentQuery(Query):
+    """The project whose brief is printed, or a replaced copy of the book."""
+
+    project = Code()
+    copy_id = Parameter(str, name="print")
+
+
+class PrintAction(Action):
+    """The pressed button."""
+
+    act = Code()
 
 
 @blueprint.get(_GENERATED_DOCUMENTS_URL)
@@ -120,7 +134,7 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
 def _serve_annual_document(cycle: str, unit: str, file_id: int, annual_document: AnnualDocument) -> Response:
     """Print a list or the briefs of an action plan, with the results and answers that are known today."""
     suffix = requested_format()
-    project = request.args.get("project", "")
+    project = DocumentQuery().project
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         source = book_manuscript(read.session, file, site=composition().settings.printed_site_url, now=read.now)
@@ -149,9 +163,9 @@ def _serve_book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Respon
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
         try:
-            if "print" in request.args:
+            if (copy_id := DocumentQuery().copy_id) is not None:
                 prints = {str(book.id): book for book in _earlier_books(read, file)}
-                body = book_bytes(prints.get(request.args["print"]) or abort(404), form)
+                body = book_bytes(prints.get(copy_id) or abort(404), form)
             elif (body := read_stored_book(read.session, file, form)) is None:
                 return redirect(
                     load_generated_documents(read.session, cycle, unit, file_id).url(_anchor="book"), code=303
@@ -179,7 +193,7 @@ def mend(cycle: str, unit: str, file_id: int) -> Response:
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
         return_url = load_generated_documents(read.session, cycle, unit, file_id).url()
-    if request.form.get("act") == "waive":
+    if PrintAction().act == "waive":
         reason = request.form.get("reason", "").strip()
         if problem := reason_problem(reason):
             return make_response(_page(cycle, unit, file_id, reason=reason, problem=problem), 422)
@@ -200,7 +214,7 @@ def ask_book(cycle: str, unit: str, file_id: int) -> Response:
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
         return_url = load_generated_documents(read.session, cycle, unit, file_id).url(_anchor="book")
-    if request.form.get("act") == "now":
+    if PrintAction().act == "now":
         with RENDERING_LOCK:
             app = composition()
             seal = office_seal(app.engine, app.settings)

@@ -15,7 +15,8 @@ from flask import request, url_for
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.pagination import PAGE_SIZE, Page, offset_page
+from web.core.inputs import Code, Parameter, Query
+from web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page
 from web.core.text.plan_content import KINDS, describe_gap
 from web.core.text.years import year_label
 from web.plans.editions.object_descriptions import ObjectDescription, describe_object, mark_unmatched, name_of
@@ -38,10 +39,19 @@ _LISTS: Final[Mapping[str, tuple[LazyString, tuple[Kind, ...]]]] = {
     "data": (_l("Indicator library"), (Kind.INDICATOR,)),
 }
 """For each list's query parameter, its title and the kinds of top-level object that it contains."""
-_PRESERVED_PARAMETERS: Final = (*_LISTS, "by_set", "by_issue", "by_source", "findings", "kind")
+_PAGE_PARAMETERS: Final = (*_LISTS, "by_set", "by_issue", "by_source", "findings")
 _DOUBTFUL_TOTAL_GAPS: Final = (Gap.SUM_MISMATCH, Gap.UNREADABLE, Gap.DUPLICATE, Gap.YEAR_OUTSIDE, Gap.NO_MONEY)
 """The findings that make the totals doubtful. They are listed first."""
 _GAP_ORDER: Final = tuple(dict.fromkeys((*_DOUBTFUL_TOTAL_GAPS, *GAPS_AFFECTING_TOTAL, *Gap)))
+
+
+class ContentQuery(Query):
+    """The part of an edition's content to show."""
+
+    part = Code()
+    chapter = Code(name="read")
+    object_uid = Code(name="to")
+    finding_kind = Parameter(str, name="kind")
 
 
 @dataclass(frozen=True)
@@ -99,11 +109,8 @@ def build_content_page(content: Content, all_findings: Sequence[ContentFinding])
             paged = _paginate(name, entries)
             lists.append((title, PagedList(paged.page, [describe_object(content, entry) for entry in paged.lines])))
     findings = sorted(all_findings, key=lambda finding: _GAP_ORDER.index(finding.code))
-    of_kind = [
-        FindingLink(finding, content)
-        for finding in findings
-        if request.args.get("kind") in {finding.code, finding.cause}
-    ]
+    kind = ContentQuery().finding_kind
+    of_kind = [FindingLink(finding, content) for finding in findings if kind in {finding.code, finding.cause}]
     money = dict.fromkeys(content.frame.years, 0) | content.money()
     return ContentPage(
         projects=len(content.every(Project)),
@@ -158,7 +165,8 @@ def _paginate_breakdown(name: str, sums: Sequence[tuple[str | None, int]]) -> Pa
 
 
 def _anchor_url(name: str, page: int, anchor: str) -> str:
-    parameters = {key: request.args[key] for key in _PRESERVED_PARAMETERS if key in request.args}
-    if parameters.get(name, "1") == str(page):
+    pages = {key: number for key in _PAGE_PARAMETERS if (number := int_cursor(key))}
+    parameters = {**pages, "kind": ContentQuery().finding_kind}
+    if pages.get(name, 1) == page:
         return f"#{anchor}"
     return url_for("plans.content.show", _anchor=anchor, **{**(request.view_args or {}), **parameters, name: page})

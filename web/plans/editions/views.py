@@ -17,7 +17,7 @@ from web.plans.attachments.read_permissions import readable_content
 from web.plans.editions.baselines import baseline_period, baseline_update, baseline_url, value_url
 from web.plans.editions.object_descriptions import describe_object_origin, describe_provinces, name_of
 from web.plans.editions.outline import Outline
-from web.plans.editions.page import FindingLink, build_content_page, object_url_in_edition
+from web.plans.editions.page import ContentQuery, FindingLink, build_content_page, object_url_in_edition
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.checks.blocking_rules import check_content_file
 from workflows.plans.content.errors import SealBroken
@@ -52,20 +52,21 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
         # The stored content no longer matches its hash.
         except SealBroken:
             return respond_to_damaged_file(file)
-    if request.args.get("part") == "archive":
+    query = ContentQuery()
+    if query.part == "archive":
         log_file_access(file, FileAccessMethod.SAVED, is_continuation=False)
         return send_archive(content_bytes, f"{cycle}-{unit}-{edition.number}.zip")
-    log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(request.args))
-    if (uid := request.args.get("to", "")) in content.items:
+    log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(request.query_string))
+    if (uid := query.object_uid) in content.items:
         return redirect(object_url_in_edition(content, file_id, uid))
     context = {"document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit}
-    if request.args.get("part") == "chapters":
+    if query.part == "chapters":
         return make_response(
             render_template("plans/chapters.html", chapters=list(numbered_chapters(content)), book=content, **context)
         )
     reported = [finding for finding in findings if finding.is_reported]
-    if (shown_view := request.args.get("part")) in {"text", "remarks", "checks"}:
-        context["outline"] = Outline(content, request.args.get("read", ""))
+    if (shown_view := query.part) in {"text", "remarks", "checks"}:
+        context["outline"] = Outline(content, query.chapter)
         context["findings"] = [FindingLink(finding, content) for finding in reported]
         return make_response(render_template("plans/text.html", shown_view=shown_view, name_of=name_of, **context))
     context["has_images"] = bool(image_hashes_in(content_bytes.decode()))

@@ -21,6 +21,7 @@ from web.core.error_pages.user_messages import user_message
 from web.core.http.downloads import download
 from web.core.http.post_redirect_get import keep_page
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Code, Parameter, QueryOrAction
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -53,6 +54,13 @@ from workflows.plans.states import PlanLevel
 
 blueprint = Blueprint("plan_exchange", __name__, url_prefix="/plans/<cycle>/<unit>/exchange")
 set_access_heading(blueprint, "plans")
+
+
+class FileSelection(QueryOrAction):
+    """An issued file by its serial number, or an imported one by its sender."""
+
+    serial = Parameter(int, default=0)
+    sender = Code()
 
 
 @blueprint.app_template_global()
@@ -124,7 +132,7 @@ def download_file(cycle: str, unit: str) -> ResponseReturnValue:
     """Send an issued file."""
     with reading() as read:
         document = _authorised_plan(read, cycle, unit, as_planner=True)
-        issued = queries.get_issued(read.session, document, request.args.get("serial", 0, type=int))
+        issued = queries.get_issued(read.session, document, FileSelection().serial)
         return download(issued.pdf, issuing.file_name(document, issued), PDF)
 
 
@@ -135,7 +143,7 @@ def record_sent(cycle: str, unit: str) -> ResponseReturnValue:
     """Ask to record a file of offers as the province's letter to its cluster."""
     with reading() as read:
         document = _authorised_plan(read, cycle, unit, as_planner=True)
-        issued = queries.get_issued(read.session, document, request.form.get("serial", 0, type=int))
+        issued = queries.get_issued(read.session, document, FileSelection().serial)
         command = issuing.build_sent_letter_command(read, composition().files, document, issued)
     number = transact(lambda uow: submit(uow, command).id)
     return redirect(url_for("confirmations.show", number=number), code=303)
@@ -171,7 +179,7 @@ def edition(cycle: str, unit: str) -> str:
     """List the projects of the newest edition that another unit has sent."""
     with reading() as read:
         document = _authorised_plan(read, cycle, unit)
-        file, content = received_edition(read.session, document, request.args.get("sender", ""))
+        file, content = received_edition(read.session, document, FileSelection().sender)
         projects = content.every(Project)
         page = offset_page("page", len(projects))
         may_copy = (

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
+from web.core.inputs import Action, Code
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -17,6 +18,12 @@ from workflows.plans.content.editing.agency_needs import adopt_agency_need, agen
 
 blueprint = Blueprint("needs", __name__)
 set_access_heading(blueprint, "plans")
+
+
+class NeedAction(Action):
+    """The need to add to the plan."""
+
+    uid = Code(name="need")
 
 
 @blueprint.get("/plans/<cycle>/<unit>/needs")
@@ -38,7 +45,7 @@ def adopt(cycle: str, unit: str) -> Response:
     """Add a need to the plan, and return to its place in the list."""
     with reading() as read:
         plan_key = plan_to_write(read, cycle, unit).plan_key
-    uid = request.form.get("need", "")
+    uid = NeedAction().uid
     is_adopted = transact(lambda uow: adopt_agency_need(uow, plan_key, uid))
     if not is_adopted:
         # The category "due" is styled as a warning.

@@ -6,7 +6,7 @@ not see who gave them.
 
 from __future__ import annotations
 
-from flask import render_template, request
+from flask import render_template
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import ColumnElement
@@ -17,6 +17,7 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import is_partner, mask_for_partner
 from web.core.permissions.route_guards import signed_in
+from web.plans.panels.round_query import RoundQuery
 from web.plans.plan_page.page import visible_document
 from web.plans.views import blueprint
 from workflows.organization.positions.capacities import split_capacity
@@ -37,7 +38,7 @@ from workflows.plans.schedule.cycles import plan_key
 @describe_route(_l("Opinions from invitees and the meeting"), expect.PLAN_VIEWERS)
 def spoken(cycle: str, unit: str) -> str:
     """Show a page of a round's opinions to whoever sees the plan."""
-    number = request.args.get("round", type=int)
+    number = RoundQuery().number
     after = int_cursor("after") or 0
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))

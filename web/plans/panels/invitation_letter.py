@@ -9,7 +9,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Final
 
-from flask import render_template, request, url_for
+from flask import render_template, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -26,6 +26,7 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import is_partner
 from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.slots import Contribution
+from web.plans.panels.round_query import RoundQuery
 from web.plans.plan_page.page import visible_document
 from web.plans.views import blueprint
 from web.processes.tasks.form_drafts.unsent_answers import submitted_variables
@@ -56,7 +57,7 @@ def invitation(cycle: str, unit: str) -> str:
     """Show the signed invitation of a round, by default the latest. Partners do not see the recipients."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
-        task = find_invitation_signing_task(read, document, request.args.get("round", type=int))
+        task = find_invitation_signing_task(read, document, RoundQuery().number)
         panel = invitation_letter_panel(read, task) if task is not None else None
         facts = {"document": document, "cycle": cycle, "unit": unit, "panel": panel}
         return render_template("plans/invitation.html", **facts)

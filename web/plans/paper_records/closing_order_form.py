@@ -6,13 +6,14 @@ sees the description that this module registers.
 
 from __future__ import annotations
 
-from flask import render_template, request, url_for
+from flask import render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, reading
 from web.core.forms.confirm_effects import MARK, sent_again
 from web.core.forms.date_ranges import limit_years_from_today
+from web.core.inputs import Code
 from web.core.record_forms import Day, LongText, Text
 from web.core.task_forms import told
 from web.core.task_forms.date_limits import TODAY
@@ -35,6 +36,7 @@ class ClosingOrderForm(ApprovalForm):
     document_number = Text(_l("Number of the order"), limit=MAX_NUMBER_LENGTH)
     document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
     scan = scan_field()
+    confirmed_closing = Code(name=MARK)
 
     def __init__(self, read: Reading, *, on_paper: bool) -> None:
         super().__init__()
@@ -58,7 +60,7 @@ def confirmation_page(form: ClosingOrderForm, round_key: str) -> str | None:
         round_ = get_round(read.session, round_key)
         closes = check_order(round_, form.order(), read.now)
         # The confirmation page sends back, in this field, the closing time that it showed.
-        if request.form.get(MARK) == closes.isoformat():
+        if form.confirmed_closing == closes.isoformat():
             return None
         return render_template(
             "paper_records/confirm_closing_order.html",

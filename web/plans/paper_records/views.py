@@ -19,6 +19,7 @@ from flask_login import current_user
 from engine import Task
 from web.core.composition import Reading, reading, transact
 from web.core.http.request_limits import takes_files, takes_long_form
+from web.core.inputs import Action, Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
@@ -52,6 +53,12 @@ from workflows.plans.schedule.cycles import plan_key
 
 blueprint = Blueprint("paper_records", __name__, url_prefix="/plans/<cycle>/<unit>/from-paper")
 set_access_heading(blueprint, "plans")
+
+
+class SignatureConsent(Action):
+    """The button that allows signatures on paper with `1`, and otherwise forbids them."""
+
+    allowed = Code()
 
 
 @blueprint.get("")
@@ -90,7 +97,7 @@ def index(cycle: str, unit: str) -> str:
 @describe_route(_l("Stop allowing signatures on paper"), expect.RUNNING_PLAN_GOVERNOR)
 def allow_signatures(cycle: str, unit: str) -> ResponseReturnValue:
     """Let the signer allow or forbid wet signatures."""
-    allowed = request.form.get("allowed") == "1"
+    allowed = SignatureConsent().allowed == "1"
     transact(
         lambda uow: wet_signatures.set_wet_signature_consent(uow, _readable_plan(uow, cycle, unit), allowed=allowed)
     )

@@ -22,6 +22,7 @@ from web.core.display.acting_orders import substitution_notes
 from web.core.display.signers import build_signature_block
 from web.core.display.stages import STAGE_LABELS
 from web.core.http.uploads import UploadOptions, UploadProblem
+from web.core.inputs import Code, Query
 from web.core.permissions.partner_masking import hides_opinion_author, mask_for_partner
 from web.core.permissions.visibility import visibility_of_user
 from web.core.text.translated_names import translated
@@ -99,6 +100,13 @@ CONTENT_TABS = ("chapters", "projects")
 _HEADS = frozenset({"governor", "deputy_governor", "cluster_head"})
 MAX_TASKS = 200
 MAX_HISTORY_EVENTS = 200
+
+
+class PlanQuery(Query):
+    """The tab of a plan's page, and the process instance whose diagram it shows."""
+
+    tab = Code()
+    instance_id = Code(name="run")
 
 
 @dataclass(frozen=True, slots=True)
@@ -443,7 +451,12 @@ def render_page(
     # A registered plan was made outside the application, so it has no process to show.
     if document.is_registered:
         return render_template(
-            "registration/plan.html", document=document, view=view, problems=problems, **edition_context
+            "registration/plan.html",
+            requested_tab=PlanQuery().tab,
+            document=document,
+            view=view,
+            problems=problems,
+            **edition_context,
         )
     sections = {part.code: part.section for part in view.parts} | {code: code for code in CONTENT_TABS}
     shown_parts = [part for part in view.parts if tab in (ALL_PARTS_TAB, part.code)]

@@ -11,13 +11,14 @@ from collections.abc import Sequence
 from http import HTTPStatus
 from typing import Any, cast
 
-from flask import flash, redirect, render_template, request
+from flask import flash, redirect, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
+from engine import UnitOfWork
 from web.core.composition import reading, transact
-from web.core.forms.confirm_questions import GO_BACK, amount_question, require_confirmation
+from web.core.forms.confirm_questions import amount_question, require_confirmation
 from web.core.http.request_limits import takes_long_form
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -25,8 +26,8 @@ from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.core.text.years import year_label
 from web.plans.projects.blueprint import blueprint
-from web.plans.projects.grid.bulk_form import BulkForm
-from web.plans.projects.grid.cells import FieldError, Refused, submitted_edits
+from web.plans.projects.grid.bulk_form import BulkForm, BulkSelection
+from web.plans.projects.grid.cells import FieldError, Refused, SubmittedGrid, submitted_edits
 from web.plans.projects.grid.listing import ProjectListing, facets_of, grid_url, issue_name
 from web.plans.projects.views import grid_page
 from web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
@@ -58,10 +59,18 @@ def save_grid(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Save the edited cells, or return all of them to the grid with their errors."""
     key = visible_plan_key(cycle, unit)
     edits = submitted_edits()
-    if GO_BACK in request.form:
+    if SubmittedGrid().goes_back:
         return grid_page(cycle, unit, Refused(edits)), HTTPStatus.UNPROCESSABLE_ENTITY
-    _ask_about_amounts(cycle, unit, edits)
-    result = transact(lambda uow: save_cells(uow, key, edits))
+    questions = _amount_questions(cycle, unit, edits)
+    empty_form = Form().bound if questions else None
+
+    def save(uow: UnitOfWork) -> SavedStep | dict[CellEdit, CellProblem] | None:
+        saved = save_cells(uow, key, edits)
+        if empty_form is not None and not isinstance(saved, dict):
+            require_confirmation(empty_form, questions)  # An open question rolls the transaction back.
+        return saved
+
+    result = transact(save)
     if isinstance(result, dict):
         status = HTTPStatus.CONFLICT if CellProblem.CONFLICT in result.values() else HTTPStatus.UNPROCESSABLE_ENTITY
         return grid_page(cycle, unit, Refused(edits, result)), status
@@ -75,8 +84,9 @@ def save_grid(cycle: str, unit: str) -> Response | tuple[str, int]:
 @describe_route(_l("Change several projects"), expect.DRAFT_EDITORS.checked)
 def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
     """Preview a change to the ticked projects, or to all listed ones. With a preview's token, apply it."""
-    token = request.form.get("token")
-    uids = request.form.get("selected", "").split() if token else request.form.getlist("uid")
+    selection = BulkSelection()
+    token = selection.token
+    uids = selection.previewed.split() if token else selection.ticked
     with reading() as read:
         share = require_writable_plan_share(read, cycle, unit)[1]
         space, office = load_project_workspace(read, cycle, unit)
@@ -90,15 +100,16 @@ def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
                 space=space,
                 form=form,
                 preview=preview,
+                ticked=selection.ticked,
                 grid_url=grid_url,
                 unavailable=len(set(uids)) - len(preview.selected),
                 **bulk_preview_context(preview, change),
             )
     if isinstance(change, FieldError):
         return grid_page(cycle, unit, Refused(bulk_error=change)), HTTPStatus.UNPROCESSABLE_ENTITY
-    if "back" in request.form:
+    if selection.goes_back:
         return grid_page(cycle, unit, Refused())
-    result = transact(lambda uow: bulk_changes.apply(uow, space.key, uids, change, token or ""))
+    result = transact(lambda uow: bulk_changes.apply(uow, space.key, uids, change, token))
     if isinstance(result, SavedStep):
         return _redirect_to_grid(result)
     if result is bulk_changes.NotApplied.ALREADY_DONE:
@@ -111,20 +122,19 @@ def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
     return grid_page(cycle, unit, Refused(bulk_error=FieldError("project-grid", message))), HTTPStatus.CONFLICT
 
 
-def _ask_about_amounts(cycle: str, unit: str, edits: Sequence[CellEdit]) -> None:
-    """Show the confirmation page for implausible amounts that the user has not confirmed."""
+def _amount_questions(cycle: str, unit: str, edits: Sequence[CellEdit]) -> list[str]:
+    """Return a question for each implausible amount."""
     implausible = {edit: amounts for edit in edits if (amounts := implausible_amount(edit))}
     if not implausible:
-        return
+        return []
     with reading() as read:
         require_writable_plan_share(read, cycle, unit)
         items = load_project_workspace(read, cycle, unit)[0].content.items
-    questions = [
+    return [
         amount_question(f"{items[edit.uid].body.name} ({year_label(int(edit.column))})", *amounts)
         for edit, amounts in implausible.items()
         if edit.uid in items
     ]
-    require_confirmation(Form().bound, questions)
 
 
 def _redirect_to_grid(saved: SavedStep | None) -> Response:

@@ -11,12 +11,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from flask import render_template, request, url_for
+from flask import render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import Reading, reading
+from web.core.inputs import Query, SearchText
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -49,12 +50,35 @@ from workflows.plans.content.projects.project_search import (
     get_search_scope,
 )
 
-_QUERY_PARAMETERS: Final = ("q", "area", "least", "most", "cycle", "unit", "whose")
 _AREA_CODE_PATTERN: Final = re.compile(r"(?:[0-9]{2}){1,3}")
-_MAX_PARAMETER_LENGTH: Final = 200
 _SHADES: Final = 4
 _MAX_PROVINCE_LABELS: Final = 9
 """The names of more provinces would cover one another."""
+
+
+class ProjectQuery(Query):
+    """The filters of the search."""
+
+    text = SearchText(name="q")
+    area = SearchText()
+    least = SearchText()
+    most = SearchText()
+    cycle = SearchText()
+    unit = SearchText()
+    whose = SearchText()
+
+    def filters(self) -> dict[str, str]:
+        """Return the filters that are set, by their names in the URL."""
+        filters = {
+            "q": self.text,
+            "area": self.area,
+            "least": self.least,
+            "most": self.most,
+            "cycle": self.cycle,
+            "unit": self.unit,
+            "whose": self.whose,
+        }
+        return {name: text for name, text in filters.items() if text}
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,9 +126,7 @@ def on_map() -> str:
 
 def _search_from_request(read: Reading) -> ProjectSearchResults:
     visibility = sight()
-    query = {
-        name: text for name in _QUERY_PARAMETERS if (text := request.args.get(name, "").strip()[:_MAX_PARAMETER_LENGTH])
-    }
+    query = ProjectQuery().filters()
     searched = get_search_scope(read.session, visibility, current_user.actor.capacity, cycle=query.get("cycle", ""))
     sources = {
         key: source for key, source in searched.sources.items() if query.get("unit") in {None, source.document.unit}

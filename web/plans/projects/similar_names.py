@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from flask import render_template, request, url_for
+from flask import render_template, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import reading
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -19,6 +20,14 @@ from workflows.plans.content.projects.summaries import summary_of
 from workflows.plans.content.similarity.similar_names import find_similar_in_plan, find_similar_in_sealed
 
 
+class NameQuery(Query):
+    """The name to compare, and the project or unit to leave out."""
+
+    name = Code()
+    search_text = Code(name="q")
+    excluded = Code(name="but")
+
+
 @blueprint.get("/similar-projects")
 @signed_in
 @describe_route(_l("Similar names in this plan"), expect.PLAN_STAFF)
@@ -26,7 +35,8 @@ def similar(cycle: str, unit: str) -> str:
     """List the similar projects that the user may see in the working copy, except the one being named."""
     with reading() as read:
         content = load_project_workspace(read, cycle, unit)[0].content
-    matches = find_similar_in_plan(content, request.args.get("name", ""), excluded_uid=request.args.get("but", ""))
+    query = NameQuery()
+    matches = find_similar_in_plan(content, query.name, excluded_uid=query.excluded)
     summaries = content.map_projects(summary_of) if matches else {}
     rows = [(summaries[match.uid], url_for(".show", cycle=cycle, unit=unit, uid=match.uid), "") for match in matches]
     return render_template("projects/_similar.html", lines=rows, is_own=True)
@@ -40,8 +50,9 @@ def similar_elsewhere() -> str:
 
     The search page sends its text as `q`.
     """
-    name = request.args.get("name") or request.args.get("q", "")
-    excluded_unit = request.args.get("but")
+    query = NameQuery()
+    name = query.name or query.search_text
+    excluded_unit = query.excluded
     with reading() as read:
         sources = get_search_scope(read.session, sight(), current_user.actor.capacity).sources
         other_sources = {sha256: source for sha256, source in sources.items() if source.document.unit != excluded_unit}

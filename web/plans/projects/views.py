@@ -27,9 +27,9 @@ from web.core.text.years import fiscal_year_label, year_label
 from web.plans.checks.display import unresolved_findings
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.page import offers_in_cluster_plan
-from web.plans.projects.grid.bulk_form import BulkForm
+from web.plans.projects.grid.bulk_form import BulkForm, BulkSelection
 from web.plans.projects.grid.cells import NAME_LENGTH, ProjectGrid, Refused
-from web.plans.projects.grid.listing import ProjectListing, grid_url
+from web.plans.projects.grid.listing import GridQuery, ProjectListing, grid_url
 from web.plans.projects.office_notices import describe_change_by_others, similar_projects_of_other_offices
 from web.plans.projects.working_copy import load_project_workspace
 from web.plans.working_copy import Workspace, load_workspace
@@ -65,7 +65,7 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
         space, office = load_project_workspace(read, cycle, unit)
         sets = {project_set.uid: project_set for project_set in space.content.every(ProjectSet)}
         listing = ProjectListing(space, office)
-        selected_set = request.args.get("set", "")
+        selected_set = GridQuery().project_set
         projects = listing.matching_projects
         by_year, by_set = _totals_by_year_and_set(projects, space.content.frame.years)
         unparsed_by_project = omitted_amounts_by_project(space.whole)
@@ -78,7 +78,7 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
         )
         page_projects = project_page.slice(projects)
         grid = ProjectGrid(space.content, list(by_year), refused)
-        ticked = set(request.form.getlist("uid"))
+        ticked = set(BulkSelection().ticked)
         # After a save, the URL names the first and last of its changes.
         first = int_cursor("first")
         last = int_cursor("last")
@@ -227,7 +227,7 @@ def change_set(cycle: str, unit: str) -> Response:
 @describe_route(_l("Give a part of a plan to an office"), expect.DRAFT_EDITORS.checked)
 def assign_set(cycle: str, unit: str) -> tuple[str, int] | Response:
     """Assign a set to an office, which then writes its projects."""
-    uid = request.args.get("set", "")
+    uid = GridQuery().project_set
     if (rejected_form := submit_assignment_form(cycle, unit, uid)) is not None:
         return grid_page(cycle, unit, Refused(), rejected_form), rejected_form.status
     return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=uid), code=303)

@@ -19,6 +19,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.error_pages.field_errors import specific_error_message
+from web.core.inputs import Action, Parameter
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -55,6 +56,13 @@ set_access_heading(blueprint, "administration")
 
 _MAX_TEXT_LENGTH: Final = 500
 _REGIONAL: Final = "region"
+
+
+class PreviewAction(Action):
+    """The preview to import, and the version with which it compared the file."""
+
+    import_id = Parameter(int)
+    seen = Parameter(int)
 
 
 class TreeImporter(TableImporter):
@@ -141,8 +149,7 @@ class TreeImporter(TableImporter):
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         current = current_version(uow.session, load_tree(stored.content).heading)
-        # "seen" is the ID of the version with which the preview compared the file.
-        if request.form.get("seen", type=int) != (current.id if current else None):
+        if PreviewAction().seen != (current.id if current else None):
             raise PreviewOutdated(target=True)
         apply_tree(uow, stored)
 
@@ -173,7 +180,7 @@ def tree_form() -> str:
 def upload_tree() -> Response | tuple[str, int]:
     """Preview an uploaded file, or import the preview that the form names."""
     importer = TreeImporter()
-    import_id = request.form.get("import_id", type=int)
+    import_id = PreviewAction().import_id
     return flow.apply(importer, import_id) if import_id else flow.upload(importer)
 
 

@@ -30,6 +30,10 @@ class ListQuestions:
         """Return the name of the field for a choice."""
         return f"{self.kind}:{self.sha256[:12]}:{key}"
 
+    def typed(self, name: str) -> str:
+        """Return the text that was typed beside a question's options."""
+        return "".join(request.form.getlist(name)[1:])
+
     def receive(self) -> None:
         """Read the answers in the form. An invalid one is dropped, so that its question is asked again."""
         prefix = self.name("")

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, render_template, request
+from flask import Blueprint, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -20,6 +20,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, composition, file_store, reading
 from web.core.forms.date_ranges import UNTIL_TODAY
 from web.core.http.uploads import describe_file_refusal
+from web.core.inputs import Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role
@@ -53,6 +54,13 @@ blueprint = Blueprint("registration", __name__, url_prefix="/plans/register")
 set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(registration_view)
 describes(RegisterPlan, _l("Register the plan in force"), describe_registration)
+
+
+class RegistrationQuery(Query):
+    """The unit and the superseded plan that a link selects."""
+
+    unit = Parameter(str)
+    supersedes = Parameter(str)
 
 
 class ListField(FileField):
@@ -102,7 +110,7 @@ class RegistrationForm(ApprovalForm):
     def __init__(self, read: Reading, earlier: RegisterPlan | None = None) -> None:
         codes = registrable_units(read, current_user.actor)
         units = sorted(read.session.scalars(select(Unit).where(Unit.code.in_(codes))), key=lambda unit: unit.name_order)
-        super().__init__({"unit": units[0].code if len(units) == 1 else request.args.get("unit")})
+        super().__init__({"unit": units[0].code if len(units) == 1 else RegistrationQuery().unit})
         self.change("unit", choices={unit.code: translated(unit.name_th) for unit in units})
         documents = [registration.document for registration in current_registrations(read.session, codes)]
         if documents:
@@ -151,12 +159,13 @@ class RegistrationForm(ApprovalForm):
         )
 
     def _fill_in(self, earlier: RegisterPlan) -> None:
+        supersedes = RegistrationQuery().supersedes
         self.initial = {
             "unit": earlier.unit,
             "period": format_years_in(earlier.period.text),
             "approved_on": earlier.approved_on,
             "letter": earlier.letter,
-            "supersedes": request.args.get("supersedes", earlier.supersedes),
+            "supersedes": earlier.supersedes if supersedes is None else supersedes,
         }
         attachments = {"scan": earlier.scan, "book": earlier.book}
         for report in earlier.lists.reports:

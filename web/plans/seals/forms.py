@@ -10,6 +10,7 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from web.core.composition import Reading
+from web.core.inputs import Code
 from web.core.record_forms import Choice, Form, Text
 from web.core.text.areas import area_name
 from web.plans.seals.labels import FIELDS, unit_label
@@ -26,6 +27,7 @@ class RegisterForm(Form):
     The file store accepts only documents, so a form that is shown again carries the certificate itself.
     """
 
+    pem = Code()
     unit = Choice[str](FIELDS["unit"])
     fingerprint = Text(
         FIELDS["fingerprint"],
@@ -44,7 +46,7 @@ class RegisterForm(Form):
         from workflows.plans.seals.certificates import read_certificate  # The X.509 library loads slowly.
 
         upload = request.files.get("certificate")
-        body = upload.read() if upload else request.form.get("pem", "").encode()
+        body = upload.read() if upload else self.pem.encode()
         try:
             self.certificate = read_certificate(body, read.now)
         except CertificateRefused as error:

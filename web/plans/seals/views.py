@@ -6,7 +6,7 @@ and register and withdraw those of other offices.
 
 from __future__ import annotations
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -14,6 +14,7 @@ from flask_babel import lazy_gettext as _l
 from web.core.composition import composition, reading
 from web.core.forms.change_commands import register_change_command, register_value_kind
 from web.core.http.downloads import download
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
@@ -46,12 +47,18 @@ register_value_kind("seal_field", lambda _read, field: labels.FIELDS[field])
 register_value_kind("seal_unit", lambda _read, unit: labels.unit_label(unit))
 
 
+class SealQuery(Query):
+    """The format in which our own certificate is downloaded."""
+
+    suffix = Code(name="format")
+
+
 @blueprint.get("")
 @requires_admin_or_auditor
 @describe_route(_l("Office seals"), expect.ADMINS_AND_AUDITORS)
 def index() -> ResponseReturnValue:
     """List the certificates. With `format=pem`, send our own."""
-    if request.args.get("format") == "pem" and (certificate := _current_certificate()):
+    if SealQuery().suffix == "pem" and (certificate := _current_certificate()):
         name = f"office-seal-{certificate.fingerprint[:8]}.pem"
         return download(certificate.pem.encode(), name, "application/x-pem-file", ascii_name=name)
     return _render_page()

@@ -15,9 +15,11 @@ from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
 from web.core.composition import transact
+from web.core.inputs import Action, Code, Many, Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.plans.writing.inputs import ReturnTarget
 from web.plans.writing.offices import submit_assignment_form
 from web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
 from web.plans.writing.views import blueprint, part_page, visible_plan_key
@@ -36,13 +38,34 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
+class StartAction(Action):
+    """The source from which a plan starts."""
+
+    source = Code(name="from")
+
+
+class PartAction(Action):
+    """The part that a button acts on, with its new place or the position to which it is assigned."""
+
+    uid = Code()
+    parent = Code()
+    before = Code()
+    position = Parameter(str)
+
+
+class ReviewAction(Action):
+    """The parts to mark as reviewed."""
+
+    uids = Many(str, name="uid")
+
+
 @blueprint.post("/begin")
 @signed_in
 @describe_route(_l("Start a plan with chapters, or with last year's"), expect.DRAFT_EDITORS)
 def begin(cycle: str, unit: str) -> Response:
     """Start a plan from last year's content or from the template's chapters."""
     key = visible_plan_key(cycle, unit)
-    create_content = carry_over if request.form.get("from") == "last_year" else begin_with_chapters
+    create_content = carry_over if StartAction().source == "last_year" else begin_with_chapters
     count = transact(lambda uow: create_content(uow, key))
     flash(ngettext("The plan has %(num)d part to review.", "The plan has %(num)d parts to review.", count), "done")
     return _redirect_to_part(cycle, unit, None)
@@ -84,12 +107,12 @@ def add(cycle: str, unit: str) -> Response:
 def arrange(cycle: str, unit: str) -> Response:
     """Move an object before another, or to the end of a parent's children."""
     key = visible_plan_key(cycle, unit)
-    form = request.form
-    uid = form.get("uid", "")
-    parent = form.get("parent") or None
-    before = form.get("before") or None
+    action = PartAction()
+    uid = action.uid
+    parent = action.parent or None
+    before = action.before or None
     transact(lambda uow: commands.move(uow, key, uid, parent=parent, before=before))
-    return _redirect_to_part(cycle, unit, form.get("page"), anchor=f"part-{uid}")
+    return _redirect_to_part(cycle, unit, ReturnTarget().part_uid, anchor=f"part-{uid}")
 
 
 @blueprint.post("/remove")
@@ -98,15 +121,14 @@ def arrange(cycle: str, unit: str) -> Response:
 def remove(cycle: str, unit: str) -> Response:
     """Remove an object with its descendants, unless they have changed since the user saw them."""
     key = visible_plan_key(cycle, unit)
-    form = request.form
-    uid = form.get("uid", "")
+    uid = PartAction().uid
     try:
         transact(lambda uow: remove_if_unchanged(uow, key, uid))
     except commands.StaleRevision as stale:
         flash_removal_conflict()
         return _redirect_to_part(cycle, unit, stale.theirs.uid if stale.theirs else uid)
     flash(_("It is removed from the plan. “Undo my changes” brings it back."), "done")
-    return _redirect_to_part(cycle, unit, form.get("page"))
+    return _redirect_to_part(cycle, unit, ReturnTarget().part_uid)
 
 
 @blueprint.post("/seen")
@@ -118,11 +140,11 @@ def seen(cycle: str, unit: str) -> Response:
 
     def mark(uow: UnitOfWork) -> None:
         with edit_working_copy_or_share(uow, key) as copy:
-            for uid in filter(copy.find, request.form.getlist("uid")):
+            for uid in filter(copy.find, ReviewAction().uids):
                 copy.mark_seen(uid)
 
     transact(mark)
-    return _redirect_to_part(cycle, unit, request.form.get("page"))
+    return _redirect_to_part(cycle, unit, ReturnTarget().part_uid)
 
 
 @blueprint.post("/assign")
@@ -130,7 +152,7 @@ def seen(cycle: str, unit: str) -> Response:
 @describe_route(_l("Give a part of a plan to an office"), expect.DRAFT_EDITORS)
 def assign(cycle: str, unit: str) -> Response:
     """Assign a part to an office."""
-    uid = request.form.get("uid", "")
+    uid = PartAction().uid
     if (form := submit_assignment_form(cycle, unit, uid)) is not None:
         return part_page(cycle, unit, uid, assignment=form, status=HTTPStatus(form.status))
     return _redirect_to_part(cycle, unit, uid)
@@ -142,8 +164,8 @@ def assign(cycle: str, unit: str) -> Response:
 def take_back(cycle: str, unit: str) -> Response:
     """Withdraw the assignment of a part from an office."""
     key = visible_plan_key(cycle, unit)
-    uid = request.form.get("uid", "")
-    transact(lambda uow: assign_parts.withdraw_assignment(uow, key, uid, position=request.form.get("position")))
+    uid = PartAction().uid
+    transact(lambda uow: assign_parts.withdraw_assignment(uow, key, uid, position=PartAction().position))
     flash(_("The office no longer has this part. What it wrote stays."), "done")
     return _redirect_to_part(cycle, unit, uid)
 
@@ -152,6 +174,6 @@ def _redirect_to_part(cycle: str, unit: str, uid: str | None, *, anchor: str | N
     """Redirect to a part's page or, without a UID, to the list from which the form was sent."""
     if uid:
         return redirect(url_for(".part", cycle=cycle, unit=unit, uid=uid, _anchor=anchor), code=303)
-    list_name = request.form.get("list") or None
-    page = request.form.get("at") or None
+    list_name = ReturnTarget().list_name or None
+    page = ReturnTarget().list_page or None
     return redirect(url_for(".index", cycle=cycle, unit=unit, list=list_name, page=page, _anchor=anchor), code=303)

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from flask import request
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.inputs import Button, Parameter
+from web.core.inputs import Button, Code, Parameter
 from web.core.record_forms import EditForm, Text
 from workflows.plans.content.baselines.catalogue import citation_key
 from workflows.plans.content.baselines.commands import lock_baseline
@@ -19,6 +18,9 @@ class BaselineForm(EditForm[Baseline | None]):
     """A form with a submit button for each value. It replaces only a baseline that the user has seen."""
 
     value = Text(_l("Baseline"), limit=200, required=False, stored=False)
+    uid = Code()  # empty for a new indicator
+    return_page = Code(name="page")
+    finding_kind = Code(name="kind")
     unlink = Button()
     # the UID of the object below which a new indicator is added
     parent = Parameter(str)
@@ -29,7 +31,6 @@ class BaselineForm(EditForm[Baseline | None]):
     def __init__(self, plan_key: str, shown: Baseline | None = None) -> None:
         super().__init__(shown)
         self._plan_key = plan_key
-        self.uid = request.form.get("uid", "")  # empty for a new indicator
 
     @override
     def state_of(self, baseline: Baseline | None, /) -> object:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from flask import flash, redirect, request, url_for
+from flask import flash, redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
 from web.core.composition import current_or_new_reading, reading
+from web.core.inputs import Code, Parameter, QueryOrAction
 from web.core.pagination import Page, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -24,8 +25,9 @@ from web.core.permissions.route_guards import signed_in
 from web.plans.editions.baselines import usable_catalogues
 from web.plans.working_copy import load_workspace
 from web.plans.writing.baseline_form import BaselineForm
+from web.plans.writing.inputs import record_id
 from web.plans.writing.page import WorkspaceView
-from web.plans.writing.views import blueprint, id_from_request, visible_plan_key
+from web.plans.writing.views import blueprint, visible_plan_key
 from workflows.core.calendar import day_of
 from workflows.data.calculations.formulas import Formula
 from workflows.data.models import Measure
@@ -38,6 +40,17 @@ from workflows.plans.content.storage.working_copy import derive_uid
 _PAGE_SIZE: Final = 20
 
 blueprint.add_app_template_global(BaselineForm)
+
+
+class BaselineQuery(QueryOrAction):
+    """The indicator or its parent, and the place in the catalogue."""
+
+    uid = Code()
+    parent = Code()
+    text = Code(limit=200, name="q")
+    measure = Parameter(record_id, default=0)
+    series = Parameter(record_id, default=0)
+    calculation = Code()
 
 
 class _BaselineOptions(NamedTuple):
@@ -54,7 +67,8 @@ class _BaselineOptions(NamedTuple):
 @describe_route(_l("Choose from the data catalogue"), expect.PLAN_STAFF)
 def baseline_form(cycle: str, unit: str) -> ResponseReturnValue:
     """List values for the indicator `uid`, or for a new one below `parent`."""
-    return _render_baseline_picker(cycle, unit, request.args.get("uid", ""), request.args.get("parent") or None)
+    query = BaselineQuery()
+    return _render_baseline_picker(cycle, unit, query.uid, query.parent or None)
 
 
 @blueprint.post("/baseline")
@@ -83,8 +97,8 @@ def baseline(cycle: str, unit: str) -> ResponseReturnValue:
         flash(_("The link is removed. Enter the source of the baseline."), "done")
     else:
         flash(_("The baseline, year, unit and source now come from the data catalogue."), "done")
-    if request.form.get("page") == "findings":
-        kind = request.form.get("kind") or None
+    if form.return_page == "findings":
+        kind = form.finding_kind or None
         return redirect(url_for("findings.index", cycle=cycle, unit=unit, kind=kind), code=303)
     return redirect(url_for(".part", cycle=cycle, unit=unit, uid=saved.result), code=303)
 
@@ -114,6 +128,7 @@ def _render_baseline_picker(
             desk=workspace_view,
             item=item,
             body=body,
+            search_text=BaselineQuery().text,
             target={"uid": uid} if uid else {"parent": parent},
             expired={value.key for value in options.values if has_expired(value, day_of(read.now))},
             **options._asdict(),
@@ -122,22 +137,23 @@ def _render_baseline_picker(
 
 def _baseline_options(session: Session, unit: str, body: Indicator) -> _BaselineOptions:
     """Return the measures, a measure's series or a series' periods, depending on what the URL selects."""
+    query = BaselineQuery()
     catalogues = usable_catalogues(unit)
     area = body.area or unit
-    measure = session.get(Measure, id_from_request("measure"))
+    measure = session.get(Measure, query.measure)
     if measure is None or measure.catalogue not in catalogues:
-        measures = choices.ranked_measures(session, catalogues, body, request.args.get("q", "")[:200])
+        measures = choices.ranked_measures(session, catalogues, body, query.text)
         page = offset_page("page", len(measures), size=_PAGE_SIZE)
         latest = choices.representative_values(session, page.slice(measures), area)
         return _BaselineOptions(
             "measures", page, choices.fit_values_to_indicators(session, [(body, value) for value in latest])
         )
     series = choices.ranked_series(session, measure.id, area)
-    series_id = series[0] if len(series) == 1 else id_from_request("series")
+    series_id = series[0] if len(series) == 1 else query.series
     if series_id in series:
         by_formula = choices.values_by_formula(session, measure, series_id)
         by_code = {formula.code if formula else "published": values for formula, values in by_formula.items()}
-        values = by_code.get(request.args.get("calculation", "")) or next(iter(by_formula.values()))
+        values = by_code.get(query.calculation) or next(iter(by_formula.values()))
         page = offset_page("page", len(values), size=_PAGE_SIZE)
         return _BaselineOptions("periods", page, page.slice(values), list(by_formula))
     page = offset_page("page", len(series), size=_PAGE_SIZE)

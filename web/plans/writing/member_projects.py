@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from typing import Final
-
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
+from web.core.inputs import Action, Code, Parameter, Query, SearchText
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -28,7 +27,19 @@ from workflows.plans.models import PackageKind
 from workflows.plans.paper_records.exchange.queries import latest_received
 from workflows.plans.states import PlanLevel
 
-_MAX_QUERY_LENGTH: Final = 200
+
+class MemberQuery(Query):
+    """The search among the provinces' projects."""
+
+    text = SearchText(name="q")
+
+
+class CopyAction(Action):
+    """The project to copy, with its plan and edition."""
+
+    plan = Parameter(clean_text, default="")
+    edition = Parameter(int, default=0)
+    uid = Code()
 
 
 @blueprint.get("/members")
@@ -36,7 +47,7 @@ _MAX_QUERY_LENGTH: Final = 200
 @describe_route(_l("Projects of the provinces"), expect.PLAN_STAFF)
 def members(cycle: str, unit: str) -> str:
     """List the projects in each province's newest edition that the cluster may read."""
-    query = clean_text(request.args.get("q", ""))[:_MAX_QUERY_LENGTH]
+    query = MemberQuery().text
     with reading() as read:
         space = load_workspace(read, cycle, unit)
         sources = get_search_scope(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
@@ -76,10 +87,8 @@ def copy_project(cycle: str, unit: str) -> Response:
     """Copy a province's project with its activities, and redirect to the copy."""
     with reading() as read:
         key = plan_to_write(read, cycle, unit).plan_key
-        form = request.form
-    plan = clean_text(form.get("plan", ""))
-    number = form.get("edition", 0, type=int)
-    origin = ObjectOrigin(plan=plan, edition=number, uid=form.get("uid", ""))
+    action = CopyAction()
+    origin = ObjectOrigin(plan=action.plan, edition=action.edition, uid=action.uid)
     uid = transact(lambda uow: take_from_edition(uow, key, origin))
     flash(_("The project is copied. Choose what it serves in this plan; that of the province stays as it is."), "done")
     return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)

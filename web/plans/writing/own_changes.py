@@ -13,13 +13,14 @@ from http import HTTPStatus
 from typing import Any, Final
 from urllib.parse import parse_qsl, urlencode
 
-from flask import flash, make_response, redirect, render_template, request, url_for
+from flask import flash, make_response, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, reading, transact
+from web.core.inputs import Code, Parameter, QueryOrAction
 from web.core.pagination import CursorPage, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -29,8 +30,9 @@ from web.core.text.plan_content import KINDS
 from web.plans.editions.block_labels import titled_differences
 from web.plans.editions.object_descriptions import describe_as_lines, name_of
 from web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
+from web.plans.writing.inputs import record_id
 from web.plans.writing.presence import office_share
-from web.plans.writing.views import blueprint, id_from_request, visible_plan_key
+from web.plans.writing.views import blueprint, visible_plan_key
 from workflows.core.money import format_baht
 from workflows.core.richtext.blocks import Block
 from workflows.core.thai import shortened
@@ -47,6 +49,16 @@ from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
 
 _MAX_DIFF_LENGTH: Final = 3_000
+
+
+class ChangeSelection(QueryOrAction):
+    """The object whose changes are listed, and the change to undo."""
+
+    about = Code()
+    first = Parameter(record_id, default=0)
+    last = Parameter(record_id, default=0)
+    answer = Code()
+    grid = Parameter(str)
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,7 +84,7 @@ def changes(cycle: str, unit: str) -> str:
         whole = space.whole
         share = office_share(read, space)
         visible_content = share.visible_content(whole) if share else whole
-        item = visible_content.items.get(request.args.get("about", ""))
+        item = visible_content.items.get(ChangeSelection().about)
         about = [part.uid for part in visible_content.subtree(item.uid)] if item else None
         steps, earlier = own_steps(
             read.session, space.document, actor, object_uids=about, before=int_cursor("before") or None
@@ -97,22 +109,25 @@ def changes(cycle: str, unit: str) -> str:
 def undo(cycle: str, unit: str) -> Response:
     """Undo a change. If anybody has made later changes on top of it, ask for confirmation first."""
     key = visible_plan_key(cycle, unit)
-    first = id_from_request("first")
-    last = id_from_request("last")
-    result = transact(lambda uow: content_undo.undo(uow, key, first, last, answer=request.form.get("answer", "")))
-    return_url = url_for(".changes", cycle=cycle, unit=unit, about=request.form.get("about") or None)
+    selection = ChangeSelection()
+    first = selection.first
+    last = selection.last
+    result = transact(lambda uow: content_undo.undo(uow, key, first, last, answer=selection.answer))
+    return_url = url_for(".changes", cycle=cycle, unit=unit, about=selection.about or None)
     if isinstance(result, content_undo.UndoQuestion):
         with reading() as read:
             return make_response(
-                _render_undo_question(read, cycle, unit, result, first=first, last=last, back=return_url),
+                _render_undo_question(
+                    read, cycle, unit, result, first=first, last=last, about=selection.about, back=return_url
+                ),
                 HTTPStatus.CONFLICT,
             )
-    if result and "grid" in request.form:  # the query string of the project grid
-        return_url = f"{url_for('projects.index', cycle=cycle, unit=unit)}?{urlencode(parse_qsl(request.form['grid']))}"
+    if result and selection.grid is not None:  # the query string of the project grid
+        return_url = f"{url_for('projects.index', cycle=cycle, unit=unit)}?{urlencode(parse_qsl(selection.grid))}"
     if isinstance(result, content_undo.PartlyUndone):
         # "due" is the warning style.
         flash(_partial_undo_message(result), "due")
-    elif result and "grid" in request.form:
+    elif result and selection.grid is not None:
         flash(_("The change is undone."), "done")
     elif result:
         flash(_("The change is undone. The undo appears first in this list, and can be undone in turn."), "done")

@@ -8,13 +8,14 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from flask import g, jsonify, request
+from flask import g, jsonify
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, current_or_new_reading, reading, transact
+from web.core.inputs import Action, Button, Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, signed_in
@@ -30,6 +31,14 @@ from workflows.plans.content.editing.presence import (
 )
 from workflows.plans.content.objects.codec import clean_content_text
 from workflows.plans.content.ownership.office_shares import OfficeShare
+
+
+class PresenceReport(Action):
+    """The place at which the user is editing."""
+
+    uid = Code()
+    spot = Code()
+    has_left = Button(name="left")
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,8 +74,9 @@ def others_at(
 @describe_route(_l("Who is writing where in a plan"), expect.PLAN_STAFF)
 def present(cycle: str, unit: str) -> Response:
     """Record where the user is editing, or that they have left. Respond with where others are editing."""
-    uid = request.form.get("uid", "")
-    spot = None if "left" in request.form else clean_content_text(request.form.get("spot", ""))
+    report = PresenceReport()
+    uid = report.uid
+    spot = None if report.has_left else clean_content_text(report.spot)
     with reading() as read:
         space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
         share = office_share(read, space)

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from flask import flash, request
+from flask import flash
 from flask_babel import gettext as _
 
+from web.core.inputs import Action, ByKey, Parameter
 from workflows.plans.content import commands
 
 if TYPE_CHECKING:
@@ -16,17 +17,25 @@ _PART_REVISION_PREFIX: Final = "below:"
 """This prefix and a part's UID name the field that holds the part's revision (macros/removing.html)."""
 
 
+class Removal(Action):
+    """The revisions of an object and its parts that the page showed."""
+
+    revision = Parameter(int, default=0)
+    part_revisions = ByKey(_PART_REVISION_PREFIX)
+
+
 def remove_if_unchanged(uow: UnitOfWork, plan_key: str, uid: str) -> None:
     """Remove an object at the revisions that the form showed. Raises the errors of `commands.remove`."""
-    form = request.form
-    part_revisions = {
-        name.removeprefix(_PART_REVISION_PREFIX): form.get(name, 0, type=int)
-        for name in form
-        if name.startswith(_PART_REVISION_PREFIX)
-    }
-    commands.remove(
-        uow, plan_key, uid, revision=form.get("revision", 0, type=int), with_parts=True, part_revisions=part_revisions
-    )
+    removal = Removal()
+    part_revisions = {part: _revision(text) for part, text in removal.part_revisions.items()}
+    commands.remove(uow, plan_key, uid, revision=removal.revision, with_parts=True, part_revisions=part_revisions)
+
+
+def _revision(text: str) -> int:
+    try:
+        return int(text)
+    except ValueError:
+        return 0
 
 
 def flash_removal_conflict() -> None:

@@ -25,6 +25,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, directory, reading, transact
 from web.core.error_pages.user_messages import user_message
 from web.core.http.request_limits import takes_long_form
+from web.core.inputs import Code, Parameter, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -37,11 +38,11 @@ from web.plans.editions.object_descriptions import name_of
 from web.plans.editions.outline import Outline
 from web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
 from web.plans.writing import labels
+from web.plans.writing.inputs import ReturnTarget
 from web.plans.writing.offices import AssignmentForm, office_names, submission_comment
 from web.plans.writing.page import WorkspaceView
 from web.plans.writing.passages import commented_passages
 from workflows.core.charts import Line, LineChart, Point
-from workflows.core.database.ids import MAX_ID
 from workflows.core.richtext.plain_text import blocks_to_lines
 from workflows.imports.readers.values.areas import names_within
 from workflows.organization.geography import provinces_overlapping
@@ -71,6 +72,13 @@ blueprint.add_app_template_global(content_edit_url)
 blueprint.add_app_template_global(commented_passages)
 blueprint.add_app_template_global(remarks_at)
 blueprint.add_app_template_global(unresolved_findings)
+
+
+class WorkspaceQuery(Query):
+    """The list to edit, or the chapter to read."""
+
+    list_name = Parameter(str, name="list")
+    chapter = Code(name="read")
 
 
 @dataclass(frozen=True, slots=True)
@@ -212,10 +220,11 @@ def index(cycle: str, unit: str) -> str | Response:
             "is_new_period": is_empty and follows_earlier_period(read.session, document),
             "has_last_year": is_empty and can_carry_over(read.session, document),
         }
-        if "list" not in request.args and not workspace_view.is_office:
-            outline = Outline(workspace_view.content, request.args.get("read", ""))
+        query = WorkspaceQuery()
+        if query.list_name is None and not workspace_view.is_office:
+            outline = Outline(workspace_view.content, query.chapter)
             return render_template("writing/text.html", desk=workspace_view, outline=outline, **start_choices)
-        kind = next((list_kind for list_kind in labels.LISTS if list_kind == request.args.get("list")), Kind.SECTION)
+        kind = next((list_kind for list_kind in labels.LISTS if list_kind == query.list_name), Kind.SECTION)
         items = (
             workspace_view.content.parts(None, Body) if workspace_view.is_office else workspace_view.parts(None, kind)
         )
@@ -263,7 +272,7 @@ def save(cycle: str, unit: str, uid: str) -> Response:
         return part_page(cycle, unit, uid, conflict=outcome, status=HTTPStatus.CONFLICT)
     if not is_script:
         flash(_("Saved at %(time)s", time=clock_time(now)), "done")
-        return redirect(url_for(".part", cycle=cycle, unit=unit, uid=request.form.get("page") or uid), code=303)
+        return redirect(url_for(".part", cycle=cycle, unit=unit, uid=ReturnTarget().part_uid or uid), code=303)
     conflicts_html = ""
     if outcome.clashes:
         with reading() as read:
@@ -279,11 +288,6 @@ def save(cycle: str, unit: str, uid: str) -> Response:
         clashes=conflicts_html,
         said=_("Saved at %(time)s", time=clock_time(now)),
     )
-
-
-def id_from_request(name: str) -> int:
-    """Return the ID in a request field, limited to the database's integer range, or 0 if there is none."""
-    return min(max(request.values.get(name, 0, type=int), 0), MAX_ID)
 
 
 def visible_plan_key(cycle: str, unit: str) -> str:

@@ -6,12 +6,11 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.core.fiscal_years import from_either_era
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.typed_values.years import parse_year
 from workflows.plans.registration.errors import PeriodInvalid
 
-_PERIOD_PATTERN: Final = re.compile(
-    r"(?:[พค]\.?ศ\.?)?(\d{4})(?:[-\u2010-\u2015\u2212]|ถึง)(?:[พค]\.?ศ\.?)?(\d{4}|\d{2})"
-)
+_SEPARATOR: Final = re.compile(r"[-\u2010-\u2015\u2212]|ถึง")
 _FIRST_YEARS: Final = range(2540, 2700)
 _LENGTHS: Final = (4, 5)
 
@@ -30,11 +29,11 @@ class FiscalYearRange:
     @classmethod
     def parse(cls, text: str) -> FiscalYearRange:
         """Read `2566-2570` in either era, with any digits or dash, or a short last year. Raises `PeriodInvalid`."""
-        match = _PERIOD_PATTERN.fullmatch("".join(text.split()))
-        if match is None:
-            raise PeriodInvalid(field="period")
-        first, last = match.groups()
-        return cls(from_either_era(int(first)), from_either_era(int(first[: -len(last)] + last)))
+        match [parse_year(year) for year in _SEPARATOR.split(text)]:
+            case [int(first), int(last)]:
+                return cls(to_buddhist_year(first), to_buddhist_year(last))
+            case _:
+                raise PeriodInvalid(field="period")
 
     @property
     def text(self) -> str:

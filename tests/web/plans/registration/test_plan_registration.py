@@ -243,7 +243,9 @@ def test_the_command_names_the_wrong_option(product, cli):
         assert plan_keys(product) == [], message
 
 
-@pytest.mark.parametrize("text", ["พ.ศ. ๒๕๖๖ – ๒๕๗๐", "2566-70", "2566 ถึง 2570", "2023-2027", "ค.ศ. 2023-27"])
+@pytest.mark.parametrize(
+    "text", ["พ.ศ. ๒๕๖๖ – ๒๕๗๐", "2566-70", "2566 ถึง 2570", "2023-2027", "ค.ศ. 2023-27", "ปี 66-70", "FY2023-FY2027"]
+)
 def test_a_period_is_read_as_offices_write_it(text):
     assert FiscalYearRange.parse(text) == FiscalYearRange(2566, 2570)
 

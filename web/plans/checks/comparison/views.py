@@ -16,6 +16,7 @@ from sqlalchemy import false
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, composition, current_or_new_reading, reading
+from web.core.inputs import Button, Code, Parameter, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -37,6 +38,17 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.queries.remarks import ObservationView
+
+
+class ComparisonQuery(Query):
+    """The two versions to compare, and how much of them to show."""
+
+    since = Code()
+    edition = Code()
+    about = Parameter(str)
+    with_parts = Button(name="below")
+    with_texts = Button(name="whole")
+    is_paged = Button(name="page")
 
 
 @blueprint.get("/plans/<cycle>/<unit>/compare")
@@ -61,7 +73,8 @@ def compare(cycle: str, unit: str, file_id: int) -> Response:
 
     The query parameter `about` selects one object, and `whole` adds all changed texts.
     """
-    parameters = request.args
+    query = ComparisonQuery()
+    shows_texts = query.about is not None or query.with_texts
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
@@ -72,7 +85,7 @@ def compare(cycle: str, unit: str, file_id: int) -> Response:
             content_bytes = read_content_bytes(read.session, file)
         except SealBroken:
             return respond_to_damaged_file(file)
-        baseline = finder.find_baseline(parameters.get("since", ""))
+        baseline = finder.find_baseline(query.since)
         page_url = partial(url_for, "findings.compare", cycle=cycle, unit=unit, file_id=file_id)
         context: dict[str, Any] = {
             "document": document,
@@ -81,21 +94,22 @@ def compare(cycle: str, unit: str, file_id: int) -> Response:
             "cycle": cycle,
             "unit": unit,
             "sides": finder,
+            "requested_baseline": query.since,
             "earlier": baseline,
             # Builds URLs of this page that keep the baseline.
             "here": partial(page_url, since=baseline.key) if baseline else page_url,
         }
         if baseline is not None:
             context |= (
-                _object_context(baseline, content_bytes)
-                if "about" in parameters
+                _object_context(baseline, content_bytes, query.about)
+                if query.about is not None
                 else _edition_context(read, document, file, baseline, content_bytes)
             )
         is_fragment = bool(request.headers.get("HX-Request"))
         page = render_template("findings/_compared.html" if is_fragment else "findings/compare.html", **context)
-    if baseline and baseline.file and parameters.keys() & {"about", "whole"}:
+    if baseline and baseline.file and shows_texts:
         log_file_access(baseline.file, FileAccessMethod.COMPARED, is_continuation=True)
-    log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(parameters.keys() & {"page", "about", "whole"}))
+    log_file_access(file, FileAccessMethod.SHOWN, is_continuation=shows_texts or query.is_paged)
     return make_response(page)
 
 
@@ -128,12 +142,13 @@ def proof_address(remark: ObservationView) -> str:
 
 def _url_of_chosen_pair(document: Document, edition: Edition, finder: BaselineFinder) -> str:
     """Return the URL of the later of the two chosen editions, or "" if the current page already shows them."""
+    query = ComparisonQuery()
     numbers = {str(number): number for number in finder.readable_editions}
-    since = request.args.get("since", "")
-    until = numbers.get(request.args.get("edition", ""), edition.number)
+    since = query.since
+    until = numbers.get(query.edition, edition.number)
     if numbers.get(since, 0) > until:
         since, until = str(until), numbers[since]
-    if until == edition.number and since == request.args.get("since", ""):
+    if until == edition.number and since == query.since:
         return ""
     return url_for(
         "findings.compare",
@@ -143,11 +158,10 @@ def _url_of_chosen_pair(document: Document, edition: Edition, finder: BaselineFi
     )
 
 
-def _object_context(baseline: ComparisonBaseline, content_bytes: bytes) -> dict[str, Any]:
-    uid = request.args["about"]
+def _object_context(baseline: ComparisonBaseline, content_bytes: bytes, uid: str) -> dict[str, Any]:
     old, new = read_object_versions(baseline.content_bytes, content_bytes, uid)
     content_object = new.items.get(uid) or old.items.get(uid)
-    object_redlines = redlines(old, new, uid, with_parts="below" in request.args)
+    object_redlines = redlines(old, new, uid, with_parts=ComparisonQuery().with_parts)
     return {"about": uid, "name": name_of(content_object) if content_object else "", "found": object_redlines}
 
 
@@ -168,5 +182,5 @@ def _edition_context(
         "proposed": assess_substance(compared, composition().settings),
         "by_project": money_differences.by_project(compared, OpenedEdition(compared.new, file.id)),
         "by_year": money_differences.by_year(compared),
-        "texts": partial(redlines, compared.old, compared.new) if "whole" in request.args else None,
+        "texts": partial(redlines, compared.old, compared.new) if ComparisonQuery().with_texts else None,
     }

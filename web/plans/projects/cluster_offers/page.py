@@ -10,13 +10,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
-from flask import request
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import Task, TaskFilter, sought_words
 from web.core.composition import Reading
+from web.core.inputs import Code, Query
 from web.core.pagination import offset_page
 from web.plans.editions.object_descriptions import describe_object, describe_provinces, name_of
 from web.plans.panels.late_inputs import addendum_sender
@@ -97,6 +97,14 @@ OFFER_ANSWER_LABELS: Final[Mapping[OfferState, LazyString]] = {
 OFFER_LABELS: Final = {"states": OFFER_STATE_LABELS, "looks": OFFER_STATE_STYLES, "near": SIMILARITY_LABELS}
 
 
+class OfferQuery(Query):
+    """The search among the projects to offer, and a project that keeps parts of an answered offer."""
+
+    text = Code(name="q")
+    project = Code()
+    leftover_uid = Code(name="left")
+
+
 def offers_title(level: str) -> str:
     """Return the title of the offers page in a plan of this level."""
     return str(_("Offers from provinces") if level == PlanLevel.CLUSTER else _("Offers to the cluster"))
@@ -116,8 +124,9 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
     already_offered = {
         uid for uid, offer in current_offers.items() if offer.awaits_answer or offer.state in ACCEPTED_OFFER_STATES
     } - changed
-    words = sought_words(request.args.get("q", ""))
-    selected_uid = request.args.get("project", "")
+    query = OfferQuery()
+    words = sought_words(query.text)
+    selected_uid = query.project
     offerable = [
         project
         for project in (content.map_projects(summary_of).values() if workspace.may_write else ())
@@ -152,6 +161,7 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
         "lines": projects,
         # the pagination of the projects
         "part": project_page,
+        "query": query,
         "is_narrowed": bool(words or selected_uid),
         **_merged_offers_context(read, cluster, all_offers),
         "has_offered_all": bool(already_offered & content.items.keys()),
@@ -282,7 +292,7 @@ def _answer_form_context(
     ]
     leftovers = (
         _offer_leftovers(content, uid, row, all_offers)
-        for uid in dict.fromkeys([*uids_with_leftovers, request.args.get("left", "")])
+        for uid in dict.fromkeys([*uids_with_leftovers, OfferQuery().leftover_uid])
     )
     return {
         "replaces": bool(replaces or uids_with_leftovers),

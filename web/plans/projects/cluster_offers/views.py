@@ -16,6 +16,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import composition, reading, transact
 from web.core.http.submitted_forms import form_source_url
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, signed_in
@@ -50,6 +51,12 @@ blueprint.add_app_template_global(offers_title)
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(offer_words=OFFER_LABELS))
 
 
+class ProgressQuery(Query):
+    """The search that a page waits for."""
+
+    search_hash = Code(name="of")
+
+
 @blueprint.get("/offers")
 @signed_in
 @describe_route(_l("Offers to the cluster"), expect.PLAN_STAFF)
@@ -75,8 +82,7 @@ def duplicates_progress(cycle: str, unit: str) -> Response:
     """Answer a page's poll, with an event once the search for duplicates has finished."""
     with reading() as read:
         document = load_workspace(read, cycle, unit).document
-        # The parameter "of" is the hash of the search that the page waits for.
-        progress = get_search_progress(read.session, document.id, request.args.get("of", ""))
+        progress = get_search_progress(read.session, document.id, ProgressQuery().search_hash)
     return Response(
         status=204, headers={} if progress is SearchProgress.WAITING else {"HX-Trigger": "duplicates-sought"}
     )

@@ -12,6 +12,7 @@ from flask import request
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
+from web.core.inputs import Action, Button, Code, Many
 from web.core.text.bulk_changes import CHANGES
 from web.core.text.value_messages import invalid_number_message
 from web.core.text.years import year_label
@@ -29,6 +30,15 @@ from workflows.plans.content.projects.bulk_changes import Change, MoveToIssue, M
 _MAX_RAISE_PERCENT: Final = 999
 _PERCENT_PLACES: Final = 4
 _MAX_CUT_PERCENT: Final = 100
+
+
+class BulkSelection(Action):
+    """The ticked projects, or those that a preview showed together with its token."""
+
+    ticked = Many(str, name="uid")
+    previewed = Code(name="selected")
+    token = Code()
+    goes_back = Button(name="back")
 
 
 class BulkForm:

@@ -9,11 +9,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
-from flask import request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.core.forms.confirm_questions import GO_BACK
+from web.core.inputs import Action, Button, ByKey
 from web.core.text.value_messages import INVALID_AMOUNT
+from web.plans.projects.grid.listing import GridQuery
 from workflows.core.money import format_baht
 from workflows.core.short_names import short_names
 from workflows.plans.content.objects.kinds import Activity, Body
@@ -30,6 +32,14 @@ _MESSAGES: Final = {
     CellProblem.SUM_DIFFERS: _l("The activities below add up to a different amount."),
     CellProblem.UNAVAILABLE: _l("This row was removed, or you can no longer edit it."),
 }
+
+
+class SubmittedGrid(Action):
+    """The grid's cells with their original texts, by `UID:COLUMN`."""
+
+    texts = ByKey("cell:")
+    bases = ByKey("base:")
+    goes_back = Button(name=GO_BACK)
 
 
 class FieldError(NamedTuple):
@@ -71,11 +81,11 @@ class Refused:
 def submitted_edits() -> list[CellEdit]:
     """Return all submitted cells of the rows in which a text differs from the original."""
     edits = []
-    for name, text in request.form.items():
-        kind, _colon, key = name.partition(":")
-        if kind == "cell":
-            uid, _colon, column = key.rpartition(":")
-            edits.append(CellEdit(uid, column, request.form.get(f"base:{key}", ""), text))
+    grid = SubmittedGrid()
+    bases = grid.bases
+    for key, text in grid.texts.items():
+        uid, _colon, column = key.rpartition(":")
+        edits.append(CellEdit(uid, column, bases.get(key, ""), text))
     edited = {edit.uid for edit in edits if edit.text != edit.base}
     return [edit for edit in edits if edit.uid in edited]
 
@@ -101,7 +111,7 @@ class ProjectGrid:
 
     def rows(self, uid: str) -> list[GridRow]:
         """Return a project's row, followed by those of its activities if they are shown."""
-        is_expanded = request.args.get("activities") or uid in self._expanded
+        is_expanded = GridQuery().activities or uid in self._expanded
         activities = self._content.parts(uid, Activity) if is_expanded else ()
         return [self._row(self._content.items[uid]), *map(self._row, activities)]
 

@@ -11,6 +11,7 @@ from typing import Any, Final, NamedTuple
 from flask import request, url_for
 
 from engine import sought_words
+from web.core.inputs import Code, Query
 from web.plans.projects.working_copy import AssignedOffice
 from web.plans.working_copy import Workspace
 from workflows.organization.name_order import name_order
@@ -25,9 +26,24 @@ from workflows.plans.content.projects.summaries import ProjectSummary, summary_o
 
 # The filter value for projects without a set, an issue or an office.
 NONE: Final = "none"
-FILTERS: Final = ("q", "set", "issue", "office")
-_VIEW_PARAMETERS: Final = (*FILTERS, "sort", "activities", "page")
 _YEARS: Final = {str(year): year for year in YEARS}
+
+
+class GridQuery(Query):
+    """The grid's filters, order and page."""
+
+    text = Code(name="q")
+    project_set = Code(name="set")
+    issue = Code()
+    office = Code()
+    sort = Code()
+    activities = Code()
+    page = Code()
+
+    @property
+    def filters(self) -> dict[str, str]:
+        """The filters by their names in the URL."""
+        return {"q": self.text, "set": self.project_set, "issue": self.issue, "office": self.office}
 
 
 class Facets(NamedTuple):
@@ -39,7 +55,9 @@ class Facets(NamedTuple):
 
 def grid_url(endpoint: str = "projects.index", **changed: object) -> str:
     """Return a URL in the current plan that keeps the grid's filters, order and page."""
-    query: dict[str, Any] = {name: request.args.get(name) or None for name in _VIEW_PARAMETERS}
+    grid = GridQuery()
+    arguments = grid.filters | {"sort": grid.sort, "activities": grid.activities, "page": grid.page}
+    query: dict[str, Any] = {name: value or None for name, value in arguments.items()}
     return url_for(endpoint, **(request.view_args or {}), **(query | changed))
 
 
@@ -65,9 +83,10 @@ class ProjectListing:
         if office is not None:
             self.summaries = {uid: project for uid, project in self.summaries.items() if uid in office.reads.projects}
             self._facets = {uid: self._facets[uid] for uid in self.summaries}
-        self.is_filtered = any(request.args.get(name) for name in FILTERS)
+        self.query = GridQuery()
+        self.is_filtered = any(self.query.filters.values())
         self.matching_projects = self._matching() if self.is_filtered else list(self.summaries.values())
-        order = request.args.get("sort", "")
+        order = self.query.sort
         if key := _sort_key(order.removeprefix("-")):
             self.matching_projects.sort(key=key, reverse=order.startswith("-"))
 
@@ -88,7 +107,7 @@ class ProjectListing:
         return " · ".join(issue_name(self._content, key) for key in self._facets[uid].issues)
 
     def _matching(self) -> list[ProjectSummary]:
-        text, parent, issue, office = (request.args.get(name, "") for name in FILTERS)
+        text, parent, issue, office = self.query.filters.values()
         words = sought_words(text)
         return [
             project

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from flask import redirect, request
+from flask import redirect
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import reading, transact
+from web.core.inputs import Action, ByKey, Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -23,6 +24,18 @@ from workflows.imports.readers.interpretation.model import Interpretation
 from workflows.imports.readers.sheets import OpenedFile, column_to_letters
 from workflows.imports.remembered_choices import remember_choices
 from workflows.imports.store import stored_cells_of
+
+
+class KindQuery(Query):
+    """The kind of list as which the file is read."""
+
+    kind = Code()
+
+
+class ColumnMeanings(Action):
+    """The meaning of each column, by the column's number."""
+
+    by_number = ByKey("column-")
 
 
 @blueprint.get("/import/<int:sent_id>/columns")
@@ -51,7 +64,7 @@ def _map_columns(importer: ListImporter, import_id: int) -> None:
         stored = importer.find(read, import_id)
         if (source := stored_cells_of(stored)) is None:
             return
-        kind = request.args.get("kind", stored.table_kind)
+        kind = KindQuery().kind or stored.table_kind
         revision = stored.revision
         choices = _choices_from_form(source, flow.read_again(read, importer, stored, {}, kind=kind).interpretation)
         parsed = flow.read_again(read, importer, stored, choices, kind=kind)
@@ -83,11 +96,12 @@ def _choices_from_form(source: OpenedFile, proposal: Interpretation) -> dict[str
     layouts = header_layouts(source, proposal)
     hidden = {sheet.name: sheet.hidden_columns for sheet in source.sheets}
     numbers: dict[str, int] = {}
+    meanings = ColumnMeanings().by_number
     choices = {}
     for table in proposal.tables:
         headings = layouts[table.sheet].headings if table.sheet in layouts else {}
         for column in map(column_to_letters, sorted(table.columns.keys() - hidden[table.sheet])):
             number = numbers.setdefault(headings.get(column, column), len(numbers))
-            if meaning := request.form.get(f"column-{number}"):
+            if meaning := meanings.get(str(number)):
                 choices[choice_key(Aspect.COLUMN, column, table.sheet)] = "ignore" if meaning == NOT_READ else meaning
     return choices

@@ -82,6 +82,12 @@ def load_list(content: str) -> ParsedList:
     return build(parse(content), ParsedList)
 
 
+def store_list(uow: UnitOfWork, stored: StoredImport, listed: ParsedList) -> None:
+    """Replace the list of a preview with one that has the user's answers."""
+    stored.content = dump_list(listed)
+    stored.changed_at = uow.now
+
+
 def apply_list(
     uow: UnitOfWork,
     stored: StoredImport,

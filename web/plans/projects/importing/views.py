@@ -16,7 +16,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from typing import IO, Any, ClassVar, Final
 
-from flask import abort, g, request, url_for
+from flask import abort, g, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -28,6 +28,7 @@ from engine import NotAuthorized, UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, reading
 from web.core.http.downloads import download
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, QueryOrAction
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -43,7 +44,7 @@ from web.plans.projects.blueprint import blueprint
 from web.plans.projects.importing.exports import as_sheets
 from web.plans.projects.importing.plan_importer import PlanImporter
 from web.plans.projects.importing.preview import EDITED, ROW_FILTERS, ListReview, totals_after_import
-from web.plans.projects.importing.store import ListReader, apply_list, dump_list, load_list, rejected_lines
+from web.plans.projects.importing.store import ListReader, apply_list, dump_list, load_list, rejected_lines, store_list
 from web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
 from web.plans.working_copy import plan_url_arguments
 from web.plans.writing.offices import office_names
@@ -68,6 +69,26 @@ from workflows.plans.models import ReturnFile
 _MAX_ID_DIGITS: Final = 18
 
 
+class ListSelection(QueryOrAction):
+    """The attached file to import, its kind, and the rows that the preview shows."""
+
+    attached = Code()
+    kind = Code()
+    show = Parameter(str)
+    is_paged = Button(name="page")
+
+
+class PreviewAnswers(Action):
+    """The button, ticks and answers of a list's preview."""
+
+    act = Code()
+    seen = Code()
+    skipped = Many(str, name="skip")
+    overriding = Many(str, name="override")
+    confirmed = Many(str, name="confirm")
+    namesakes = ByKey("same-")
+
+
 class ListImporter(PlanImporter, TableImporter):
     """Imports projects or indicators."""
 
@@ -85,7 +106,10 @@ class ListImporter(PlanImporter, TableImporter):
 
     @override
     def form(self, read: Reading, /) -> ImportPage:
-        return ImportPage("projects/list_form.html", self.context | {"attached": attached_list(read, **self.place)})
+        return ImportPage(
+            "projects/list_form.html",
+            self.context | {"attached": attached_list(read, **self.place), "chosen_kind": ListSelection().kind},
+        )
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> ListReader:
@@ -116,12 +140,13 @@ class ListImporter(PlanImporter, TableImporter):
         review = self._review(read, load_list(stored.content))
         proposal = review.proposal
         share = self.share
-        row_filter = next((state for state in ROW_FILTERS if state == request.args.get("show")), "")
+        row_filter = next((state for state in ROW_FILTERS if state == ListSelection().show), "")
         lines = review.lines(row_filter)
         page = offset_page("page", len(lines))
         context = {
             "review": review,
             "show": row_filter,
+            "opens_rows": ListSelection().show is not None or ListSelection().is_paged,
             "pagination": page,
             "lines": page.slice(lines),
             "states": STATES,
@@ -145,9 +170,9 @@ class ListImporter(PlanImporter, TableImporter):
         listed = load_list(stored.content)
         # "answer" saves the answers, "others" answers that the remaining namesakes are different objects, and "sure"
         # imports only the rows without warnings.
-        action = request.form.get("act")
+        action = PreviewAnswers().act
         review = self._review(uow, listed)
-        if review.fingerprint() != request.form.get("seen"):
+        if review.fingerprint() != PreviewAnswers().seen:
             raise PreviewOutdated(target=True)
         answered = _with_namesake_answers(listed, review)
         has_open_questions = (
@@ -170,7 +195,7 @@ class ListImporter(PlanImporter, TableImporter):
             self.plan_key,
             listed,
             review=review,
-            skipped=review.ticked(request.form.getlist("skip")),
+            skipped=review.ticked(PreviewAnswers().skipped),
             overriding=overriding,
             skip_doubtful=action == "sure",
         )
@@ -275,24 +300,24 @@ def list_export(cycle: str, unit: str) -> Response:
 
 
 def _save_preview_answers(uow: UnitOfWork, stored: StoredImport, listed: ParsedList, review: ListReview) -> None:
-    stored.content = dump_list(replace(_with_namesake_answers(listed, review), confirmed=_confirmed_guesses(review)))
-    stored.changed_at = uow.now
-    overriding = _rows_to_overwrite(review) if review.fingerprint() == request.form.get("seen") else set()
-    save_ticks(stored, review, skip=review.ticked(request.form.getlist("skip")), override=overriding)
+    store_list(uow, stored, replace(_with_namesake_answers(listed, review), confirmed=_confirmed_guesses(review)))
+    overriding = _rows_to_overwrite(review) if review.fingerprint() == PreviewAnswers().seen else set()
+    save_ticks(stored, review, skip=review.ticked(PreviewAnswers().skipped), override=overriding)
 
 
 def _rows_to_overwrite(review: ListReview) -> set[RowLocation]:
     """Return the rows that the user allowed to overwrite the plan. "all" does not cover conflicts."""
-    ticks = set(request.form.getlist("override"))
+    ticks = set(PreviewAnswers().overriding)
     return review.ticked(ticks, EDITED) | review.ticked(ticks - {"all"}, ImportOutcomeState.CONFLICT)
 
 
 def _with_namesake_answers(listed: ParsedList, review: ListReview) -> ParsedList:
     """Return the list with the form's answers on which rows are existing objects of the same name."""
     lines = list(listed.lines)
-    default_answer = "" if request.form.get("act") == "others" else None
+    answers = PreviewAnswers().namesakes
+    default_answer = "" if PreviewAnswers().act == "others" else None
     for number, line in review.questions():
-        answer = request.form.get(f"same-{number}", default_answer if line.same_as is None else None)
+        answer = answers.get(str(number), default_answer if line.same_as is None else None)
         if answer in ("", *(namesake.uid for namesake in line.namesakes)):
             lines[number] = replace(lines[number], same_as=answer)
     return replace(listed, lines=lines)
@@ -300,7 +325,7 @@ def _with_namesake_answers(listed: ParsedList, review: ListReview) -> ParsedList
 
 def _confirmed_guesses(review: ListReview) -> frozenset[str]:
     """Return the keys of the proposed name matches that the form confirms."""
-    ticks = request.form.getlist("confirm")
+    ticks = PreviewAnswers().confirmed
     return frozenset(key for key, *_words in review.guesses() if key in ticks or "all" in ticks)
 
 
@@ -325,7 +350,7 @@ def way_into_plan(key: str, file: ReturnFile) -> str:
 
 def attached_list(read: Reading, cycle: str, unit: str) -> ReturnFile | None:
     """Return the attached file that the request names. Raises `PlanNotFound` if the user may not read it."""
-    file_id = request.values.get("attached", "")
+    file_id = ListSelection().attached
     if not file_id.isdecimal() or len(file_id) > _MAX_ID_DIGITS:
         return None
     file = readable_file(

@@ -11,7 +11,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from flask import request, url_for
+from flask import url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from typing_extensions import override
@@ -20,6 +20,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, composition
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Action, Code, Many, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -40,6 +41,23 @@ from workflows.plans.content.imports.applying import preview_text
 from workflows.plans.content.imports.chapters import TextImportChoices
 
 
+class ChapterChoices(Action):
+    """The chapters to import and their targets, with those that the preview showed."""
+
+    into = Parameter(str)
+    targets = Many(str, name="target")
+    skipped = Many(str, name="skip")
+    overriding = Many(str, name="override")
+    act = Code()
+    seen = Code()
+    seen_into = Code()
+    seen_targets = Many(str, name="seen_target")
+
+
+class ChapterQuery(ChapterChoices, Query):
+    """The same choices in the URL of the upload form or a preview."""
+
+
 class TextImporter(PlanImporter):
     """Imports chapters."""
 
@@ -55,15 +73,19 @@ class TextImporter(PlanImporter):
         """Return the URL of the upload form, or of a preview with the chosen target chapters."""
         if import_id is None:
             return url_for("projects.text_form", **self.place)
-        into = request.form.get("into") or None
-        targets = list(filter(None, request.form.getlist("target")))
+        form = ChapterChoices()
+        into = form.into or None
+        targets = list(filter(None, form.targets))
         return url_for(
             "projects.text_show", sent_id=import_id, into=into, target=targets, skip=list(self._skipped), **self.place
         )
 
     @override
     def form(self, _read: Reading, /) -> ImportPage:
-        return ImportPage("projects/text_form.html", self.context | {"most": MAX_PARAGRAPHS})
+        return ImportPage(
+            "projects/text_form.html",
+            self.context | {"most": MAX_PARAGRAPHS, "into": ChapterQuery().into or ChapterChoices().into or ""},
+        )
 
     @override
     def read(self, _read: Reading, _name: str, file: bytes, /) -> ParsedFile:
@@ -81,9 +103,8 @@ class TextImporter(PlanImporter):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
-        choices = TextImportChoices(
-            into=request.args.get("into"), targets=_parse_targets(request.args.getlist("target"))
-        )
+        query = ChapterQuery()
+        choices = TextImportChoices(into=query.into, targets=_parse_targets(query.targets))
         proposal = preview_text(read, self.plan_key, load_text(stored.content), choices, actor=current_user.actor)
         texts = {chapter.at: chapter.text for chapter in proposal.chapters}
         return self._page(
@@ -95,20 +116,20 @@ class TextImporter(PlanImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        form = request.form
-        targets = _parse_targets(form.getlist("target"))
-        has_moved = targets != _parse_targets(form.getlist("seen_target"))
-        if has_moved or form.get("into", "") != form.get("seen_into", "") or form.get("act") == "show":
-            self._skipped = form.getlist("skip")
+        form = ChapterChoices()
+        targets = _parse_targets(form.targets)
+        has_moved = targets != _parse_targets(form.seen_targets)
+        if has_moved or (form.into or "") != form.seen_into or form.act == "show":
+            self._skipped = form.skipped
             return  # Preview the new target chapters before importing.
         proposal = preview_text(
-            uow, self.plan_key, load_text(stored.content), TextImportChoices(into=form.get("into"), targets=targets)
+            uow, self.plan_key, load_text(stored.content), TextImportChoices(into=form.into, targets=targets)
         )
-        if proposal.stamp != form.get("seen"):
-            self._skipped = form.getlist("skip")  # Ticks that overwrite text were meant for the outdated preview only.
+        if proposal.stamp != form.seen:
+            self._skipped = form.skipped  # Ticks that overwrite text were meant for the outdated preview only.
             raise PreviewOutdated(target=True)
-        skip_ticks = set(form.getlist("skip"))
-        override_ticks = set(form.getlist("override"))
+        skip_ticks = set(form.skipped)
+        override_ticks = set(form.overriding)
         skipped = {chapter.at for chapter in proposal.chapters if str(chapter.at) in skip_ticks}
         overriding = {chapter.at for chapter in proposal.chapters if str(chapter.at) in override_ticks}
         choices = TextImportChoices(into=proposal.into, without=skipped, overriding=overriding, targets=targets)
@@ -119,7 +140,10 @@ class TextImporter(PlanImporter):
         return self._page(import_summary=outcome_of(stored), proposal=None)
 
     def _page(self, **context: object) -> ImportPage:
-        return ImportPage("projects/text_review.html", {**self.context, **context, "words": word_preview})
+        return ImportPage(
+            "projects/text_review.html",
+            {**self.context, **context, "words": word_preview, "skipped_chapters": ChapterQuery().skipped},
+        )
 
 
 def _parse_targets(values: Sequence[str]) -> dict[int, str]:

@@ -20,6 +20,7 @@ from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
 from web.core.composition import current_access, current_or_new_reading, reading, transact
+from web.core.inputs import Action, Button, Code, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -55,6 +56,40 @@ _FIRST_PREVIEWS: Final = 3
 _MAX_WORDS: Final = 8
 _PLAN: Final = "plan"
 _PARAMETERS: Final = ("measure", "series", "calculation", "period", "issue")
+
+
+class LiveQuery(Query):
+    """The query of a live block, and the state of the picker."""
+
+    with_picker = Button(name="pick")
+    text = Parameter(str, name="q")
+    query = Parameter(str)
+    view = Parameter(str)
+    measure = Parameter(str)
+    series = Parameter(str)
+    calculation = Parameter(str)
+    period = Parameter(str)
+    issue = Parameter(str)
+
+    def arguments(self) -> dict[str, str]:
+        """Return the arguments that were sent, by name."""
+        values = {
+            "q": self.text,
+            "query": self.query,
+            "view": self.view,
+            "measure": self.measure,
+            "series": self.series,
+            "calculation": self.calculation,
+            "period": self.period,
+            "issue": self.issue,
+        }
+        return {name: value for name, value in values.items() if value is not None}
+
+
+class DraftAction(Action):
+    """The source from which chapters are drafted."""
+
+    source = Code(name="from")
 
 
 @dataclass(frozen=True, slots=True)
@@ -181,10 +216,11 @@ class Picker:
 @describe_route(_l("Chart, map or table from data"), expect.PLAN_STAFF)
 def live_block(cycle: str, unit: str) -> Response:
     """Return the preview of a query for the editor. With `pick`, return the picker's choices too."""
-    arguments = request.args
+    query = LiveQuery()
+    arguments = query.arguments()
     with reading() as read:
         space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
-        picker = Picker(read.session, space, arguments) if "pick" in arguments else None
+        picker = Picker(read.session, space, arguments) if query.with_picker else None
         parameters = {name: arguments.get(name) for name in _PARAMETERS}
         live = (
             picker.live
@@ -227,7 +263,7 @@ def _render_preview(
 def draft_chapters(cycle: str, unit: str) -> Response:
     """Append the catalogue's measures, or the answers to tasks, to their chapters."""
     key = visible_plan_key(cycle, unit)
-    if request.form.get("from") == "tasks":
+    if DraftAction().source == "tasks":
         chapters = transact(lambda uow: drafting.add_task_answers(uow, key))
     else:
         chapters, has_more = transact(lambda uow: drafting.draft_data_chapter(uow, key))
