@@ -9,7 +9,6 @@ from typing import Final
 
 from web.core.declarations.web_area import WebArea
 from web.core.display.signers import register as install_signers
-from web.core.form_redisplay import register as install_form_redisplay
 from web.core.forms.change_commands import register as install_changes
 from web.core.forms.confirm_effects import register as install_confirm_effects
 from web.core.forms.confirm_questions import register as install_confirm_questions
@@ -28,7 +27,6 @@ AREA: Final = WebArea(
         install_signers,
         install_confirm_effects,
         install_confirm_questions,
-        install_form_redisplay,
     ),
     search=SEARCH_SOURCES,
 )

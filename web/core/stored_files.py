@@ -14,7 +14,8 @@ from werkzeug.exceptions import RequestedRangeNotSatisfiable
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import composition, reading
-from web.core.error_pages.error_handlers import ErrorText, error_page
+from web.core.error_pages.error_handlers import error_page
+from web.core.error_pages.error_texts import ErrorText
 from web.core.http import downloads
 from workflows.core.files.integrity import is_intact
 from workflows.core.files.kinds import KIND_OF_TYPE

@@ -98,10 +98,12 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         page.keyboard.press("End")
         chosen = area.input_value()
         product.app.config["MAX_CONTENT_LENGTH"] = 50_000  # the open page does not know that, the next one does
-        for told in ("[data-refused]", "[data-too-large]"):
-            page.locator("#holidays-file").set_input_files(much)
-            page.locator("form.panel [type=submit]:visible").first.click()
-            expect(page.locator(told)).to_contain_text("ส่งได้ครั้งละไม่เกิน 49 kB")
-            expect(area).to_have_value(chosen)
         assert chosen != area.locator("option").first.get_attribute("value")
+        area_name = area.get_attribute("name")
+        for told in ("[data-refused]", "[data-too-large]"):
+            form = page.locator("main form:has([type=file])")
+            form.locator("[type=file]").set_input_files(much)
+            form.locator("[type=submit]:visible").first.click()
+            expect(page.locator(told)).to_contain_text("ส่งได้ครั้งละไม่เกิน 49 kB")
+            expect(form.locator(f"[name='{area_name}']")).to_have_value(chosen)
         assert_accessible(page, "too-large")

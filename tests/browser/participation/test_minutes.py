@@ -126,11 +126,10 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         with page.expect_navigation():
             page.get_by_role("button", name="บันทึกรายงานการประชุม").press("Enter")
         expect(page.locator("[data-refused]")).to_contain_text("เข้าสู่ระบบใหม่ในอีกหน้าต่าง")
-        expect(said.nth(11).locator("textarea")).to_have_value(SAID)
-        expect(page.locator("#refused-typed")).to_have_count(0)
+        assert SAID in page.locator("#refused-typed").input_value()
         assert_accessible(page, "stale")
         with page.expect_navigation():
-            page.get_by_role("button", name="บันทึกรายงานการประชุม").press("Enter")
+            page.get_by_role("button", name="ส่งอีกครั้ง").press("Enter")
         expect(page.locator("[data-questions]")).to_contain_text("ซ้ำกับแถวที่ 2")
         with page.expect_navigation():
             page.locator("[data-confirm]").press("Enter")

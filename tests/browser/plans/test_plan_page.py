@@ -124,6 +124,7 @@ def test_without_scripts_parts_open_files_are_sent_and_the_limit_is_told(
     product.app.config["MAX_CONTENT_LENGTH"] = 100_000
     choose(page, large)
     expect(page.locator("[data-refused]")).to_contain_text("ไฟล์ที่ส่งใหญ่เกินกำหนด ส่งได้ครั้งละไม่เกิน 98 kB")
+    page.locator("[data-way-back]").click()
     expect(page.locator("form[data-upload]").first).to_be_visible()
     choose(page, ("เล่มแผน.pdf", A_PDF))
 

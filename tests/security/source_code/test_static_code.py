@@ -34,10 +34,6 @@ ALLOWED = {
         "starts programs",
     ): "our own typesetter, without a shell; texts go to it in a file",
     (
-        "web/core/form_redisplay/refill.py",
-        "reads XML unhardened",
-    ): "our own pages, as HTML: that parser knows no entities of a file",
-    (
         "web/core/http/cookies.py",
         "weak hash",
     ): "as HMAC, which needs no resistance to collisions; Flask signs its cookies so",

@@ -1,7 +1,8 @@
-"""An unexpected rejection redisplays the form with its input and the error at the field."""
+"""A refused form keeps its input, either on its own page or on a page that explains the refusal."""
 
 from __future__ import annotations
 
+import io
 import re
 from functools import wraps
 from pathlib import Path
@@ -10,51 +11,18 @@ from typing import Any
 import pytest
 from flask import url_for
 from lxml import html
-from lxml.html import HtmlElement
 
 import web
 from tests.support.core.task_forms import date_fields
 from tests.support.plans.task_steps import PLANNER
 from tests.support.product import Product
 from tests.support.web import Office, token_of
-from web.core.error_pages.field_errors import Refusal
-from web.core.form_redisplay.refill import refill_page
 from web.core.http import request_limits
 from web.core.http.submitted_forms import SentForm
 from web.processes.editor.concurrent_edits import BASELINE_INPUT, baseline_for
 from workflows.organization.errors import OfficeExists
 
-PAGE = """<main><div id="messages"></div><a href="?tab=2">2</a>
-<form method="post" action="/a"><input type="hidden" name="row" value="1"><textarea name="why"></textarea></form>
-<details><form method="post" action="/a"><input type="hidden" name="row" value="2">
-  <input type="hidden" name="seen" value="new"><textarea name="why"></textarea>
-  <label for="t">ชื่อ</label><input id="t" name="title" value="ของเพื่อน"><input type="checkbox" name="on" checked>
-  <select name="kind"><option value="a" selected>ก</option><option value="b">ข</option></select>
-</form></details></main>"""
-SENT = [("row", "2"), ("seen", "old"), ("why", "\r\nหนึ่ง\x0bสอง\x01 </textarea>"), ("title", "mine"), ("kind", "b")]
-WHY = "\n\nหนึ่ง\nสอง </textarea>"  # browsers drop the first line end
 POSTED = re.compile(r'<form [^\n]*?method="post".*?</form>', re.DOTALL)
-
-
-def back(product: Product, refusal: Refusal, action: str = "/a") -> HtmlElement:
-    with product.app.test_request_context():
-        return html.fromstring(refill_page(PAGE, "/page?tab=1", action, SentForm(SENT, {"f": ["แผน.pdf"]}), refusal))
-
-
-def test_a_form_is_put_back_as_it_was_sent_but_hides_nothing_that_a_colleague_has_saved(product: Product) -> None:
-    page = back(product, Refusal("ไม่ได้"))
-    neighbour, form = page.forms
-    sent = {"row": "2", "seen": "old", "why": WHY, "title": "mine", "kind": "b"}
-    assert (dict(form.form_values()), neighbour.fields["why"]) == (sent, "")
-    assert "แผน.pdf" in page.xpath("string(//details[@open]//*[@data-refused])")
-    assert page.xpath("//a/@href | //*[@id='refused-typed']") == ["/page?tab=2"]
-
-    page = back(product, Refusal("มีผู้แก้ไขก่อน", is_outdated=True))
-    assert dict(page.forms[1].form_values()) == sent | {"seen": "new", "title": "ของเพื่อน", "kind": "a", "on": "on"}
-    assert page.get_element_by_id("refused-typed").text == "ชื่อ: mine\n\nข"
-
-    page = back(product, Refusal("ไม่ได้"), "/gone")
-    assert page.xpath("string(//*[@id='messages']//textarea)") == WHY[1:]
 
 
 def test_the_marks_that_an_editor_sends_along_are_no_text_to_copy() -> None:
@@ -63,7 +31,29 @@ def test_the_marks_that_an_editor_sends_along_are_no_text_to_copy() -> None:
     assert SentForm([*marks, ("name", "ร่างแผน")], {}).texts == ["ร่างแผน"]
 
 
-def test_a_refusal_stands_at_its_field_also_the_second_time(product: Product, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_refusal_stands_at_its_field_also_the_second_time(product: Product) -> None:
+    admin = product.browser(product.holder("system_admin@TH").actor.id, "system_admin@TH")
+    with product.app.test_request_context():
+        address = url_for("staffing.create_office", unit="TH-52")
+    (form,) = html.fromstring(admin.get(address).text).xpath("//form[.//*[@name='v:name_th']]")
+    typed = dict(form.form_values()) | {"v:kind": "agency", "v:name_th": "สำนักงานทดลอง"}
+    assert admin.post(address, typed).status_code == 303
+
+    for _time in range(2):
+        answer = admin.post(address, typed)
+        page = html.fromstring(answer.text)
+        (field,) = page.xpath("//*[contains(@class, 'has-error')]")
+        assert answer.status_code == 422
+        assert "จังหวัดมีหน่วยงานชื่อนี้อยู่แล้ว" in field.text_content()
+        assert field.xpath(".//input[@aria-invalid]/@value") == ["สำนักงานทดลอง"]
+        assert page.xpath("//*[@data-error-summary]//a/@href") == [f"#{field.xpath('string(.//input/@id)')}"]
+        typed = dict(next(field.iterancestors("form")).form_values())
+        assert typed["v:kind"] == "agency"
+
+
+def test_an_unhandled_refusal_shows_its_message_the_text_and_the_way_back(
+    product: Product, monkeypatch: pytest.MonkeyPatch
+) -> None:
     def refuses(**_arguments: Any) -> None:
         raise OfficeExists(field="name_th")
 
@@ -75,17 +65,15 @@ def test_a_refusal_stands_at_its_field_also_the_second_time(product: Product, mo
     (form,) = html.fromstring(admin.get(address).text).xpath("//form[.//*[@name='v:name_th']]")
     typed = dict(form.form_values()) | {"v:kind": "agency", "v:name_th": "สำนักงานคลัง"}
 
-    for _time in range(2):
-        answer = admin.post(address, typed)
-        page = html.fromstring(answer.text)
-        (field,) = page.xpath("//*[contains(@class, 'has-error')]")
-        assert answer.status_code == 422
-        assert "จังหวัดมีหน่วยงานชื่อนี้อยู่แล้ว" in field.text_content()
-        assert field.xpath(".//input[@aria-invalid]/@value") == ["สำนักงานคลัง"]
-        assert page.xpath("//*[@data-refused]//a/@href") == [f"#{field.xpath('string(.//input/@id)')}"]
-        typed = dict(next(field.iterancestors("form")).form_values())
-        assert typed["v:kind"] == "agency"
+    answer = admin.post(address, typed | {"proof_from": f"{address}?tab=2"})
 
+    page = html.fromstring(answer.text)
+    assert answer.status_code == 422
+    assert "จังหวัดมีหน่วยงานชื่อนี้อยู่แล้ว" in page.xpath("string(//*[@data-refused])")
+    assert page.get_element_by_id("refused-typed").text == "สำนักงานคลัง"
+    assert page.xpath("//*[@data-way-back]/@href") == [f"{address}?tab=2"]
+    assert page.xpath("//nav[@class='rail']")
+    assert not page.xpath("//*[@data-refused]//form")
     foreign = admin.post(address, typed | {"proof_from": ""}, headers={"Referer": "http://elsewhere.example/"})
     assert "data-refused" not in foreign.text
     for elsewhere in ("//elsewhere.example/", "http://elsewhere.example/", "/\\elsewhere.example"):
@@ -123,17 +111,19 @@ def test_a_form_of_the_position_before_comes_back_with_its_text_and_the_way_on(p
 
     page = html.fromstring(answer.text)
     (button,) = page.xpath("//*[@data-refused]//button")
-    way_on = page.get_element_by_id(button.get("form"))
+    way_on = button.getparent()
     assert (answer.status_code, page.get_element_by_id("refused-typed").text) == (403, "สำนักงานคลัง")
     going = admin.post(way_on.get("action"), dict(way_on.form_values()) | {"capacity": button.get("value")})
     assert (going.location, admin.get(going.location).status_code) == (address, 200)
 
 
-def test_a_stale_token_brings_the_form_back_only_where_a_page_of_ours_has_sent_it(office: Office) -> None:
+def test_a_form_with_a_stale_token_can_be_sent_again_only_if_it_came_from_this_site(office: Office) -> None:
     task, browser = office.taken(), office.browser("somchai")
     page, action = f"/tasks/{task.id}", f"/tasks/{task.id}/complete"
     stale = {"csrf_token": token_of(office.browser("somchai").client), "proof_from": page, "v:title": "พิมพ์ไว้"}
     ours = {"Referer": f"http://localhost{page}"}
+    task_page = html.fromstring(browser.get(page).text)
+    hidden_names = task_page.xpath("//form[@action=$action]//input[@type='hidden']/@name", action=action)
 
     for foreign in (
         {},
@@ -153,9 +143,9 @@ def test_a_stale_token_brings_the_form_back_only_where_a_page_of_ours_has_sent_i
     assert (answer.status_code, "data-refused" in answer.text, "ความลับ" in answer.text) == (400, True, False)
 
     answer = browser.client.post(action, data=stale, headers=ours)
-    (form,) = html.fromstring(answer.text).xpath("//form[*[@data-refused]]")
+    (form,) = html.fromstring(answer.text).xpath("//*[@data-refused]//form")
     assert (answer.status_code, form.action, form.fields["v:title"]) == (400, action, "พิมพ์ไว้")
-    assert "เข้าสู่ระบบใหม่ในอีกหน้าต่าง" in form.text_content()
+    assert "เข้าสู่ระบบใหม่ในอีกหน้าต่าง" in answer.text
     assert office.engine.task(task.id).ended_at is None
 
     opened = {"Accept": "text/html,*/*;q=0.8"}  # the address stays in the browser's bar, and is opened again
@@ -163,11 +153,11 @@ def test_a_stale_token_brings_the_form_back_only_where_a_page_of_ours_has_sent_i
         again = client.get(action, headers=opened)
         assert (again.status_code, again.location) == (303, page)
         assert client.get(action).status_code == client.put(action, headers=opened).status_code == 405
-    assert browser.get("/tasks/999999/complete", headers=opened).location == "/tasks"
-    assert "แล้วส่งอีกครั้ง" in form.text_content()
+    assert browser.get("/preferences/language", headers=opened).status_code == 405
+    assert "ส่งอีกครั้ง" in form.text_content()
     assert browser.client.post(action, data=dict(form.form_values())).status_code == 303
 
-    hidden = dict.fromkeys([*form.xpath(".//input[@type='hidden']/@name"), "back_q", "sure_before", "v:a:row"], "ก 1")
+    hidden = dict.fromkeys([*hidden_names, "back_q", "sure_before", "v:a:row"], "ก 1")
     date = {"v:on:day": "๒๖", "v:on:month": "12", "v:on:year": "69", "v:on:time": "9:30"}
     fixed = {"v:fixed:day": "๑", "v:fixed:year": "๒๕๖๙"}
     old = hidden | date | fixed | stale | {"v:year": "ปีหน้า"}
@@ -180,8 +170,8 @@ def test_a_stale_token_brings_the_form_back_only_where_a_page_of_ours_has_sent_i
     (kept,) = signed_out.xpath("//form[@data-session-ended]")
     assert "draft_base" in hidden
     assert {name for name, value in old.items() if kept.fields[name] != value} == {"csrf_token"}
-    (told,) = finished.xpath("//*[@data-refused]//li/text()")
-    assert ("ไม่มีแบบฟอร์มนั้นแล้ว" in told, "ส่งอีกครั้ง" in told) == (True, False)
+    (kept,) = finished.xpath("//*[@data-refused]//form")
+    assert {name for name, value in old.items() if kept.fields[name] != value} == {"csrf_token"}
 
 
 def test_a_form_that_is_too_large_to_be_read_comes_back_with_what_fits(
@@ -195,14 +185,31 @@ def test_a_form_that_is_too_large_to_be_read_comes_back_with_what_fits(
 
     for ours in ({"Referer": f"http://localhost{page}"}, {"Origin": "null", "Sec-Fetch-Site": "same-origin"}):
         answer = browser.post(action, much, headers=ours)
-        (form,) = html.fromstring(answer.text).xpath("//form[*[@data-refused][@data-unread]]")
-        assert (answer.status_code, form.action, form.fields["v:title"]) == (413, action, "ร่างที่บันทึกไว้")
-        assert "ข้อความยาวเกิน" in form.text_content()
+        (refusal,) = html.fromstring(answer.text).xpath("//*[@data-refused][@data-unread]")
+        assert (answer.status_code, refusal.xpath(".//a/@href")) == (413, [page])
+        assert "ข้อความยาวเกิน" in refusal.text_content()
+        assert "ร่างที่บันทึกไว้" in browser.get(page).text
         ended = office.app.test_client().post(action, data=much, headers=ours)
         assert (ended.status_code, "data-unread" in ended.text) == (401, True), "the session is the cause, not the size"
     for typed in ({"v:title": "ที่พิมพ์", "much": much["v:title"]}, {"much": much["v:title"], "v:title": "ที่พิมพ์"}):
         answer = browser.post(action, typed, headers=ours)
-        (form,) = html.fromstring(answer.text).xpath("//form[.//*[@data-lacks-text]]")
-        assert (answer.status_code, form.fields["v:title"]) == (413, "ที่พิมพ์")
+        (refusal,) = html.fromstring(answer.text).xpath("//*[@data-refused][*[@data-lacks-text]]")
+        assert (answer.status_code, refusal.xpath(".//textarea/text()")) == (413, ["ที่พิมพ์"])
+        assert not refusal.xpath(".//form"), "an incomplete form must not be saved"
     foreign = browser.post(action, much, headers={"Referer": "http://elsewhere.example/"})
     assert (foreign.status_code, action in foreign.text) == (413, False)
+
+
+def test_a_form_with_too_large_a_file_can_be_sent_again_with_a_smaller_one(office, monkeypatch):
+    task = office.taken()
+    browser = office.browser("somchai")
+    monkeypatch.setattr(request_limits, "MAX_TASK_FORM_BYTES", 2_000)
+    monkeypatch.setitem(office.app.config, "MAX_CONTENT_LENGTH", 2_000)
+    sent = {"v:title": "ที่พิมพ์", "file": (io.BytesIO(b"x" * 5_000), "แผน.pdf")}
+
+    answer = browser.post(f"/tasks/{task.id}/complete", sent, headers={"Referer": "http://localhost/tasks"})
+
+    (form,) = html.fromstring(answer.text).xpath("//*[@data-refused]//form")
+    assert (answer.status_code, form.fields["v:title"], form.inputs["file"].type) == (413, "ที่พิมพ์", "file")
+    assert "แผน.pdf" in form.text_content()
+    assert browser.client.post(form.action, data=dict(form.form_values())).status_code == 303

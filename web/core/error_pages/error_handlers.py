@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from http import HTTPStatus
 
 import structlog
-from flask import Flask, Response, current_app, g, make_response, render_template, request
-from flask_babel import LazyString
-from flask_babel import lazy_gettext as _l
+from flask import Flask, Response, current_app, g, make_response, redirect, render_template, request
 from flask_wtf.csrf import CSRFError
 from markupsafe import escape
 from sqlalchemy.exc import DBAPIError, IntegrityError, InterfaceError, OperationalError
@@ -29,11 +27,28 @@ from engine import (
     StateUnreadable,
 )
 from web.core.composition import has_saved
+from web.core.error_pages.error_texts import (
+    CHECK_BEFORE_RETRY,
+    CSRF_TEXT,
+    DATABASE_TEXTS,
+    ERROR_TEXTS_BY_STATUS,
+    MAY_BE_SAVED,
+    PART_SUBMITTED,
+    PART_SUBMITTED_REMEDY,
+    PLAN_CLOSED_TEXT,
+    SIGNED_OUT_WITH_UNREAD_FORM,
+    TOO_MUCH_TEXT,
+    UNREADABLE_TEXT,
+    ErrorText,
+    form_size_limits,
+    is_over_the_limit,
+    request_too_large_text,
+)
+from web.core.error_pages.refused_forms import lacks_session, nearest_page, refused_form_source, render_refusal
 from web.core.http.csrf_tokens import has_stale_csrf_token
 from web.core.http.oversized_forms import RecoveredForm, recover_oversized_form
 from web.core.http.public_site import is_public_site_request
 from web.core.http.submitted_forms import find_sent_form, is_oversized_form, page_of_forms, record_oversized_form
-from web.core.text.formatting import file_size
 from web.core.text.typed_text import TooMuchText
 from workflows.core.errors import DomainError
 from workflows.plans.content.errors import PartHandedIn
@@ -43,115 +58,6 @@ RETRY_AFTER = "10"
 PROBLEM_HEADER = "X-Saanphaen-Problem"  # read by sessions.js
 # The key in `app.extensions` of a function from the accounts package that explains why a session ended.
 SIGNED_OUT_TEXT_HOOK = "saanphaen_why_signed_out"
-# The key in `app.extensions` of a function from `web.core.form_redisplay` that returns the page of a rejected form.
-FORM_REDISPLAY_HOOK = "saanphaen_comes_back"
-
-
-@dataclass(frozen=True, slots=True)
-class ErrorText:
-    """The three sentences of an error page."""
-
-    # What happened, which data is safe, and what the user should do next.
-    happened: LazyString
-    safe: LazyString
-    todo: LazyString
-
-
-_NOTHING_CHANGED = _l("Nothing was changed.")
-ERROR_TEXTS_BY_STATUS: dict[int, ErrorText] = {
-    400: ErrorText(
-        _l("This request could not be carried out."),
-        _NOTHING_CHANGED,
-        _l("Go back, reload the page and repeat the last step."),
-    ),
-    401: ErrorText(
-        _l("You are no longer signed in."),
-        _l("What you typed is still in this window."),
-        _l("Sign in again in another window, then come back: drafts are saved then; send anything else again."),
-    ),
-    403: ErrorText(
-        _l("You do not have permission to do this in your current position."),
-        _NOTHING_CHANGED,
-        _l("If you hold another position, switch to it at the top of the page; otherwise ask the head of your unit."),
-    ),
-    404: ErrorText(
-        _l("There is no such page, or it does not belong to your unit."),
-        _NOTHING_CHANGED,
-        _l("Check the address, or find the work in your list or by search."),
-    ),
-    405: ErrorText(
-        _l("This URL does not accept that type of request."),
-        _NOTHING_CHANGED,
-        _l("Go back to your work and try again."),
-    ),
-    409: ErrorText(
-        _l("Someone else changed this after you opened it."),
-        _l("What the other person did is kept, and your draft is kept too."),
-        _l("Reload the page, review the change and decide again."),
-    ),
-    413: ErrorText(
-        _l("What you sent is larger than allowed."),
-        _l("Nothing was changed; drafts that were saved are kept."),
-        _l("Send a smaller file, or several small ones one after the other."),
-    ),
-    422: ErrorText(
-        _l("Some of your input is not valid."),
-        _l("Nothing was changed; your draft is kept."),
-        _l("Go back, check your input and submit again."),
-    ),
-    429: ErrorText(
-        _l("There were too many attempts in a short time."),
-        _NOTHING_CHANGED,
-        _l("Wait a quarter of an hour and try again."),
-    ),
-    500: ErrorText(
-        _l("Something went wrong on our side."),
-        _l("Your last step was not carried out; everything before it is kept."),
-        _l("Try again. If it happens again, tell the administrator the reference below."),
-    ),
-    503: ErrorText(
-        _l("The database is not responding at the moment."),
-        _l("Your last step was not carried out; everything before it is kept."),
-        _l("Wait a moment and try again."),
-    ),
-}
-UNREADABLE_TEXT = ErrorText(
-    _l("This was saved by a newer version of Saanphaen."),
-    _NOTHING_CHANGED,
-    _l("Ask the administrator to start the newer version again. Everything else still works."),
-)
-_PLAN_CLOSED_TEXT = ErrorText(
-    _l("The work on this plan has ended, so nothing in it can be changed."),
-    _NOTHING_CHANGED,
-    ERROR_TEXTS_BY_STATUS[404].todo,
-)
-# The texts for the reasons that the database gives when it cannot write.
-DATABASE_TEXTS: dict[str, ErrorText] = {
-    "disk_full": ErrorText(
-        _l("The server's disk is full."),
-        ERROR_TEXTS_BY_STATUS[503].safe,
-        _l("Tell the administrator, then try again. Reading is still possible."),
-    ),
-    "read_only": ErrorText(
-        _l("The system is currently read-only."),
-        ERROR_TEXTS_BY_STATUS[503].safe,
-        _l("Tell the administrator, then try again."),
-    ),
-}
-_MAY_BE_SAVED = _l("Your last step may or may not have been saved; everything before it is kept.")
-_CHECK_BEFORE_RETRY = _l(
-    "Wait a moment, then check in another window whether it was saved. Repeat it only if it was not."
-)
-TOO_MUCH_TEXT = ErrorText(
-    _l("The text is too long."),
-    _l("Nothing was changed, and nothing was cut."),
-    _l("Shorten the text, and send it again."),
-)
-CSRF_TEXT = ErrorText(
-    _l("This page was open too long, or you signed in again in another window."),
-    _l("Nothing was changed; drafts that were saved are kept."),
-    _l("Go back, reload the page and send again."),
-)
 _STATUS: tuple[tuple[type[Exception], int], ...] = (
     (DatabaseUnavailable, 503),
     (NotFound, 404),
@@ -167,8 +73,6 @@ _STATUS: tuple[tuple[type[Exception], int], ...] = (
 _NUMBER_OUT_OF_RANGE = frozenset({"22003"})  # PostgreSQL's SQLSTATE; SQLite's driver raises OverflowError
 _DENIED = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND})
 _REFUSED = frozenset({HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY})
-_PART_SUBMITTED = _l("Your office has handed this part in. It can only be read now.")
-_PART_SUBMITTED_REMEDY = _l("To change it, ask the plan's writers to give it to you again.")
 # The HTTP status for the `code` of a `DomainError`. Code 409 means that the data or its state has changed.
 DOMAIN_STATUS = {
     "not_authorized": 403,
@@ -221,7 +125,8 @@ def http_status_for_error(error: Exception) -> int:
 def install_errors(app: Flask) -> None:
     """Register the handlers that respond to every error with an error page."""
     app.extensions.setdefault(SIGNED_OUT_TEXT_HOOK, lambda: None)
-    app.extensions.setdefault(FORM_REDISPLAY_HOOK, lambda _error, _status: None)
+    app.jinja_env.globals["most_sent"] = form_size_limits
+    app.register_error_handler(HTTPStatus.METHOD_NOT_ALLOWED, _on_wrong_method)
     app.register_error_handler(EngineError, _on_rejection)
     app.register_error_handler(DomainError, _on_rejection)
     app.register_error_handler(TooMuchText, _on_too_much_text)
@@ -244,23 +149,46 @@ def _on_rejection(error: Exception) -> Response:
     else:
         log.info("command_rejected", **log_fields)
     text = UNREADABLE_TEXT if isinstance(error, StateUnreadable) else DATABASE_TEXTS.get(reason)
-    if text is None and (page := _redisplay_form(error, status)):
+    if text is None and (page := _refused_form_page(error, status)):
         return page
     if isinstance(error, PartHandedIn):
-        text = replace(ERROR_TEXTS_BY_STATUS[status], happened=_PART_SUBMITTED, todo=_PART_SUBMITTED_REMEDY)
+        text = replace(ERROR_TEXTS_BY_STATUS[status], happened=PART_SUBMITTED, todo=PART_SUBMITTED_REMEDY)
     elif isinstance(error, DomainError) and error.code == "plan_closed":
-        text = _PLAN_CLOSED_TEXT
+        text = PLAN_CLOSED_TEXT
     return error_page(status, text, may_be_saved=isinstance(error, EngineError) and "may_be_saved" in error.facts)
 
 
-def _redisplay_form(error: Exception, status: int) -> Response | None:
-    """Return the page that sent a rejected form, with the error and the user's input."""
+def _refused_form_page(error: Exception, status: int) -> Response | None:
+    """Return the page for a refused form of this site, or None if the general error page has to answer."""
     if request.method != "POST" or status >= HTTPStatus.INTERNAL_SERVER_ERROR or _wants_json():
         return None
-    if is_public_site_request(request):  # public forms handle their own errors
+    source = "" if is_public_site_request(request) else refused_form_source()  # Public forms handle their own errors.
+    if not source:
         return None
-    page: Response | None = current_app.extensions[FORM_REDISPLAY_HOOK](error, status)
-    return page
+    try:
+        if (has_stale_csrf_token() or is_oversized_form()) and lacks_session():
+            return _session_ended_page()
+        if not request.headers.get("HX-Request"):
+            return make_response(render_refusal(error, status, source), status)
+    except Exception:  # The general error page needs no database, and also shows the input.
+        log.exception("error_page_failed")
+    return None
+
+
+def _session_ended_page() -> Response:
+    """Return an error page that holds any submitted form until the user has signed in again."""
+    text = SIGNED_OUT_WITH_UNREAD_FORM if is_oversized_form() else current_app.extensions[SIGNED_OUT_TEXT_HOOK]()
+    response = error_page(401, text)
+    response.headers[PROBLEM_HEADER] = "session"
+    return response
+
+
+def _on_wrong_method(_error: Exception) -> Response:
+    """Redirect a browser that opens a form's POST URL to the nearest page. Other clients get a 405."""
+    is_opened = request.method == "GET" and "text/html" in request.accept_mimetypes.values()
+    if is_opened and (url := nearest_page(request.path)):
+        return make_response(redirect(url, HTTPStatus.SEE_OTHER))
+    return error_page(HTTPStatus.METHOD_NOT_ALLOWED)
 
 
 def _wants_json() -> bool:
@@ -282,7 +210,7 @@ def _on_database(error: DBAPIError) -> Response:
     log.error("database_failed", kind=type(error).__name__, disconnected=error.connection_invalidated)
     if is_unavailable:
         return error_page(503)
-    return _redisplay_form(error, 409) or error_page(409)
+    return _refused_form_page(error, 409) or error_page(409)
 
 
 def _on_value_error(error: OverflowError | ValueError) -> Response:
@@ -300,7 +228,7 @@ def _number_too_large_page() -> Response:
 
 def _on_csrf(error: CSRFError) -> Response:
     log.info("csrf_rejected", reason=error.description)
-    form_page = _redisplay_form(error, 400) if has_stale_csrf_token() else None
+    form_page = _refused_form_page(error, 400) if has_stale_csrf_token() else None
     response = form_page or error_page(400, CSRF_TEXT)
     response.headers[PROBLEM_HEADER] = "session"
     return response
@@ -313,38 +241,17 @@ def _on_http(error: HTTPException) -> Response:
     if error.code in _DENIED and request.endpoint is not None:
         log.warning("access_denied", endpoint=request.endpoint, status=error.code)
     if error.code == HTTPStatus.UNAUTHORIZED:
-        response = error_page(401, current_app.extensions[SIGNED_OUT_TEXT_HOOK]())
-        response.headers[PROBLEM_HEADER] = "session"
-        return response
+        return _session_ended_page()
     if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-        record_oversized_form(recover_oversized_form() if _is_over_the_limit() else RecoveredForm())
-        return _redisplay_form(error, error.code) or error_page(error.code, request_too_large_text())
+        record_oversized_form(recover_oversized_form() if is_over_the_limit() else RecoveredForm())
+        return _refused_form_page(error, error.code) or error_page(error.code, request_too_large_text())
     if (
         error.code in _REFUSED | _DENIED
         and request.endpoint is not None
-        and (page := _redisplay_form(error, error.code))
+        and (page := _refused_form_page(error, error.code))
     ):
         return page
     return error_page(error.code)
-
-
-def request_too_large_text() -> ErrorText:
-    """Return the error text for an oversized request, which refers to either its text or its files."""
-    error_text = ERROR_TEXTS_BY_STATUS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE]
-    limit = request.max_content_length
-    if request.mimetype == "application/x-www-form-urlencoded":
-        return ErrorText(TOO_MUCH_TEXT.happened, error_text.safe, TOO_MUCH_TEXT.todo)
-    return files_too_large_text(limit) if limit is not None and _is_over_the_limit() else error_text
-
-
-def files_too_large_text(limit: int) -> ErrorText:
-    """Return the error text for files that together exceed `limit` bytes."""
-    message = _l("What you sent is larger than allowed: at most %(size)s at once.", size=file_size(limit))
-    return replace(ERROR_TEXTS_BY_STATUS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], happened=message)
-
-
-def _is_over_the_limit() -> bool:
-    return request.max_content_length is not None and (request.content_length or 0) > request.max_content_length
 
 
 def _on_unexpected_error(error: Exception) -> Response:
@@ -368,7 +275,7 @@ def error_page(
     is_server_error = status >= HTTPStatus.INTERNAL_SERVER_ERROR
     may_be_saved = is_server_error and (may_be_saved or has_saved())
     if may_be_saved:
-        error_text = replace(error_text, safe=_MAY_BE_SAVED, todo=_CHECK_BEFORE_RETRY)
+        error_text = replace(error_text, safe=MAY_BE_SAVED, todo=CHECK_BEFORE_RETRY)
     reference = g.get("request_id", "-")
     if _wants_json():
         problem = {

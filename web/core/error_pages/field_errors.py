@@ -13,7 +13,7 @@ from flask_wtf.csrf import CSRFError
 from werkzeug.exceptions import RequestEntityTooLarge
 
 from engine import EngineError, ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded
-from web.core.error_pages.error_handlers import CSRF_TEXT, ERROR_TEXTS_BY_STATUS, request_too_large_text
+from web.core.error_pages.error_texts import CSRF_TEXT, ERROR_TEXTS_BY_STATUS, request_too_large_text
 from web.core.error_pages.user_messages import user_message
 from web.core.forms.form_dates import notice_period_message
 from web.core.forms.page_forms import last_administrator_message
@@ -61,12 +61,10 @@ _OUTDATED_PAGE_CODES: Final = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class Refusal:
-    """The message for a rejected form, and the fields at which it can be shown."""
+    """The message for a rejected form."""
 
     message: str
-    fields: tuple[str, ...] = ()
     is_outdated: bool = False  # the page's data has changed, and the user must see that before overwriting it
-    message_without_form: str = ""  # shown instead if the page no longer has the form
 
 
 def error_field_keys(error: DomainError) -> tuple[str, ...]:
@@ -111,13 +109,9 @@ def specific_error_message(error: DomainError | EngineError) -> str:
 
 
 def describe_form_refusal(error: Exception, status: int) -> Refusal:
-    """Return the message and fields to show for any error that rejected a form."""
+    """Return the message to show for any error that rejected a form."""
     if isinstance(error, CSRFError):
-        resubmit_hint = _("Check this page and submit it again.")
-        missing_form_hint = _("The form is no longer on this page. Check the current status.")
-        return Refusal(
-            f"{CSRF_TEXT.happened} {resubmit_hint}", message_without_form=f"{CSRF_TEXT.happened} {missing_form_hint}"
-        )
+        return Refusal(f"{CSRF_TEXT.happened} {CSRF_TEXT.safe}")
     if isinstance(error, RequestEntityTooLarge):
         error_text = request_too_large_text()
         return Refusal(f"{error_text.happened} {error_text.safe} {error_text.todo}")
@@ -126,12 +120,11 @@ def describe_form_refusal(error: Exception, status: int) -> Refusal:
 
 def _command_refusal(error: Exception, status: int) -> Refusal:
     message = specific_error_message(error) if isinstance(error, DomainError | EngineError) else ""
-    fields = error_field_keys(error) if isinstance(error, DomainError) else ()
     is_outdated = status == HTTPStatus.CONFLICT or getattr(error, "code", "") in _OUTDATED_PAGE_CODES
     if status == HTTPStatus.NOT_FOUND:
         return Refusal(_("This item no longer exists. Check the current status."), is_outdated=True)
     if message:
-        return Refusal(message, fields, is_outdated)
+        return Refusal(message, is_outdated)
     if is_outdated:
         remedy = _("Check the current status and decide again.")
         return Refusal(f"{ERROR_TEXTS_BY_STATUS[HTTPStatus.CONFLICT].happened} {remedy}", is_outdated=True)
@@ -141,4 +134,4 @@ def _command_refusal(error: Exception, status: int) -> Refusal:
         )
     if status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
         return Refusal(_("The answers are too long in total. Shorten the longest and submit again."))
-    return Refusal(_("This cannot be done with these entries. Check them, or tell the administrator."), fields)
+    return Refusal(_("This cannot be done with these entries. Check them, or tell the administrator."))

@@ -13,7 +13,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any, Final
 
-from flask import Blueprint, abort, jsonify, request
+from flask import Blueprint, abort, jsonify
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -21,6 +21,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, reading
 from web.core.encryption import SealBroken, current_cipher
+from web.core.inputs import Action, Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
@@ -238,21 +239,28 @@ def holders_of(read: Reading, positions: Collection[str], *, without: Collection
     return People(read, Among(held=tuple(positions), without=tuple(without)))
 
 
+class PickerSearch(Action):
+    """The encrypted criteria of a picker, and the text that was typed into it."""
+
+    among = Code()
+    text = Code(limit=LONGEST)
+
+
 @blueprint.post("/people/search")
 @signed_in
 @describe_route(_l("Search people for a field; the page says who can be chosen"), expect.ANY_USER.checked)
 def search() -> Response:
     """Return the matches for a picker's script. It uses POST to keep names out of URLs."""
+    sent = PickerSearch()
     try:
-        among = current_cipher().unseal(request.form.get("among", ""), purpose=_purpose())
+        among = current_cipher().unseal(sent.among, purpose=_purpose())
     except SealBroken:
         abort(422)
-    text = request.form.get("text", "")[:LONGEST]
     with reading() as read:
-        hits = _records(read, json.loads(among)).find(text)
+        hits = _records(read, json.loads(among)).find(sent.text)
     options = [{"code": option.code, "label": option.label, "explain": option.explain} for option in hits.options]
     # The script shows the options in `found`, and the summary sentence in `said`.
-    return jsonify(found=options, said=describe_hits(hits, text))
+    return jsonify(found=options, said=describe_hits(hits, sent.text))
 
 
 def _records(read: Reading, criteria: dict[str, Any]) -> Records:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, abort, render_template, request
+from flask import Blueprint, abort, render_template
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import present_user
 from web.core.help.guide import SECTIONS, pages, search
 from web.core.http.preferences import select_locale
+from web.core.inputs import Query, SearchText
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public
@@ -19,6 +20,12 @@ set_access_heading(blueprint, "everybody")
 MAX_QUERY_LENGTH: Final = 100
 
 
+class GuideQuery(Query):
+    """The words to find in the guide."""
+
+    text = SearchText(limit=MAX_QUERY_LENGTH, name="q")
+
+
 @blueprint.get("/help")
 @public
 @describe_route(_l("User guide"), expect.ANYONE)
@@ -26,7 +33,7 @@ def index() -> str:
     """List the search results, or else all pages, with those of the user's own roles first."""
     language = select_locale()
     user = present_user()
-    query = request.args.get("q", "").strip()[:MAX_QUERY_LENGTH]
+    query = GuideQuery().text
     listed_pages = search(language, query) if query else list(pages(language).values())
     roles = {capacity.role for capacity in user.capacities} if user.is_authenticated else set()
     role_pages = [page for page in listed_pages if page.roles & roles]

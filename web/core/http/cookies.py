@@ -14,7 +14,6 @@ from typing_extensions import override
 
 from web.core.config.settings import Settings
 from web.core.http.https_redirect import install_https_redirect
-from web.core.http.inner_requests import OUTER_SESSION
 from web.core.http.public_site import is_public_site_request
 from web.core.permissions.route_guards import is_background
 from web.core.runtime.context_locals import present_request
@@ -59,9 +58,6 @@ class Cookie(SecureCookieSessionInterface):
 
     @override
     def open_session(self, app: Flask, request: Request) -> SecureCookieSession | None:
-        outer: SecureCookieSession | None = request.environ.get(OUTER_SESSION)
-        if outer is not None:
-            return outer
         return self.session_class() if is_public_site_request(request) else super().open_session(app, request)
 
     @override

@@ -16,6 +16,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import present_user, transact
+from web.core.inputs import Action, Button, Code, OneOf
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import MAX_RETURN_URL, public, signed_in
@@ -25,6 +26,15 @@ LANGUAGES = ("th", "en")
 JUST_CHOSEN: Final = "language_chosen"  # set if the language was chosen before signing in
 blueprint = Blueprint("preferences", __name__, url_prefix="/preferences")
 set_access_heading(blueprint, "account")
+
+
+class PreferenceChoice(Action):
+    """A chosen language or shortcut setting, and the page to return to."""
+
+    language = OneOf(LANGUAGES)
+    is_visitor = Button(name="visitor")
+    shortcuts = OneOf(("on", "off"), default="on")
+    return_url = Code(name="next")
 
 
 def select_locale() -> str:
@@ -106,16 +116,17 @@ def safe_page_url(text: str | None, fallback: str) -> str:
 @describe_route(_l("Choose the language"), expect.ANYONE, heading="everybody")
 def language() -> Response:
     """Switch the language. It is saved to the account, so notifications and other devices use it too."""
-    chosen = request.form.get("language", "")
+    choice = PreferenceChoice()
+    chosen = choice.language
     user = present_user()
-    if chosen in LANGUAGES:
+    if chosen is not None:
         set_session_language(chosen)
         # a visitor may use another person's browser
-        if user.is_authenticated and "visitor" not in request.form:
+        if user.is_authenticated and not choice.is_visitor:
             transact(lambda uow: save_language(uow.session, user.person_id, chosen, now=uow.now))
         else:
             session[JUST_CHOSEN] = True
-    return redirect(safe_page_url(request.form.get("next"), url_for("tasks.inbox")), code=303)
+    return redirect(safe_page_url(choice.return_url, url_for("tasks.inbox")), code=303)
 
 
 @blueprint.get("/token")
@@ -131,8 +142,9 @@ def token() -> dict[str, str]:
 @describe_route(_l("Switch keyboard shortcuts on or off"), expect.ANY_USER)
 def shortcuts() -> Response:
     """Switch single-key shortcuts on or off."""
-    session["shortcuts"] = "off" if request.form.get("shortcuts") == "off" else "on"
-    return redirect(safe_page_url(request.form.get("next"), url_for("tasks.inbox")), code=303)
+    choice = PreferenceChoice()
+    session["shortcuts"] = choice.shortcuts
+    return redirect(safe_page_url(choice.return_url, url_for("tasks.inbox")), code=303)
 
 
 def install_preferences(app: Flask) -> None:

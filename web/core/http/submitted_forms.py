@@ -121,20 +121,6 @@ def record_oversized_form(recovered: RecoveredForm) -> None:
     g.unread_form = None if "form" in request.__dict__ else recovered
 
 
-def remember_rejected_input(sent: SentForm) -> None:
-    """Pass a rejected form's input to the page rendered for it. Only that page can recreate added rows."""
-    typed: dict[str, list[str]] = {}
-    for name, value in sent.entries:
-        typed.setdefault(name, []).append(value)
-    g.brought_back = {request.script_root + request.path: typed}
-
-
-def rejected_input_for(action: str) -> Mapping[str, Sequence[str]] | None:
-    """Return the input that was submitted to `action`, if the current page is showing its rejection."""
-    typed: Mapping[str, Sequence[str]] | None = g.get("brought_back", {}).get(action)
-    return typed or None
-
-
 def page_of_forms() -> str:
     """Return the page URL for the forms being rendered. After a POST, it is that of the submitted form."""
     if request.headers.get("HX-Request"):

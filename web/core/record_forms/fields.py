@@ -84,7 +84,7 @@ class LongText(Text):
 class Password(FormField[str]):
     """A password, exactly as it was typed. The form never shows it again.
 
-    Its name must be one that `sent_again` leaves out, so that no other page carries it either.
+    Name it `password` or `new_password`, so that error pages do not keep its form either.
     """
 
     def __init__(

@@ -10,12 +10,6 @@ from typing import Any
 from flask import Response, current_app, make_response, request
 
 
-def passes_guards() -> bool:
-    """Run the hooks that precede the current request's view, and return whether none of them responded."""
-    hooks = (hook for scope in _scopes() for hook in current_app.before_request_funcs.get(scope, ()))
-    return all(hook() is None for hook in hooks)
-
-
 def run_view() -> Response:
     """Return the response of the current request's view."""
     if request.routing_exception is not None:

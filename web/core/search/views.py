@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, render_template, request
+from flask import Blueprint, render_template
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import reading
+from web.core.inputs import Code, OneOf, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -30,13 +31,22 @@ _USUAL_BACKLOG: Final = 100
 _PARTS: Final = {"dialog": "search/_dialog.html", "results": "search/_results.html"}
 
 
+class SearchQuery(Query):
+    """The words to find, the one group to list, and the part of the page that the dialog asks for."""
+
+    text = Code(name="q")  # The search cleans and cuts the text itself, and tells the user so.
+    group = OneOf(GROUPS, default="")
+    part = Code()
+
+
 @blueprint.get("/search")
 @signed_in
 @describe_route(_l("Search everything"), expect.ANY_USER)
 def index() -> str:
     """Show the best results of every group, or one page of a single group."""
-    query = request.args.get("q", "").strip()
-    selected_group = request.args["group"] if request.args.get("group") in GROUPS else ""
+    arguments = SearchQuery()
+    query = arguments.text.strip()
+    selected_group = arguments.group
     original_terms = significant_terms(query)
     with reading() as read:
         search, groups = find_groups(
@@ -50,7 +60,7 @@ def index() -> str:
             for group in groups
         ]
         return render_template(
-            _PARTS.get(request.args.get("part", ""), "search/index.html"),
+            _PARTS.get(arguments.part, "search/index.html"),
             query=correct_typing(query[:MAX_LENGTH]),
             terms=search.terms,
             is_cut=original_terms.is_cut,

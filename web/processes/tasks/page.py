@@ -13,7 +13,6 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
 import structlog
-from flask import url_for
 from flask_babel import gettext as _
 from markupsafe import Markup
 
@@ -24,7 +23,6 @@ from web.core.display.diagrams import Step, steps_of
 from web.core.forms import people_picker
 from web.core.forms.form_dates import task_reference_dates
 from web.core.help.task_guides import guide_url
-from web.core.http.submitted_forms import rejected_input_for
 from web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, partner_mask_for
 from web.core.task_forms import BoundForm, FormSchemaError, Option, TaskForm, parse_form, told
 from web.core.task_forms.record_search import Lookup
@@ -580,7 +578,7 @@ def _open_form(
     *,
     masked: bool,
 ) -> BoundForm | None:
-    """Bind a task's form to a rejected submission, else to its draft, else to an earlier task's rows."""
+    """Bind a task's form to its draft, or else to an earlier task's rows."""
     form = read_form(read, task)
     if form is None:
         return _empty_form()
@@ -588,12 +586,7 @@ def _open_form(
     variables = form.without_decision(without_parallel_answers(read, task, composition().panels.variables(read, task)))
     variables = without_others_comments(read, task, form.written_keys(), variables)
     variables = masked_variables(task.process_id, variables) if masked else variables
-    rejected_submission = rejected_input_for(url_for("tasks.complete", task_id=task.id))
-    inputs: FormInputs | None = None
-    if rejected_submission:
-        inputs = form.keep_declared(rejected_submission)
-    elif draft:
-        inputs = draft.typed
+    inputs: FormInputs | None = draft.typed if draft else None
     if inputs is None and earlier is not None:
         fresh = form.open(variables, chosen=chosen, proposed=proposed)
         restored = restore_row_answers(fresh, earlier)
@@ -601,7 +594,7 @@ def _open_form(
     opened = form.open(variables, inputs, chosen=chosen, proposed=proposed)
     shown_inputs = inputs or (opened.controls[0].shown if opened.controls else {})
     # A feature may supply inputs from its own records, which take precedence.
-    if not (rejected_submission or masked) and (recorded := composition().panels.inputs(read, task, shown_inputs)):
+    if not masked and (recorded := composition().panels.inputs(read, task, shown_inputs)):
         return form.open(variables, {**shown_inputs, **recorded}, chosen=chosen, proposed=proposed)
     return opened
 

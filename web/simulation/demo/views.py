@@ -21,7 +21,8 @@ from werkzeug.wrappers import Response
 
 from engine import SYSTEM
 from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.http.preferences import LANGUAGES, safe_page_url, select_locale, set_session_language
+from web.core.http.preferences import LANGUAGES, PreferenceChoice, safe_page_url, select_locale, set_session_language
+from web.core.inputs import Action, OneOf
 from web.core.outbound.smtp.demo_mailbox import DemoMailbox
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import public
@@ -113,6 +114,12 @@ def install_demo(app: Flask) -> None:
     install_search_translation(app, translate_text)
 
 
+class ClockAdvance(Action):
+    """How far the demo's clock advances."""
+
+    target = OneOf(("day", "escalation"), name="to")
+
+
 @blueprint.before_request
 def _only_local_visitors() -> None:
     if not is_demo_visitor():
@@ -123,7 +130,7 @@ def _only_local_visitors() -> None:
 def _share_language() -> None:
     """Apply the visitor's language to all invented people before it matters for a page or an email."""
     if request.method == "POST" and request.endpoint in _SHARE_LANGUAGE and is_demo_visitor():
-        if (chosen := request.form.get("language", "")) in LANGUAGES:
+        if chosen := PreferenceChoice().language:
             set_session_language(chosen)
         transact(lambda uow: set_language(uow, select_locale()), actor=SYSTEM)
 
@@ -148,8 +155,8 @@ def components() -> str:
 @public
 def advance() -> Response:
     """Advance the clock to the next working day or the next escalation, then show the mailbox."""
-    target = request.form.get("to")
-    if target not in {"day", "escalation"}:
+    target = ClockAdvance().target
+    if target is None:
         abort(400)
     with _ADVANCING:
         forward = FastForward(present_app())

@@ -120,9 +120,9 @@ export function startDrafts() {
     }
   });
 
-  // Values that were pasted, or returned because of an expired token, count as edits.
+  // Values that were pasted count as edits.
   document.addEventListener("htmx:load", (event) => {
-    for (const filled of event.target.querySelectorAll("form[data-draft] :is([data-filled], [data-stale])")) {
+    for (const filled of event.target.querySelectorAll("form[data-draft] [data-filled]")) {
       filled.dispatchEvent(new Event("input", { bubbles: true }));
     }
   });

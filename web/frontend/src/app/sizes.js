@@ -18,7 +18,6 @@ export function startSizes() {
       if (size <= maxBytes) return;
       event.preventDefault();
       event.stopImmediatePropagation();
-      form.querySelector("[data-unread]")?.remove(); // the server's message about the previous attempt
       notice.textContent = message;
       form.prepend(notice);
       notice.focus();

@@ -101,7 +101,7 @@ function restoreInput() {
   for (const snapshot of [...readSnapshots(), ...readSnapshots(DEVICE).filter(({ to }) => !isUnread && !inTab.includes(to))]) {
     const hasSameAction = (form) => [snapshot.to, snapshot.to ?? snapshot.page].includes(form.getAttribute("action"));
     const forms = [...document.querySelectorAll("form[method=post]")].filter(hasSameAction);
-    const isTask = !isUnread && forms.some((form) => form.matches("[data-draft]") && form.elements.namedItem("draft_version"));
+    const isTask = forms.some((form) => form.matches("[data-draft]") && form.elements.namedItem("draft_version"));
     if (restoringSnapshot || (!isTask && !isUnread && snapshot.page !== currentPage() && !(snapshot.isCopy && forms.length))) continue;
     if (!isTask && !isUnread && finishesTask(snapshot)) {
       showUnlessReceived(snapshot);

@@ -33,7 +33,8 @@ from werkzeug.wrappers import Response
 from engine import SYSTEM, DatabaseUnavailable, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.encryption import SealBroken, current_cipher
-from web.core.error_pages.error_handlers import SIGNED_OUT_TEXT_HOOK, ErrorText
+from web.core.error_pages.error_handlers import SIGNED_OUT_TEXT_HOOK
+from web.core.error_pages.error_texts import ErrorText
 from web.core.http.preferences import resolve_sign_in_language, safe_page_url
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading

@@ -13,7 +13,8 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from engine import EngineError, LimitExceeded
-from web.core.error_pages.error_handlers import ERROR_TEXTS_BY_STATUS, http_status_for_error
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.error_pages.error_texts import ERROR_TEXTS_BY_STATUS
 from web.core.error_pages.field_errors import error_field_keys, specific_error_message
 from web.core.forms.page_forms import add_control_error
 from web.core.task_forms import BoundForm, Control
