@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cmp_to_key, partial
 from typing import Any, Final
 
-from flask import Response, request
+from flask import Response
 
 from engine import Condition, NotAuthorized, Query, UnitOfWork
 from web.api.common.authentication import caller, requires, transact_as_caller
@@ -17,6 +17,7 @@ from web.api.v2.responses import json_text, no_content
 from web.api.v2.search import instance_fields, page_response, read_query
 from web.api.v2.visibility import get_visible_record, hides_data, visibility_conditions
 from web.core.composition import reading
+from web.core.inputs import Parameter, Query
 
 _TRUNCATED_LENGTH: Final = 8_191
 _FIELDS: Final = {
@@ -31,12 +32,18 @@ _SORTED_LENGTH: Final = 255  # A cursor repeats the values that it sorts by.
 _INSTANCE_FIELDS: Final = frozenset({"instance_id", "id", "tenant"})
 
 
+class VariableQuery(Query):
+    """Whether a search shortens long values."""
+
+    truncate_values = Parameter(str.lower, default="true", name="truncateValues")
+
+
 @blueprint.post("/variables/search")
 @requires("read")
 def search_variables() -> Response:
     """Search one instance's variables. They are stored as one value, so they are filtered here and not in SQL."""
     query = read_query(_FIELDS, "truncateValues")
-    truncates = request.args.get("truncateValues", "true").lower()
+    truncates = VariableQuery().truncate_values
     if truncates not in ("true", "false"):
         raise invalid("`truncateValues` must be true or false.")
     variable_conditions = [condition for condition in query.conditions if condition.field not in _INSTANCE_FIELDS]
