@@ -16,8 +16,8 @@ from web.api.v2.keys import KeyKind, derived_key, element_key, encode_key, find_
 from web.api.v2.responses import json_text, no_content
 from web.api.v2.search import instance_fields, page_response, read_query
 from web.api.v2.visibility import get_visible_record, hides_data, visibility_conditions
+from web.core import inputs
 from web.core.composition import reading
-from web.core.inputs import Parameter, Query
 
 _TRUNCATED_LENGTH: Final = 8_191
 _FIELDS: Final = {
@@ -32,10 +32,10 @@ _SORTED_LENGTH: Final = 255  # A cursor repeats the values that it sorts by.
 _INSTANCE_FIELDS: Final = frozenset({"instance_id", "id", "tenant"})
 
 
-class VariableQuery(Query):
+class VariableQuery(inputs.Query):
     """Whether a search shortens long values."""
 
-    truncate_values = Parameter(str.lower, default="true", name="truncateValues")
+    truncate_values = inputs.Parameter(str.lower, default="true", name="truncateValues")
 
 
 @blueprint.post("/variables/search")
