@@ -30,9 +30,10 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import opens, requires_role
+from web.core.record_forms import Form, Text
 from web.core.text.areas import area_name, find_area
 from web.core.text.imports.causes import file_notices
-from web.core.text.typed_text import validate_text_length
+from web.core.text.typed_text import TooMuchText, too_long_message, validate_text_length
 from web.deadlines.holidays.moved_due_dates import preview_moved_due_dates, recalculate_briefly
 from web.deadlines.holidays.views import blueprint
 from web.imports import flow, pages
@@ -82,6 +83,13 @@ PROBLEM_MESSAGES: Mapping[HolidayProblem, LazyString] = {
 
 MAX_FILE_BYTES: Final = 1_000_000
 MAX_NOTE_LENGTH: Final = 1_000
+
+
+class ImportNoteForm(Form):
+    """The authority for the imported holidays."""
+
+    note = Text(_l("Resolution or announcement"), limit=MAX_NOTE_LENGTH, required=False)
+    has_note = Button(name="note")
 
 
 class HolidayImportAction(Action):
@@ -229,6 +237,9 @@ class HolidayImporter(TableImporter):
         findings = (
             finding for finding in holiday_list.findings if finding.code is not Code.ASSUMED or not stored.source
         )
+        note_form = ImportNoteForm({"note": draft.get("note", "")})
+        if note_form.has_note:
+            note_form.validate()
         context = {
             "lines": lines,
             "chosen": days,
@@ -236,7 +247,7 @@ class HolidayImporter(TableImporter):
             "changed": False,
             "is_revised": HolidayImportAction().has_preview,
             "notices": file_notices(findings),
-            "note": request.form.get("note", draft.get("note", "")),
+            "note_form": note_form,
             "troubles": PROBLEM_MESSAGES,
             "areas": served_area_choices(),
             "area_name": area_name,
@@ -317,6 +328,8 @@ def file_submit() -> tuple[str, int] | Response:
             flow.apply_once(importer, import_id)
     except flow.ReadingRefused as refusal:
         return pages.upload_page(importer, refusal.args), 422
+    except TooMuchText as error:
+        return pages.import_page(importer, import_id, errors=[too_long_message(len(error.text), error.longest)]), 422
     except (PreviewOutdated, QuestionsOpen) as error:
         errors = [flow.refusal_of(importer, error)]
     with reading() as read:

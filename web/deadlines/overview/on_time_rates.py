@@ -32,7 +32,7 @@ from workflows.deadlines.overview.on_time_rates import count_arrived_overdue
 class CauseQuery(Query):
     """The cause whose steps are listed. An empty one selects the steps without a cause."""
 
-    cause = OneOf(["", *map(str, COUNTED_CAUSES)])
+    cause = OneOf(["", *COUNTED_CAUSES])
 
 
 @blueprint.get("/rates")
