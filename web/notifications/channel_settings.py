@@ -19,7 +19,6 @@ from flask import Blueprint, Response, abort, flash, redirect, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
-from sqlalchemy import delete
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import SYSTEM, UnitOfWork
@@ -34,18 +33,18 @@ from web.notifications.calendar_feeds import FEED, lookup_hash
 from web.notifications.delivery.http_transports import new_webhook_secret
 from web.notifications.delivery.transports import ENCRYPTION_PURPOSES
 from web.notifications.line_account import handle_line_event, line_account_url, send_replies
-from web.notifications.preferences import LINE_CODE, OneTimeValues, enable_channel, settings_page
-from workflows.core.database.ids import MAX_ID
+from web.notifications.preferences import LINE_CODE, OneTimeValues, settings_page
+from web.notifications.settings_forms import AddressRemoval, PushSubscription, WebhookForm, too_many_addresses_message
+from workflows.core.database.ids import is_valid_id
 from workflows.notifications.channels import Channel
-from workflows.notifications.models import Address
 from workflows.notifications.preference_commands import (
-    MAX_ADDRESSES,
     TooManyAddresses,
     add_address,
+    clear_channel,
+    enable_channel,
     remove_address,
 )
 
-MAX_KEY_LENGTH: Final = 200
 MAX_EVENTS: Final = 100
 MAX_EVENTS_BYTES: Final = 256 * 1024
 blueprint = Blueprint("own_addresses", __name__)
@@ -61,7 +60,7 @@ def new_feed() -> str | tuple[str, int]:
     person = current_user.person_id
 
     def save_address(uow: UnitOfWork) -> None:
-        uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == FEED))
+        clear_channel(uow.session, person, FEED)
         add_address(uow.session, person, FEED, lookup=lookup_hash(secret), address="", now=uow.now)
 
     if not _try_add_address(save_address):
@@ -74,28 +73,20 @@ def new_feed() -> str | tuple[str, int]:
 @describe_route(_l("Forward your notifications to another system"), expect.ANY_USER.checked)
 def new_webhook() -> str | tuple[str, int]:
     """Set the webhook that receives the person's notifications, replacing any previous one."""
-    url = request.form.get("url", "").strip()
+    form = WebhookForm()
     person = current_user.person_id
-    settings = composition().settings
-    try:
-        check_url(url, settings.webhook_hosts)
-    except AddressForbidden:
-        return _render_settings(
-            OneTimeValues(url=url, url_error=_("Enter an https:// URL that the system operator allows."))
-        ), 422
     secret = new_webhook_secret()
     encrypted = current_cipher().seal(secret, purpose=ENCRYPTION_PURPOSES[Channel.WEBHOOK])
 
     def save_address(uow: UnitOfWork) -> None:
-        uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == str(Channel.WEBHOOK)))
-        key = lookup_hash(f"{person} {url}")
-        add_address(uow.session, person, Channel.WEBHOOK, lookup=key, address=url, secret=encrypted, now=uow.now)
+        clear_channel(uow.session, person, Channel.WEBHOOK)
+        key = lookup_hash(f"{person} {form.url}")
+        add_address(uow.session, person, Channel.WEBHOOK, lookup=key, address=form.url, secret=encrypted, now=uow.now)
         enable_channel(uow, person, Channel.WEBHOOK)
 
-    try:
-        transact(save_address)
-    except TooManyAddresses:
-        return _render_settings(OneTimeValues(url=url, url_error=_too_many())), 422
+    if not form.submit(save_address):
+        with reading() as read:
+            return settings_page(read, webhook_form=form), 422
     return _render_settings(OneTimeValues(webhook_secret=secret))
 
 
@@ -110,7 +101,7 @@ def new_line_code() -> str | tuple[str, int] | AnyResponse:
     person = current_user.person_id
 
     def save_address(uow: UnitOfWork) -> None:
-        uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == LINE_CODE))
+        clear_channel(uow.session, person, LINE_CODE)
         add_address(uow.session, person, LINE_CODE, lookup=lookup_hash(code), address="", now=uow.now)
 
     if not _try_add_address(save_address):
@@ -128,14 +119,14 @@ def new_line_code() -> str | tuple[str, int] | AnyResponse:
 @describe_route(_l("Enable browser notifications, if configured"), expect.ANY_USER)
 def new_browser() -> AnyResponse:
     """Register this browser for web push, with the endpoint and keys of its subscription."""
-    form = request.form
+    subscription = PushSubscription()
     person = current_user.person_id
     settings = composition().settings
     if settings.push_key is None:
         return _not_set_up()
-    keys = {name: form.get(name, "")[:MAX_KEY_LENGTH] for name in ("p256dh", "auth")}
+    keys = {"p256dh": subscription.p256dh, "auth": subscription.auth}
     try:
-        url = check_url(form.get("endpoint", ""), settings.push_hosts)
+        url = check_url(subscription.endpoint, settings.push_hosts)
     except AddressForbidden:
         abort(422)
     if not all(keys.values()):
@@ -151,7 +142,7 @@ def new_browser() -> AnyResponse:
             address=url,
             secret=encrypted,
             now=uow.now,
-            name=form.get("name", "")[:MAX_KEY_LENGTH],
+            name=subscription.name,
         )
         enable_channel(uow, person, Channel.PUSH)
 
@@ -165,10 +156,9 @@ def new_browser() -> AnyResponse:
 @describe_route(_l("Remove one of your addresses"), expect.ANY_USER)
 def remove() -> AnyResponse:
     """Remove one of the person's addresses."""
-    raw_id = request.form.get("address", "")
-    address_id = int(raw_id) if raw_id.isascii() and raw_id.isdecimal() else 0
+    address_id = AddressRemoval().address
     person = current_user.person_id
-    if transact(lambda uow: remove_address(uow.session, person, min(address_id, MAX_ID))):
+    if is_valid_id(address_id) and transact(lambda uow: remove_address(uow.session, person, address_id)):
         flash(_("Removed. Nothing more will be sent there."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
@@ -210,13 +200,9 @@ def _try_add_address(save_address: Callable[[UnitOfWork], None]) -> bool:
     try:
         transact(save_address)
     except TooManyAddresses:
-        flash(_too_many(), "due")
+        flash(too_many_addresses_message(), "due")
         return False
     return True
-
-
-def _too_many() -> str:
-    return str(_("You already have %(count)s addresses. Remove one first.", count=MAX_ADDRESSES))
 
 
 def _not_set_up() -> AnyResponse:

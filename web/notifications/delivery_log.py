@@ -7,30 +7,28 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Any, Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.forms.date_ranges import UNTIL_TODAY
-from web.core.forms.page_forms import date_field, page_form, schema
 from web.core.forms.people_picker import whole_register
-from web.core.http.preferences import select_locale
+from web.core.inputs import Action, ByKey, Code, Many, OneOf, Parameter, QueryOrAction, SearchText
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role
-from web.core.task_forms import BoundForm, Hits
-from web.core.task_forms.schema import FormSchema
+from web.core.record_forms import Day, FilterForm
+from web.core.task_forms import Hits
 from web.core.task_panels.registry import TaskSubject
 from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
 from web.core.text.translated_names import translated
 from web.notifications.messages.sentences import CHANNELS
-from workflows.core.database.ids import MAX_ID
+from workflows.core.database.ids import is_valid_id
 from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
 from workflows.notifications.delivery.log import (
     DeliveryNotFound,
@@ -55,32 +53,47 @@ blueprint = Blueprint("deliveries", __name__, url_prefix="/deliveries")
 set_access_heading(blueprint, "administration")
 
 
-@dataclass(frozen=True, slots=True)
-class LogCriteria:
-    """The filters and the cursor of a request for the log page."""
+class DayFilter(FilterForm):
+    """The day that is typed into the filter bar."""
 
-    state: str = ""
-    channel: str = ""
-    person: str = ""
-    before: int | None = None
-    day: dt.date | None = None
+    name_prefix = "v:"
+
+    day = Day(_l("Sent on this day"), required=False, within=UNTIL_TODAY)
+    typed_parts = ByKey("v:day:")
+
+
+class LogCriteria(QueryOrAction):
+    """The filters of the log. Its forms carry them too, so that the user returns to the same list."""
+
+    state = OneOf(DeliveryState)
+    channel = OneOf(EXTERNAL_CHANNELS)
+    person = Code(limit=MAX_NAME_LENGTH)
+    linked_day = Parameter(dt.date.fromisoformat, name="day")
+
+    def __init__(self) -> None:
+        self.day = self.linked_day
+        self.day_filter = DayFilter({"day": self.day})
+        if self.day_filter.typed_parts:
+            self.day = self.day_filter.day if self.day_filter.validate() else None
 
     @property
     def link_arguments(self) -> dict[str, Any]:
         """The query parameters that links to other pages of the same list preserve."""
-        day = self.day.isoformat() if self.day else ""
-        parameters = {"state": self.state, "channel": self.channel, "person": self.person, "day": day}
-        return {name: text for name, text in parameters.items() if text}
+        parameters = {"state": self.state, "channel": self.channel, "person": self.person, "day": self.day}
+        return {name: str(value) for name, value in parameters.items() if value}
 
     @property
     def filter(self) -> LogFilter:
         """The criteria as a filter for the log query."""
-        return LogFilter(
-            state=DeliveryState(self.state) if self.state else None,
-            channel=Channel(self.channel) if self.channel else None,
-            persons=[self.person] if self.person else None,
-            day=self.day,
-        )
+        persons = [self.person] if self.person else None
+        return LogFilter(state=self.state, channel=self.channel, persons=persons, day=self.day)
+
+
+class LogAction(Action):
+    """The name to find, or the deliveries to resend."""
+
+    name = SearchText(limit=MAX_NAME_LENGTH)
+    deliveries = Many(int, name="delivery")
 
 
 @blueprint.get("")
@@ -89,8 +102,7 @@ class LogCriteria:
 def index() -> str:
     """List deliveries, the newest first."""
     with reading() as read:
-        day, form = _read_day_filter(read)
-        return _page(read, _read_criteria(request.args, day, before=int_cursor("before")), form)
+        return _page(read, LogCriteria())
 
 
 @blueprint.post("/find")
@@ -98,12 +110,12 @@ def index() -> str:
 @describe_route(_l("Find the messages to a person"), expect.ADMINS)
 def find() -> Response | str:
     """Find a person by name. The query is posted so that names do not appear in URLs."""
-    name = request.form.get("name", "").strip()[:MAX_NAME_LENGTH]
-    criteria = _criteria_from_form()
+    name = LogAction().name
+    criteria = LogCriteria()
     with reading() as read:
         people = whole_register(read).find(name) if name else Hits()
         if len(people.options) != 1:
-            return _page(read, criteria, _read_day_filter(read)[1], people=people, name=name)
+            return _page(read, criteria, people=people, name=name)
         return redirect(
             url_for("deliveries.index", **{**criteria.link_arguments, "person": people.options[0].code}), code=303
         )
@@ -114,11 +126,11 @@ def find() -> Response | str:
 @describe_route(_l("Resend messages"), expect.ADMINS)
 def again() -> Response:
     """Resend the selected deliveries, skipping those that are still queued."""
-    selected_ids = [int(text) for text in request.form.getlist("delivery") if text.isascii() and text.isdecimal()]
+    selected_ids = list(filter(is_valid_id, dict.fromkeys(LogAction().deliveries)))
 
     def resend_selected(uow: UnitOfWork) -> int:
         count = 0
-        for delivery in [number for number in dict.fromkeys(selected_ids) if number <= MAX_ID][:PAGE_SIZE]:
+        for delivery in selected_ids[:PAGE_SIZE]:
             try:
                 send_again(uow.session, delivery, actor=uow.actor, now=uow.now)
                 count += 1
@@ -131,7 +143,7 @@ def again() -> Response:
         flash(ngettext("Resending %(num)d message.", "Resending %(num)d messages.", count), "done")
     else:
         flash(_("Nothing was sent. Select messages that are not already queued."), "due")
-    return redirect(url_for("deliveries.index", **_criteria_from_form().link_arguments), code=303)
+    return redirect(url_for("deliveries.index", **LogCriteria().link_arguments), code=303)
 
 
 @dataclass(frozen=True, slots=True)
@@ -150,47 +162,9 @@ class DeliveryRow:
     is_held_up: bool  # Long overdue, because no worker is running or the server does not respond.
 
 
-def _read_criteria(parameters: MultiDict[str, str], day: dt.date | None, *, before: int | None = None) -> LogCriteria:
-    return LogCriteria(
-        state=parameters.get("state", "") if parameters.get("state") in set(DeliveryState) else "",
-        channel=parameters.get("channel", "") if parameters.get("channel") in set(EXTERNAL_CHANNELS) else "",
-        person=parameters.get("person", "")[:MAX_NAME_LENGTH],
-        before=before,
-        day=day,
-    )
-
-
-def _criteria_from_form() -> LogCriteria:
-    """Return the filters of the list from which a form was posted, so that the user returns to it."""
-    return _read_criteria(request.form, _date(request.form.get("day", "")))
-
-
-def _date(text: str) -> dt.date | None:
-    try:
-        return dt.date.fromisoformat(text)
-    except ValueError:
-        return None
-
-
-def _read_day_filter(read: Reading) -> tuple[dt.date | None, BoundForm]:
-    """Return the requested day (None for all days) and the form with its input or error."""
-    form = page_form(read, _day_field(select_locale()))
-    typed = request.args.to_dict(flat=False)
-    if any(form.keep_declared(typed).values()):
-        bound = form.submit({}, typed)
-        entered_day = bound.values.get("day")
-        return (entered_day if isinstance(entered_day, dt.date) else None), bound
-    day = _date(request.values.get("day", ""))
-    return day, form.open({"day": day} if day else {})
-
-
 @cache
-def _day_field(_locale: str) -> FormSchema:
-    return schema("day-of-log", date_field("day", _("Sent on this day"), required=False, within=UNTIL_TODAY))
-
-
-def _page(read: Reading, criteria: LogCriteria, day: BoundForm, *, people: Hits | None = None, name: str = "") -> str:
-    deliveries = find_deliveries(read.session, criteria.filter, limit=PAGE_SIZE + 1, before=criteria.before)
+def _page(read: Reading, criteria: LogCriteria, *, people: Hits | None = None, name: str = "") -> str:
+    deliveries = find_deliveries(read.session, criteria.filter, limit=PAGE_SIZE + 1, before=int_cursor("before"))
     page_rows, pagination = cursor_page("before", deliveries, PAGE_SIZE, lambda delivery: delivery.id)
     refused, trouble = count_refused_deliveries(read.session)
     names = directory().names_of(read.session, {row.person_id for row in page_rows} | {criteria.person} - {""})
@@ -217,7 +191,7 @@ def _page(read: Reading, criteria: LogCriteria, day: BoundForm, *, people: Hits 
             for row in page_rows
         ],
         criteria=criteria,
-        day=day,
+        day=criteria.day_filter.bound,
         abandoned_count=count_abandoned_deliveries(read.session),
         refused=refused,
         refusal=describe_delivery_failure(trouble),

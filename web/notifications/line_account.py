@@ -17,10 +17,10 @@ from engine import UnitOfWork
 from web.core.config.settings import Settings
 from web.notifications.calendar_feeds import lookup_hash
 from web.notifications.delivery.line_api import LineApi, LineError
-from web.notifications.preferences import LINE_CODE, LINE_CODE_LIFETIME, enable_channel
+from web.notifications.preferences import LINE_CODE, LINE_CODE_LIFETIME
 from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address
-from workflows.notifications.preference_commands import add_address, get_preferences
+from workflows.notifications.preference_commands import add_address, enable_channel, get_preferences
 
 log = structlog.get_logger()
 _LINK_CODE: Final = re.compile(r"\d{8}")

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -24,6 +24,7 @@ from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
 from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import register_change_command, register_value_kind
+from web.core.inputs import OneOf, Parameter, Query, QueryOrAction
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role
@@ -79,6 +80,19 @@ register_value_kind("template_part", lambda _read, part: _("Subject") if part ==
 register_value_kind("language", lambda _read, code: _("Thai") if code == "th" else _("English"))
 register_value_kind("shipped_subject", lambda _read, code: template_language.shipped_text(*code.split("/")).subject)
 register_value_kind("shipped_body", lambda _read, code: template_language.shipped_text(*code.split("/")).body)
+
+
+class TemplateQuery(QueryOrAction):
+    """The name and the language of a template."""
+
+    name = OneOf(map(str, MESSAGE_TEXTS), default=MESSAGE)
+    language = OneOf(LANGUAGES, default=LANGUAGES[0])
+
+
+class DraftQuery(Query):
+    """The draft of a process whose templates are edited."""
+
+    draft_id = Parameter(int)
 
 
 @dataclass(frozen=True, slots=True)
@@ -262,15 +276,13 @@ def _page(
 
 def _read_selection(read: Reading) -> TemplateSelection:
     """Return the requested template. An unknown name or language falls back to the default."""
-    name = request.values.get("name", "")
-    language = request.values.get("language", "")
-    valid_name = name if name in MESSAGE_TEXTS else MESSAGE
-    return TemplateSelection(valid_name, language if language in LANGUAGES else LANGUAGES[0], _draft(read))
+    query = TemplateQuery()
+    return TemplateSelection(query.name, query.language, _draft(read))
 
 
 def _draft(read: Reading) -> Draft | None:
     """Return the requested draft, or None for the general templates. An unknown draft gives 404."""
-    draft_id = request.args.get("draft_id", type=int)
+    draft_id = DraftQuery().draft_id
     return None if draft_id is None else read.drafts.get(draft_id)
 
 

@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from itertools import groupby
 from typing import Any
 
-from flask import Blueprint, Response, abort, flash, make_response, redirect, render_template, request, url_for
+from flask import Blueprint, Response, abort, flash, make_response, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
@@ -21,6 +21,7 @@ from werkzeug.wrappers import Response as AnyResponse
 
 from engine import TaskList
 from web.core.composition import Reading, composition, reading, unit_of_work
+from web.core.inputs import Action, Button, Code, Parameter, Query
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -58,13 +59,29 @@ set_access_heading(blueprint, "account")
 PAGE_SIZE = 30
 
 
+class NotificationQuery(Query):
+    """The list's filter, the count that the bell shows, and whether a link opens a whole group."""
+
+    show = Code()
+    seen = Code()
+    whole_group = Button(name="all")
+
+
+class MarkReadAction(Action):
+    """The newest message that the list showed, and the page of the list to return to."""
+
+    upto = Parameter(lambda text: int(text) if 0 <= int(text) <= MAX_ID else None)
+    show = Code()
+    before = Code()
+
+
 @blueprint.get("")
 @signed_in
 @describe_route(_l("Your notifications"), expect.ANY_USER)
 def index() -> str:
     """List the person's notifications, the newest first."""
     before = int_cursor("before")
-    unread = request.args.get("show") == "unread"
+    unread = NotificationQuery().show == "unread"
     with reading() as read:
         person = current_user.person_id
         messages = list_notifications(
@@ -87,6 +104,7 @@ def index() -> str:
             today=bangkok_date(read.now),
             yesterday=bangkok_date(read.now - dt.timedelta(days=1)),
             only_unread=unread,
+            before=before,
             newest_message_id=page_messages[0].id if page_messages else None,
             pagination=pagination,
         )
@@ -98,7 +116,7 @@ def index() -> str:
 @describe_route(_l("How many messages are unread"), expect.ANY_USER)
 def bell() -> Response:
     """Return the bell's markup if the unread count differs from the page's, and otherwise 204."""
-    if request.args.get("seen", "") == str(current_user.unread):
+    if NotificationQuery().seen == str(current_user.unread):
         return make_response("", 204)
     return make_response(render_template("notifications/_bell.html"))
 
@@ -115,7 +133,7 @@ def follow(message_id: int) -> AnyResponse:
         if message is None:
             abort(404)
         mark_read(uow.session, current_user.person_id, message_id, now=uow.now)
-    target_url = _message_url(message, whole_group=request.args.get("all") is not None)
+    target_url = _message_url(message, whole_group=NotificationQuery().whole_group)
     if not target_url and _other_capacity(message) is not None:
         return redirect(url_for("notifications.index", elsewhere=message_id), code=303)
     if not target_url:
@@ -130,7 +148,8 @@ def read_one(message_id: int) -> AnyResponse:
     """Mark one message as read."""
     with unit_of_work() as uow:
         mark_read(uow.session, current_user.person_id, min(message_id, MAX_ID), now=uow.now)
-    return redirect(url_for("notifications.index", **_list_parameters()), code=303)
+    sent = MarkReadAction()
+    return redirect(url_for("notifications.index", show=sent.show or None, before=sent.before or None), code=303)
 
 
 @blueprint.post("/read")
@@ -139,8 +158,7 @@ def read_one(message_id: int) -> AnyResponse:
 def read_all() -> AnyResponse:
     """Mark everything as read, up to the newest message that the page showed."""
     with unit_of_work() as uow:
-        upto = int_cursor("upto", request.form)
-        count = mark_all_read(uow.session, current_user.person_id, now=uow.now, upto=upto)
+        count = mark_all_read(uow.session, current_user.person_id, now=uow.now, upto=MarkReadAction().upto)
     flash(ngettext("%(num)d message is marked as read.", "%(num)d messages are marked as read.", count), "done")
     return redirect(url_for("notifications.index"), code=303)
 
@@ -322,7 +340,3 @@ def _subjects(read: Reading, messages: Sequence[NotificationMessage]) -> Mapping
 def _business_key(message: NotificationMessage) -> str:
     key = message.facts.get("business_key")
     return key if isinstance(key, str) else ""
-
-
-def _list_parameters() -> dict[str, Any]:
-    return {name: request.form[name] for name in ("show", "before") if request.form.get(name)}

@@ -11,6 +11,7 @@ from typing import Final
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
+from engine import UnitOfWork
 from workflows.core.calendar import day_of
 from workflows.core.errors import N_, DomainError
 from workflows.notifications.channels import Channel
@@ -146,3 +147,15 @@ def remove_address(session: Session, person: str, address_id: int) -> bool:
     session.delete(address)
     session.flush()
     return True
+
+
+def clear_channel(session: Session, person: str, channel: Channel | str) -> None:
+    """Remove all of a person's addresses on a channel."""
+    session.execute(delete(Address).where(Address.person_id == person, Address.channel == str(channel)))
+
+
+def enable_channel(uow: UnitOfWork, person: str, channel: Channel) -> None:
+    """Enable a newly added channel for all kinds of message. The person can then untick unwanted kinds."""
+    preferences = get_preferences(uow.session, person)
+    choices = {kind: tuple(dict.fromkeys([*channels, channel])) for kind, channels in preferences.choices.items()}
+    save_preferences(uow.session, person, replace(preferences, choices=choices), now=uow.now)

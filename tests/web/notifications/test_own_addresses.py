@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from lxml import html
 
 from engine import SYSTEM
 from tests.support.product import Product
@@ -199,7 +200,7 @@ def test_one_address_too_many_is_refused_on_the_page_and_at_its_field(prepared: 
     answers = [full.post(f"{PAGE}/{way}", {"url": url}) for way in ("feed", "line", "webhook")]
 
     assert [(one.status_code, 'id="mute-title"' in one.text) for one in answers] == [(422, True)] * 3
-    assert re.search(rf'id="url-error".*{MAX_ADDRESSES}', answers[-1].text)
+    assert str(MAX_ADDRESSES) in html.fromstring(answers[-1].text).get_element_by_id("url-error").text_content()
     assert f'value="{url}"' in answers[-1].text
     assert len(channels_of(prepared, person)) == MAX_ADDRESSES
 
