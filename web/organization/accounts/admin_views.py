@@ -8,11 +8,11 @@ a single sign-on provider. Flash messages use the style "done" for success and "
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
-from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask import Blueprint, abort, flash, redirect, render_template, url_for
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -24,13 +24,15 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.forms.change_commands import submit_change
+from web.core.inputs import Code, Parameter, Query, SearchText
 from web.core.pagination import cursor_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role
+from web.core.record_forms import Form, LongText
 from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
 from web.organization.accounts import identities, service
-from web.organization.accounts.account_log import AccountActionKind, log_account_action
+from web.organization.accounts.account_log import MAX_REASON_LENGTH, AccountActionKind, log_account_action
 from web.organization.accounts.command_texts import account_error_message, report_account_change
 from web.organization.accounts.commands import (
     AccountChangeRefused,
@@ -49,11 +51,12 @@ from web.organization.accounts.invites.invitees import Invitee, find_invitees
 from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
 from web.organization.accounts.invites.views import MAX_CODE_LENGTH, confirm_local_links
 from web.organization.accounts.models import Account
-from web.organization.accounts.my_account.sessions import END_REASON_LABELS, MAX_LISTED_ENDED_SESSIONS
+from web.organization.accounts.my_account.sessions import END_REASON_LABELS, MAX_LISTED_ENDED_SESSIONS, SessionChoice
 from web.organization.accounts.reauthentication import requires_reauthentication
 from web.organization.accounts.security_log import log_security_event
 from web.organization.accounts.sign_in_names import address_of_person, sign_in_names_of
-from workflows.core.database.ids import MAX_ID
+from web.organization.approvals.stored_forms import StorableAction
+from workflows.core.database.ids import MAX_ID, is_valid_id
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.log import facts_of
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
@@ -83,6 +86,31 @@ _ADVICE_BY_DELIVERY_STATE: Final[dict[DeliveryState, LazyString]] = {
 PAGE_SIZE: Final = 50
 blueprint = Blueprint("users", __name__, url_prefix="/users")
 set_access_heading(blueprint, "administration")
+
+
+class AccountQuery(Query):
+    """The search and the cursor of the account list, or the person whose account to open."""
+
+    text = SearchText(limit=MAX_QUERY_LENGTH, name="q")
+    after = Parameter(service.clean_login, default="")
+    person = Code(limit=MAX_CODE_LENGTH)
+
+
+class AccountAction(StorableAction):
+    """The values that the buttons of the account pages send."""
+
+    closed = Code()
+    identity = Parameter(int, default=0)
+    way = Code()
+    lockout_key = Code(limit=120, name="key")
+
+
+class AccountClosingForm(Form):
+    """The reason for closing or reopening an account."""
+
+    reason = LongText(
+        _l("Reason"), limit=MAX_REASON_LENGTH, height=2, hint=_l("The account owner and auditors can see this.")
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,7 +158,7 @@ def missing_email_advice(emails: Sequence[SentEmail]) -> LazyString:
 @describe_route(_l("Account list"), expect.ADMINS)
 def index() -> str | Response:
     """List a page of accounts by name. With the `person` argument, redirect to that person's account."""
-    if person := request.args.get("person", "")[:MAX_CODE_LENGTH]:
+    if person := AccountQuery().person:
         return _redirect_to_person(person)
     with reading() as read:
         return _render_account_list(read)
@@ -150,16 +178,14 @@ def show(account_id: int) -> str:
 @describe_route(_l("End the sessions of an account"), expect.RECORD_ADMINS)
 def end_sessions(account_id: int) -> Response:
     """End one session of an account, or all of them."""
-    session_id = request.form.get("session", "")
+    sent = SessionChoice()
 
     def end(uow: UnitOfWork, account: Account) -> int:
-        if not session_id:
+        if not sent.names_session:
             return sessions.end_all_sessions(uow.session, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
-        if not session_id.isdecimal() or int(session_id) > MAX_ID:
+        if not is_valid_id(sent.session):
             return 0
-        return int(
-            sessions.end_session(uow.session, int(session_id), account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
-        )
+        return int(sessions.end_session(uow.session, sent.session, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now))
 
     def end_and_log(uow: UnitOfWork) -> int:
         account = _account_or_404(uow, account_id)
@@ -188,7 +214,10 @@ def reset_second_factor(account_id: int) -> str | Response | tuple[str, int]:
 @describe_route(_l("Close an account, or open it again"), expect.RECORD_ADMINS.checked)
 def set_closed(account_id: int) -> str | Response | tuple[str, int]:
     """Close or reopen an account with a reason. Closing ends all its sessions. Nobody can close their own."""
-    return _submit(_close_command(account_id, request.form))
+    form = AccountClosingForm()
+    if not form.validate():
+        return _render_account(account_id, form), form.status
+    return _submit(SetAccountClosed(account_id, AccountAction().closed == "1", form.reason))
 
 
 @blueprint.post("/<int:account_id>/office-accounts/take-off")
@@ -197,7 +226,7 @@ def set_closed(account_id: int) -> str | Response | tuple[str, int]:
 @describe_route(_l("Unlink a user's work account"), expect.RECORD_ADMINS)
 def take_identity_off(account_id: int) -> str | Response | tuple[str, int]:
     """Unlink a work account from this account, and end all its sessions."""
-    return _submit(_unlink_command(account_id, request.form))
+    return _submit(_unlink_command(account_id, AccountAction()))
 
 
 @blueprint.post("/<int:account_id>/link")
@@ -210,7 +239,7 @@ def send_link(account_id: int) -> str | Response | tuple[str, int]:
         _account_or_404(read, account_id)
     if question := confirm_local_links():
         return question
-    if request.form.get("way") != "mail":
+    if AccountAction().way != "mail":
         return _submit(IssueSignInSlip(account_id))
     settings = composition().settings
 
@@ -253,14 +282,14 @@ def clear_waiting(account_id: int) -> Response:
 @describe_route(_l("Unblock an IP address"), expect.ADMINS)
 def clear_bucket() -> Response:
     """Unblock one IP address or sign-in name."""
-    key = request.form.get("key", "")[:120]
+    key = AccountAction().lockout_key
     transact(lambda uow: lockout.clear(uow.session, key=key))
     log_security_event("waiting_cleared", by=current_user.account_id)
     flash(_("The block has been removed."), "done")
     return redirect(url_for("users.index"), code=303)
 
 
-def _render_account(account_id: int, *, reason: str = "", problem: str = "") -> str:
+def _render_account(account_id: int, closing_form: AccountClosingForm | None = None) -> str:
     settings = composition().settings
     with reading() as read:
         account = _account_or_404(read, account_id)
@@ -294,8 +323,7 @@ def _render_account(account_id: int, *, reason: str = "", problem: str = "") -> 
             can_send_email=has_mail(settings),
             emails=emails,
             missing_email_advice=missing_email_advice(emails),
-            reason=reason,
-            problem=problem,
+            closing_form=closing_form or AccountClosingForm(),
             closing_needs_approval=bool(closing_actions(read, account, closes=account.disabled_at is None)),
             is_administrator=is_appointed_administrator(read.session, account.person_id, read.now),
         )
@@ -307,33 +335,31 @@ def _submit(command: AccountCommand[Any]) -> str | Response | tuple[str, int]:
     try:
         result = submit_change(command)
     except (AccountChangeRefused, AdministratorNeeded) as error:
-        if isinstance(command, SetAccountClosed) and error.facts.get("why") == "reason":
-            return _render_account(command.account, reason=command.reason, problem=account_error_message(error)), 422
         flash(account_error_message(error), "due")
         return _redirect_to_account(command.account)
     return report_account_change(command, result) or _redirect_to_account(command.account)
 
 
-def _close_command(account_id: int, form: Mapping[str, str]) -> SetAccountClosed:
-    return SetAccountClosed(account_id, form.get("closed") == "1", form.get("reason", "").strip())
-
-
-def _unlink_command(account_id: int, form: Mapping[str, str]) -> UnlinkIdentity:
-    identity_id = form.get("identity", "")
-    return UnlinkIdentity(account_id, int(identity_id) if identity_id.isdecimal() and int(identity_id) <= MAX_ID else 0)
+def _unlink_command(account_id: int, sent: AccountAction) -> UnlinkIdentity:
+    return UnlinkIdentity(account_id, sent.identity if is_valid_id(sent.identity) else 0)
 
 
 # Earlier releases stored a waiting request as its web form. These functions convert such forms to commands.
-converts("users.set_closed")(lambda _uow, form: _close_command(form.arguments["account_id"], form.fields))
-converts("users.take_identity_off")(lambda _uow, form: _unlink_command(form.arguments["account_id"], form.fields))
+converts("users.set_closed")(
+    lambda _uow, form: SetAccountClosed(
+        form.arguments["account_id"], form.first("closed") == "1", form.first("reason").strip()
+    )
+)
+converts("users.take_identity_off")(
+    lambda _uow, form: _unlink_command(form.arguments["account_id"], AccountAction(form))
+)
 converts("users.reset_second_factor")(lambda _uow, form: ResetSecondFactor(form.arguments["account_id"]))
 converts("users.send_link")(lambda _uow, form: IssueSignInSlip(form.arguments["account_id"]))
 
 
 def _render_account_list(read: Reading) -> str:
-    text = request.args.get("q", "")[:MAX_QUERY_LENGTH]
-    after = service.clean_login(request.args.get("after", ""))
-    accounts = service.list_accounts(read.session, after=after, limit=PAGE_SIZE + 1, text=text)
+    query = AccountQuery()
+    accounts = service.list_accounts(read.session, after=query.after, limit=PAGE_SIZE + 1, text=query.text)
     page, pagination = cursor_page("after", accounts, PAGE_SIZE, lambda account: account.login)
     people = {account.person_id for account in page}
     return render_template(
@@ -343,9 +369,9 @@ def _render_account_list(read: Reading) -> str:
         names=directory().names_of(read.session, people),
         people_without_position=people
         - {holder.person for holder in capacities_of_any(read.session, people, read.now)},
-        uninvited=_uninvited(read, text) if text.strip() and not after else (),
+        uninvited=_uninvited(read, query.text) if query.text and not query.after else (),
         lockouts=_active_lockouts(read),
-        q=text.strip(),
+        q=query.text,
         pagination=pagination,
     )
 

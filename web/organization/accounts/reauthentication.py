@@ -20,6 +20,7 @@ from web.core.composition import composition, reading, transact
 from web.core.encryption import SealBroken, current_cipher
 from web.core.http.preferences import safe_page_url
 from web.core.http.submitted_forms import PROOF, TRANSIENT_FIELDS, form_source_url
+from web.core.inputs import Action, Parameter
 from web.core.runtime.cpu_slots import heavy_computation
 from web.organization.accounts import browser_session, identities, service
 from web.organization.accounts.credentials import lockout, sessions, two_factor
@@ -28,6 +29,12 @@ from web.organization.accounts.credentials.password_hashing import matches_passw
 from web.organization.accounts.security_log import log_security_event, log_security_warning
 
 View = TypeVar("View", bound=Callable[..., Any])
+
+
+class ProofAction(Action):
+    """The password or code that the confirmation page adds to a form."""
+
+    proof = Parameter(str, name=PROOF)
 
 
 def requires_reauthentication(view: View) -> View:
@@ -39,9 +46,9 @@ def requires_reauthentication(view: View) -> View:
             return view(*arguments, **keywords)
         if request.method in {"GET", "HEAD"}:
             return redirect(url_for("own_password.confirm", next=_return_url()), code=303)
-        if PROOF not in request.form:
+        if (proof := ProofAction().proof) is None:
             return confirm_page("", _return_url(), resubmits_form=True)
-        if problem := confirm_identity(request.form[PROOF]):
+        if problem := confirm_identity(proof):
             return confirm_page(problem, _return_url(), resubmits_form=True), 422
         return view(*arguments, **keywords)
 
@@ -86,11 +93,14 @@ def confirm_page(problem: str, next_url: str, *, resubmits_form: bool = False) -
         providers=[] if has_factor else providers,
         next_url=next_url,
         form_action=request.full_path.rstrip("?") if resubmits_form else "",
-        form_fields=[field for field in request.form.items(multi=True) if field[0] not in TRANSIENT_FIELDS]
-        if resubmits_form
-        else (),
+        form_fields=carried_fields() if resubmits_form else (),
         credential_field=PROOF if resubmits_form else credential_field,
     )
+
+
+def carried_fields() -> list[tuple[str, str]]:
+    """Return the submitted form without its proof, for a page that asks a question and then sends the form again."""
+    return [(name, value) for name, value in request.form.items(multi=True) if name not in TRANSIENT_FIELDS]
 
 
 def has_password() -> bool:

@@ -5,13 +5,13 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Sequence
 
-from sqlalchemy import and_, or_, select, tuple_
+from sqlalchemy import and_, insert, or_, select, tuple_
 from sqlalchemy.orm import Session
 
 from web.organization.accounts.credentials import two_factor
 from web.organization.accounts.credentials.one_time_links import end_links
 from web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
-from web.organization.accounts.models import Account, are_open
+from web.organization.accounts.models import Account, PasswordRequest, are_open
 from workflows.organization.models import Person, SearchableText
 from workflows.organization.people_search import index_contains_words
 from workflows.organization.positions.role_names import role_names
@@ -67,6 +67,17 @@ def change_password(
     account.must_choose = must_choose
     end_links(session, [account.id], now=now)
     end_all_sessions(session, account.id, EndReason.PASSWORD_CHANGED, now=now, keeping=keeping)
+
+
+def upgrade_password_hash(account: Account, password_hash: str | None) -> None:
+    """Store a newer hash of the same password. Sessions and links stay valid."""
+    account.password_hash = password_hash
+
+
+def request_password_links(session: Session, account_ids: Sequence[int | None], *, now: dt.datetime) -> None:
+    """Ask the worker to email password links. An unknown account is None, and takes the same statement."""
+    rows = [{"account_id": account_id, "asked_at": now} for account_id in account_ids]
+    session.execute(insert(PasswordRequest).values(rows))
 
 
 def disable_account(session: Session, account: Account, *, now: dt.datetime) -> None:

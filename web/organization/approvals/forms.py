@@ -6,7 +6,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Final, TypeVar
 
-from flask import flash, redirect, request, url_for
+from flask import flash, redirect, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from typing_extensions import override
@@ -15,6 +15,7 @@ from werkzeug.wrappers import Response
 from engine import ConcurrentUpdate, UnitOfWork
 from web.core.composition import Reading, reading, transact, trying
 from web.core.error_pages.field_errors import INVALID_INPUT_ERRORS, error_field_keys
+from web.core.inputs import Parameter, Query
 from web.core.record_forms import Form
 from web.organization.approvals.descriptions import describe
 from web.organization.approvals.refusals import MARK_REFUSAL
@@ -26,6 +27,12 @@ from workflows.organization.approvals.requests import rehearse, submit
 
 C = TypeVar("C", bound=Command)
 FORM_ID: Final = "command-form"
+
+
+class ResubmissionQuery(Query):
+    """The earlier request that a form corrects."""
+
+    again = Parameter(int)
 
 
 class ApprovalForm(Form):
@@ -88,7 +95,7 @@ def show_refusal(form: Form, error: DomainError) -> None:
 
 def earlier_command(read: Reading, kind: type[C]) -> C | None:
     """Return the command of the request that the URL names with `again`, so that its form opens filled in."""
-    number = request.args.get("again", type=int)
+    number = ResubmissionQuery().again
     if number is None:
         return None
     earlier = get_request(read.session, number)

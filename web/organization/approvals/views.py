@@ -6,7 +6,7 @@ somebody else confirms it. The `MARK_REFUSAL` hook turns an error into messages 
 
 from __future__ import annotations
 
-from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask import Blueprint, abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -15,10 +15,12 @@ from werkzeug.wrappers import Response
 from engine import NotAuthorized
 from web.core.composition import Reading, directory, reading, transact
 from web.core.error_pages.user_messages import user_message
+from web.core.inputs import Action, Code, Parameter, Query
 from web.core.pagination import CursorPage, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
+from web.core.record_forms import Form, LongText
 from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.organization.approvals.descriptions import HEADINGS, describe
 from web.organization.approvals.refusals import MARK_REFUSAL
@@ -35,6 +37,24 @@ blueprint = Blueprint("confirmations", __name__, url_prefix="/confirmations")
 set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(HEADINGS.get, "command_heading")
 blueprint.add_app_template_test(queries.is_from_system, "from_system")
+
+
+class AttachmentQuery(Query):
+    """Whether an attachment opens in the browser."""
+
+    show = Code()
+
+
+class Confirmation(Action):
+    """The version of the replaced values that the approver saw."""
+
+    seen = Parameter(str)
+
+
+class ReturnForm(Form):
+    """Returns a request for correction."""
+
+    note = LongText(_l("What needs correcting"), limit=requests.MAX_NOTE_LENGTH, height=2)
 
 
 @blueprint.get("")
@@ -71,7 +91,7 @@ def download(number: int, file_id: int) -> Response:
     opened = open_stored(file)
     if opened is None:
         return damaged_file_response(file.sha256)
-    return send_bytes(file, *opened, name=file.name, inline=file.media_type == PDF and request.args.get("show") == "1")
+    return send_bytes(file, *opened, name=file.name, inline=file.media_type == PDF and AttachmentQuery().show == "1")
 
 
 @blueprint.post("/<int:number>/confirm")
@@ -80,11 +100,9 @@ def download(number: int, file_id: int) -> Response:
 def confirm(number: int) -> Response | tuple[str, int]:
     """Confirm a request, and go to its result."""
     with reading() as read:
-        approval_request = _readable_request_or_404(read, number)
-        if not queries.may_confirm(read.session, approval_request, current_user.actor, read.now):
-            abort(403)
+        approval_request = _answerable_request(read, number)
     try:
-        transact(lambda uow: requests.confirm(uow, number, seen=request.form.get("seen")))
+        transact(lambda uow: requests.confirm(uow, number, seen=Confirmation().seen))
     except RequestAnswered:
         raise
     except requests.ReplacedValuesChanged as error:
@@ -105,11 +123,13 @@ def confirm(number: int) -> Response | tuple[str, int]:
 @blueprint.post("/<int:number>/refuse")
 @signed_in
 @describe_route(_l("Return it for correction"), expect.REQUEST_APPROVERS)
-def refuse(number: int) -> Response:
+def refuse(number: int) -> Response | tuple[str, int]:
     """Refuse a request with a reason."""
     with reading() as read:
-        _readable_request_or_404(read, number)
-    transact(lambda uow: requests.refuse(uow, number, request.form.get("note", "")))
+        _answerable_request(read, number)
+    form = ReturnForm()
+    if not form.submit(lambda uow: requests.refuse(uow, number, form.note)):
+        return _page(number, return_form=form), form.status
     return redirect(url_for(".show", number=number), code=303)
 
 
@@ -129,7 +149,14 @@ def _readable_request_or_404(read: Reading, number: int) -> ApprovalRequest:
     return approval_request if queries.may_read(current_user.actor.groups, approval_request.unit) else abort(404)
 
 
-def _page(number: int, *, problem: str = "", conflict: str = "") -> str:
+def _answerable_request(read: Reading, number: int) -> ApprovalRequest:
+    approval_request = _readable_request_or_404(read, number)
+    if not queries.may_confirm(read.session, approval_request, current_user.actor, read.now):
+        abort(403)
+    return approval_request
+
+
+def _page(number: int, *, problem: str = "", conflict: str = "", return_form: ReturnForm | None = None) -> str:
     with reading() as read:
         approval_request = _readable_request_or_404(read, number)
         waits = approval_request.state == RequestState.WAITING
@@ -160,5 +187,6 @@ def _page(number: int, *, problem: str = "", conflict: str = "") -> str:
             may_confirm=waits and queries.may_confirm(read.session, approval_request, current_user.actor, read.now),
             problem=problem,
             conflict=conflict,
+            return_form=return_form or ReturnForm(),
             now=read.now,
         )

@@ -11,7 +11,7 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -23,6 +23,7 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.display.acting_orders import cover_gap_message_for_absentee
 from web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
 from web.core.forms.people_picker import People, holders_of
+from web.core.inputs import Parameter, QueryOrAction
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -38,7 +39,12 @@ from web.core.text.formatting import bangkok_date
 from web.organization.staffing.absence_activity import substitute_activities
 from web.organization.staffing.absence_notices import describe_substitute, recent_absences
 from web.organization.staffing.barred_signers import barred_signer_warnings, warnings_about_eligible_substitutes
-from web.organization.staffing.forms import MAX_REASON_LENGTH, conflicting_order_message, eligibility_end_message
+from web.organization.staffing.forms import (
+    MAX_REASON_LENGTH,
+    EndTermForm,
+    conflicting_order_message,
+    eligibility_end_message,
+)
 from web.organization.staffing.permissions import may_staff
 from web.organization.staffing.substitutes import describe_acting_order
 from web.organization.staffing.views import blueprint
@@ -73,6 +79,13 @@ _FIELD_BY_REASON: Final = {
     "both_away": "substitute",
     "number": "number",
 }
+
+
+class AbsenceQuery(QueryOrAction):
+    """The absence whose gap is to be covered, or that is to get another substitute."""
+
+    gap = Parameter(int)
+    instead = Parameter(int)
 
 
 class AbsenceForm(Form):
@@ -145,10 +158,10 @@ class AbsenceForm(Form):
 def away() -> str:
     """Show the user's absences and substitutes, with the form for a new absence."""
     with reading() as read:
-        previous = _absence_to_replace(read) or _absence_from_request(read, "gap")
+        previous = _absence_to_replace(read) or _own_absence(read, AbsenceQuery().gap)
         if previous is None:
             return _page(read, AbsenceForm(read))
-        gap = first_uncovered_period(read.session, previous, read.now) if "gap" in request.args else None
+        gap = first_uncovered_period(read.session, previous, read.now) if AbsenceQuery().gap else None
         start, end = gap or (previous.valid_from, previous.valid_to)
         if end is None or end <= read.now:
             return _page(read, AbsenceForm(read))
@@ -254,16 +267,14 @@ def _end_and_notify(uow: UnitOfWork, absence: Absence, at: dt.datetime, reason: 
         notify_of_early_end(uow.session, absence, by=current_user.person_id, now=uow.now)
 
 
-def _absence_from_request(read: Reading, key: str) -> Absence | None:
-    """Return the user's absence whose id is in the URL or form under a key."""
-    absence_id = request.values.get(key)
+def _own_absence(read: Reading, absence_id: int | None) -> Absence | None:
     absences = absences_of(read.session, current_user.person_id) if absence_id else ()
-    return next((absence for absence in absences if str(absence.id) == absence_id), None)
+    return next((absence for absence in absences if absence.id == absence_id), None)
 
 
 def _absence_to_replace(read: Reading) -> Absence | None:
     """Return the user's unexpired absence for which the request names another substitute."""
-    absence = _absence_from_request(read, "instead")
+    absence = _own_absence(read, AbsenceQuery().instead)
     return (
         absence
         if absence and absence.valid_to is not None and absence.valid_to > max(read.now, absence.valid_from)
@@ -320,6 +331,8 @@ def _page(read: Reading, form: AbsenceForm) -> str:
         ],
         barred_signer_warnings=warnings_about_eligible_substitutes(read, positions, unavailable_people=[person_id]),
         replaced=_absence_to_replace(read),
+        covers_gap=bool(AbsenceQuery().gap),
+        end_forms={order.id: EndTermForm("order", order.id, _("came back")) for order in orders},
     )
 
 

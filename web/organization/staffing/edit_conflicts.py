@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
-import json
 from abc import ABC, abstractmethod
 from collections.abc import Mapping
 from functools import cached_property
-from typing import Final, TypeVar
+from typing import TypeVar
 
-from flask import request
 from flask_babel import gettext as _
 from typing_extensions import override
 
@@ -18,10 +16,10 @@ from web.core.composition import Reading, current_or_new_reading, directory
 from web.core.record_forms import EditForm, conflict_message
 from web.core.record_forms.versions import Conflict, RemovedRow, digest
 from web.core.text.formatting import long_date
+from web.organization.staffing.inputs import StaffingAction
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.staffing.conflicts import ChangedMeanwhile, comparable_text
 
-SHOWN_VALUES_FIELD: Final = "shown"
 Record = TypeVar("Record")
 
 
@@ -65,7 +63,7 @@ class RegisterEditForm(EditForm[Record], ABC):
         stored = self._stored
         older = {
             key: digest(stored[key] if value == comparable_text(stored[key]) else value)
-            for key, value in shown_values_of(request.form).items()
+            for key, value in StaffingAction().shown.items()
             if key in stored
         }
         return older | super()._sent_versions
@@ -74,15 +72,6 @@ class RegisterEditForm(EditForm[Record], ABC):
     def _show_conflict(self, conflict: Conflict | RemovedRow) -> None:
         value = self.fields[conflict.key].in_words(conflict.stored)
         self.add_error(conflict.key, conflict_message(value, self.author_of(conflict.key)))
-
-
-def shown_values_of(form: Mapping[str, str]) -> Mapping[str, str]:
-    """Return the values that a submitted form says it displayed, or an empty mapping."""
-    try:
-        values = json.loads(form.get(SHOWN_VALUES_FIELD, "{}"))
-    except ValueError:
-        return {}
-    return {str(key): str(value) for key, value in values.items()} if isinstance(values, dict) else {}
 
 
 def changed_since_request(error: ChangedMeanwhile) -> str:

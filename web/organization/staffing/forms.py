@@ -10,7 +10,6 @@ import datetime as dt
 from abc import ABC, abstractmethod
 from typing import Any, Final
 
-from flask import request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
@@ -29,6 +28,7 @@ from web.core.record_forms import (
 )
 from web.core.text.formatting import bangkok_date, long_date, period
 from web.organization.staffing.confirmations import confirm_applied
+from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.periods import FirstDay, date_check_variables, open_end_field
 from web.organization.staffing.substitutes import describe_acting_order
 from workflows.core.errors import DomainError
@@ -40,7 +40,7 @@ from workflows.organization.errors import (
     PositionTaken,
     StaffingRefused,
 )
-from workflows.organization.models import ActingOrder, PositionAppointment
+from workflows.organization.models import ActingOrder
 from workflows.organization.positions.acting_orders import ActingKind
 from workflows.organization.positions.dates import last_day
 from workflows.organization.positions.substitutes import eligible_now_or_later, holders_at
@@ -158,12 +158,16 @@ class ActingOrderForm(StaffingForm):
 class EndTermForm(StaffingForm):
     """Ends an appointment or an acting order now."""
 
-    reason = reason_field()
+    reason = Text(_l("Reason"), limit=MAX_REASON_LENGTH, attributes={"required": ""})
 
-    def __init__(self, term: PositionAppointment | ActingOrder) -> None:
-        super().__init__(instance="end")
-        self.term_id = term.id
-        self.is_order = isinstance(term, ActingOrder)
+    def __init__(self, term_kind: str, term_id: int, reason: str = "") -> None:
+        super().__init__({"reason": reason}, instance=f"{term_kind}-{term_id}")
+        self.term_id = term_id
+        self.is_order = term_kind != "holding"
+
+    @override
+    def show_refusal(self, error: DomainError) -> None:
+        self.add_error("reason", staffing_field_error(error)[1])
 
     @override
     def command(self) -> EndTerm:
@@ -177,7 +181,7 @@ def staffing_field_error(error: DomainError) -> tuple[str, str]:
     if isinstance(error, PositionTaken):
         return "person", position_taken_message(error)
     if isinstance(error, PeriodRefused):
-        if request.form.get("act") == "end":
+        if StaffingAction().act == "end":
             return "reason", str(_("This has ended already."))
         return "end", str(_("The last day must not come before the first."))
     if isinstance(error, OrderRefused):
@@ -242,7 +246,7 @@ def position_taken_message(error: PositionTaken) -> str:
     with reading() as read:
         name = directory().names_of(read.session, [str(holder_id)]).get(str(holder_id), "–")
     role = split_group(str(error.facts.get("position")))[0]
-    if until is None and request.form.get("act") in {"appoint", "move"} and role_of(role).has_single_holder:
+    if until is None and StaffingAction().act in {"appoint", "move"} and role_of(role).has_single_holder:
         return str(
             _(
                 "%(who)s holds this position. To replace them, choose “Name a successor” on the position page.",

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from functools import cached_property
 from typing import Final
 
-from flask import abort, request
+from flask import abort
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -22,8 +22,9 @@ from web.core.record_forms import (
 )
 from web.core.record_forms.versions import Merge, digest
 from web.core.text import labels
-from web.organization.staffing.edit_conflicts import RegisterEditForm, shown_values_of
+from web.organization.staffing.edit_conflicts import RegisterEditForm
 from web.organization.staffing.forms import reason_field
+from web.organization.staffing.inputs import StaffingAction
 from workflows.core.errors import DomainError
 from workflows.organization.errors import OfficeExists
 from workflows.organization.models import Unit
@@ -141,7 +142,7 @@ class ClosingForm(_OfficeEditForm):
     def _sent_versions(self) -> dict[str, str]:
         # A page from an earlier release sends the displayed `closed_at`. It serves as the version of the record's state
         # ("*").
-        displayed_values = shown_values_of(request.form)
+        displayed_values = StaffingAction().shown
         return (
             {"*": digest(displayed_values["closed_at"])} if "closed_at" in displayed_values else super()._sent_versions
         )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
@@ -16,6 +16,7 @@ from web.core.composition import Reading, reading, transact
 from web.core.forms.change_commands import WaitsForAnother, submit_change, submit_change_in, would_need_approval
 from web.core.forms.confirm_effects import Question, transact_shown
 from web.core.forms.people_picker import heads_country
+from web.core.inputs import Button, Code, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
@@ -24,6 +25,7 @@ from web.core.text import labels
 from web.core.text.template_texts import language
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.confirmations import office_closed
+from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.office_forms import ClosingForm, EditOfficeForm, NewOfficeForm, require_head
 from web.organization.staffing.offices_page import load_office_view
 from web.organization.staffing.views import blueprint
@@ -38,16 +40,25 @@ from workflows.organization.structure.offices import add_districts
 from workflows.plans.process.action_preview import closed_office_effects
 
 
+class OfficeChoice(Query):
+    """The office to open, or whose vacancies on a day to list."""
+
+    unit = Code()
+    vacant = Button()
+    on = Parameter(str)
+
+
 @blueprint.get("/offices")
 @signed_in
 @describe_route(_l("The office you head"), expect.ANY_USER)
 def offices() -> Response:
     """Redirect heads to their own or the selected office, and other users to the list of positions."""
-    unit = request.args.get("unit") or (current_user.capacity.unit if current_user.capacity else "")
+    query = OfficeChoice()
+    unit = query.unit or (current_user.capacity.unit if current_user.capacity else "")
     with reading() as read:
         is_head = POLICY.heads_unit(read.session, unit, current_user.actor, read.now)
-    if "vacant" in request.args:
-        return redirect(url_for("staffing.vacant", unit=unit, on=request.args.get("on")), code=303)
+    if query.vacant:
+        return redirect(url_for("staffing.vacant", unit=unit, on=query.on), code=303)
     return redirect(url_for("staffing.office", unit=unit) if is_head else url_for("staffing.index"), code=303)
 
 
@@ -67,8 +78,8 @@ def change_office(unit: str) -> str | tuple[str, int] | Response:
     """Correct an office, close it or open it again, or add the districts of a province."""
     with reading() as read:
         office_record = get_headed_unit(read, unit)
-        form = EditOfficeForm(office_record) if request.form.get("act") == "correct" else ClosingForm(office_record)
-    if request.form.get("act") == "districts":
+        form = EditOfficeForm(office_record) if StaffingAction().act == "correct" else ClosingForm(office_record)
+    if StaffingAction().act == "districts":
         added = transact(lambda uow: _add_districts(uow, unit))
         flash(ngettext("%(num)d district office was added.", "%(num)d district offices were added.", added), "done")
     elif not _save(form):

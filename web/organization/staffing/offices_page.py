@@ -6,12 +6,12 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from flask import request
 from flask_login import current_user
 from sqlalchemy import select
 
 from web.core.composition import Reading, directory
 from web.core.display.change_authors import describe_authors
+from web.core.inputs import Code, OneOf, Query, SearchText
 from web.core.pagination import PAGE_SIZE, Page, offset_page
 from web.core.text.escalation import current_role_names
 from web.organization.staffing.substitutes import SubstitutionNotice, list_substitutions
@@ -41,6 +41,14 @@ from workflows.organization.structure.districts import districts_of
 from workflows.organization.structure.installation_scope import is_external, offered_positions
 
 _MAX_QUERY_LENGTH: Final = 100
+
+
+class OfficeQuery(Query):
+    """The filters of the list of sub-offices."""
+
+    kind = OneOf(IN_PROVINCES)
+    text = SearchText(limit=_MAX_QUERY_LENGTH, name="q")
+    closed = Code()
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,7 +100,8 @@ def load_office_view(read: Reading, unit: Unit) -> OfficeView:
     role_order = list(current_role_names().roles)
     positions = sorted(position_codes, key=lambda code: role_order.index(split_group(code)[0]))
     people_page = offset_page("people", count_members(session, positions, now))
-    office_filter = _read_office_filter()
+    query = OfficeQuery()
+    office_filter = OfficeFilter(kind=query.kind, text=query.text, include_closed=query.closed == "1")
     offices_page = offset_page("page", count_offices(session, unit.code, office_filter))
     sub_offices = offices_below(session, unit.code, office_filter, limit=PAGE_SIZE, skip=offices_page.offset)
     corrections = corrections_of(session, unit, limit=20)
@@ -123,16 +132,6 @@ def load_office_view(read: Reading, unit: Unit) -> OfficeView:
         names=describe_authors(
             session, STAFFING_ACTIONS, ((row.recorded_by, row.recorded_at, row.request_id) for row in corrections)
         ),
-    )
-
-
-def _read_office_filter() -> OfficeFilter:
-    """Return the office filter from the query string."""
-    kind = request.args.get("kind", "")
-    return OfficeFilter(
-        kind=UnitKind(kind) if kind in set(IN_PROVINCES) else None,
-        text=request.args.get("q", "")[:_MAX_QUERY_LENGTH].strip(),
-        include_closed=request.args.get("closed") == "1",
     )
 
 

@@ -5,13 +5,14 @@ from __future__ import annotations
 import datetime as dt
 from typing import Final
 
-from flask import render_template, request
+from flask import render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import Reading, directory, reading
 from web.core.forms.people_picker import heads_country
+from web.core.inputs import Parameter, Query
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -29,6 +30,12 @@ from workflows.organization.staffing.rules import POLICY
 from workflows.organization.structure.installation_scope import plans_for_served_unit
 
 MONTHS_AHEAD: Final = 12
+
+
+class VacancyQuery(Query):
+    """The day whose vacancies are listed."""
+
+    on = Parameter(dt.date.fromisoformat)
 
 
 @blueprint.get("/offices/<unit>/vacancies")
@@ -70,8 +77,8 @@ def vacant(unit: str) -> str:
 
 def _selected_day(read: Reading) -> dt.date:
     today = bangkok_date(read.now)
-    requested = request.args.get("on", "")
-    return next((day for day, _label in _selectable_days(read) if day.isoformat() == requested), today)
+    requested = VacancyQuery().on
+    return next((day for day, _label in _selectable_days(read) if day == requested), today)
 
 
 def _selectable_days(read: Reading) -> list[tuple[dt.date, str]]:

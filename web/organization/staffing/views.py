@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
-from flask import Blueprint, abort, redirect, render_template, request, url_for
+from flask import Blueprint, abort, redirect, render_template, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import func, or_, select
@@ -22,6 +22,7 @@ from web.core.composition import Reading, composition, directory, reading
 from web.core.display.acting_orders import substitution_notes
 from web.core.forms.people_picker import heads_country
 from web.core.http.preferences import select_locale
+from web.core.inputs import Code, Flag, Query
 from web.core.pagination import PAGE_SIZE, Page, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -32,6 +33,7 @@ from web.core.text.escalation import current_role_names
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.barred_signers import warnings_about_eligible_substitutes
 from web.organization.staffing.forms import ActingOrderForm, AppointmentForm, EndTermForm, StaffingForm
+from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.permissions import check_position, may_staff, rules_for_current_user, staffs_province
 from web.organization.staffing.terms import Term, as_terms
 from workflows.organization.approvals.lifecycle import RequestOutdated
@@ -54,6 +56,14 @@ MAX_HOLDERS_SHOWN: Final = 5
 ID_DIGIT_LIMIT: Final = 19
 blueprint = Blueprint("staffing", __name__)
 set_access_heading(blueprint, "administration")
+
+
+class PositionQuery(Query):
+    """The office whose positions are listed, or the form that a link opens on a position's page."""
+
+    unit = Code()
+    appoint = Code(limit=MAX_PERSON_ID_LENGTH)  # the suggested person
+    order = Flag()
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,7 +110,7 @@ def position_page(read: Reading, position: str, rejected_forms: Mapping[str, Sta
     may_appoint = may_staff(read, position)
     substitute_steps, steps_pagination = done_by_others(read, position)
     holders = holders_at(read.session, position, read.now)
-    term_key = request.form.get("which", "")
+    term_key = StaffingAction().term_key
     rules = rules_for_current_user(read)
     return render_template(
         "staffing/position.html",
@@ -126,6 +136,8 @@ def position_page(read: Reading, position: str, rejected_forms: Mapping[str, Sta
         end_form=rejected_forms.get("end"),
         failed_action=next(iter(rejected_forms), ""),
         term_key=term_key,
+        new_end_form=EndTermForm,
+        query=PositionQuery(),
         has_already_ended="end" in rejected_forms
         and all(term.is_over for term in terms if term_key == f"{term.term_kind}:{term.id}"),
     )
@@ -133,7 +145,7 @@ def position_page(read: Reading, position: str, rejected_forms: Mapping[str, Sta
 
 def _preselected_person(read: Reading) -> str | None:
     """Return the registered person whom the URL proposes for appointment, if any."""
-    person = request.args.get("appoint", "")[:MAX_PERSON_ID_LENGTH]
+    person = PositionQuery().appoint
     return person if person in directory().names_of(read.session, [person]) else None
 
 
@@ -145,7 +157,7 @@ def index() -> str:
     with reading() as read:
         home = current_user.capacity.unit if current_user.capacity else ""
         reads_all = POLICY.works_as_auditor(read.session, current_user.actor, read.now) or heads_country(read)
-        unit = request.args.get("unit", "") if reads_all else ""
+        unit = PositionQuery().unit if reads_all else ""
         unit = unit or home or NATION
         sub_offices = select(Unit.code).where(
             Unit.parent == unit, Unit.closed_at.is_(None), Unit.kind.in_(IN_PROVINCES)
@@ -195,41 +207,38 @@ def show(position: str) -> str:
 @describe_route(_l("Appoint somebody, or let somebody act by order"), expect.OFFICE_HEADS)
 def change(position: str) -> str | tuple[str, int] | Response:
     """Add an appointment or an acting order, or end one."""
-    action = _read_action(request.form)
+    sent = StaffingAction()
+    action = sent.act if sent.act in {"appoint", "order"} else "end"
     with reading() as read:
         check_position(read, position)
         if action in {"appoint", "order"} and not may_staff(read, position, delegating=action == "order"):
             abort(403)
-        form = _form(read, position, request.form) or abort(404)
+        form = _form(read, position, sent) or abort(404)
     if not form.save():
         with reading() as read:
             return position_page(read, position, {action: form}), form.status
-    if request.form.get("from") == "away":
+    if sent.origin == "away":
         return redirect(url_for("staffing.away"), code=303)
     return redirect(url_for("staffing.show", position=position), code=303)
 
 
 @converts("staffing.change")
 def _stored_change(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
-    if (form := _form(uow, stored_form.arguments["position"], stored_form.fields)) is None:
+    if (form := _form(uow, stored_form.arguments["position"], StaffingAction(stored_form))) is None:
         raise RequestOutdated
     return fill_from_stored(uow, form, stored_form.form).command()
 
 
-def _read_action(form: Mapping[str, str]) -> str:
-    return form["act"] if form.get("act") in {"appoint", "order"} else "end"
-
-
-def _form(read: Reading, position: str, submitted: Mapping[str, str]) -> StaffingForm | None:
+def _form(read: Reading, position: str, sent: StaffingAction) -> StaffingForm | None:
     """Return the form that was sent, or None if it names a term that this position does not have."""
-    if _read_action(submitted) == "appoint":
+    if sent.act == "appoint":
         return AppointmentForm(read, position)
-    if _read_action(submitted) == "order":
+    if sent.act == "order":
         return ActingOrderForm(read, position)
-    term_kind, _colon, number = submitted.get("which", "").partition(":")
+    term_kind, _colon, number = sent.term_key.partition(":")
     key = int(number) if number.isascii() and number.isdecimal() and len(number) < ID_DIGIT_LIMIT else 0
     term = read.session.get(PositionAppointment, key) if term_kind == "holding" else read.session.get(ActingOrder, key)
-    return EndTermForm(term) if term is not None and term.position == position else None
+    return EndTermForm(term_kind, term.id) if term is not None and term.position == position else None
 
 
 def _unit_name(read: Reading, unit: str) -> str:

@@ -8,7 +8,6 @@ from typing import Final
 
 from flask import Blueprint, make_response, render_template, request
 from flask_babel import lazy_gettext as _l
-from sqlalchemy import insert
 from werkzeug.wrappers import Response
 
 from engine import SYSTEM, UnitOfWork
@@ -18,8 +17,8 @@ from web.core.permissions.access_expectations import describe_route, set_access_
 from web.core.permissions.route_guards import public
 from web.organization.accounts import service
 from web.organization.accounts.credentials import lockout
+from web.organization.accounts.inputs import Credentials
 from web.organization.accounts.invites.link_emails import has_mail
-from web.organization.accounts.models import PasswordRequest
 from web.organization.accounts.security_log import log_security_event, log_security_warning
 from web.organization.accounts.sign_in_names import find_accounts
 from workflows.organization.positions.capacities import holders_of
@@ -47,7 +46,7 @@ def ask() -> str | Response:
 
     The worker sends the email. The old password and all sessions stay valid until the link is used.
     """
-    typed_login = request.form.get("login", "")
+    typed_login = Credentials().login
     settings = composition().settings
     # If an emergency account is configured, everybody else signs in through a provider and has no password.
     if not typed_login.strip() or not has_mail(settings) or settings.emergency_account:
@@ -62,8 +61,7 @@ def ask() -> str | Response:
     def record_request(uow: UnitOfWork) -> dt.timedelta | None:
         wait = lockout.count_attempt(uow.session, buckets, uow.now)
         if wait is None:
-            rows = [{"account_id": account, "asked_at": uow.now} for account in accounts]
-            uow.session.execute(insert(PasswordRequest).values(rows))  # the same statement with and without an account
+            service.request_password_links(uow.session, accounts, now=uow.now)
         return wait
 
     wait = transact(record_request, actor=SYSTEM)
@@ -86,7 +84,7 @@ def _page(*, is_sent: bool = False, minutes: int = 0) -> str:
             contact_is_names=not settings.help_contact,
             may_use_password=not settings.emergency_account,
             is_sent=is_sent,
-            login=request.form.get("login", ""),
+            login=Credentials().login,
             can_send_email=has_mail(settings),
             wait_minutes=minutes,
         )

@@ -8,9 +8,15 @@ from itertools import pairwise
 from typing import Final
 
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
+from typing_extensions import override
 
 from engine import fold
+from web.core.composition import Reading
+from web.core.inputs import Button
+from web.core.record_forms import Form, Password
+from web.core.record_forms.field_set import DisplayText
 from web.core.task_forms import FormError
 from web.organization.accounts.credentials.password_hashing import MAX_LENGTH, MIN_LENGTH
 from web.organization.accounts.models import Account
@@ -31,6 +37,58 @@ _KEYBOARD_ROWS: Final = (
 )
 _NEIGHBOURS: Final = frozenset(pair for row in _KEYBOARD_ROWS for pair in [*pairwise(row), *pairwise(row[::-1])])
 _COMMON_PASSWORDS: Final = re.compile("password|passw0rd|welcome|saanphaen|รหัสผ่าน|สานแผน")
+
+
+def _password_field(label: DisplayText, *, is_new: bool = True) -> Password:
+    """Return a password field. The form's own checks explain what is wrong with an empty one."""
+    return Password(
+        label,
+        autocomplete="new-password" if is_new else "current-password",
+        required=False,
+        one_of=True,
+        attributes={"autocapitalize": "none", "spellcheck": "false", "maxlength": str(MAX_LENGTH), "required": ""},
+    )
+
+
+class NewPasswordForm(Form):
+    """A new password, which is typed twice."""
+
+    new_password = _password_field(_l("New password"))
+    again = _password_field(_l("Confirm new password"))
+    has_new_password = Button(name="new_password")
+
+    def __init__(self, account_id: int) -> None:
+        super().__init__()
+        self.account_id = account_id
+        hint = _(
+            "At least %(least)d characters. Several words in a row are easy to remember; digits and symbols are not "
+            "needed.",
+            least=MIN_LENGTH,
+        )
+        self.change("new_password", hint=hint)
+
+    @override
+    def check(self, read: Reading, /) -> None:
+        words = guessable_words_of(read.session, read.session.get_one(Account, self.account_id))
+        present = self.values.get("password", "")
+        for error in validate_new_password(self.new_password, self.again, personal_words=words, present=present):
+            self.add_error(error.html_id, error.message)
+
+
+class PasswordChangeForm(NewPasswordForm):
+    """Replaces the user's password. The view verifies the current one, because that counts towards the lockout."""
+
+    password = _password_field(_l("Current password"), is_new=False)
+
+    def __init__(self, account_id: int, *, needs_current: bool) -> None:
+        super().__init__(account_id)
+        self.needs_current = needs_current
+
+    @override
+    def check(self, read: Reading, /) -> None:
+        if self.needs_current and not self.password:
+            self.add_error("password", _("Type your current password."))
+        super().check(read)
 
 
 def validate_new_password(

@@ -7,10 +7,11 @@ from collections.abc import Mapping
 from functools import cache
 from typing import TYPE_CHECKING, Any, Final
 
-from flask import request, session
+from flask import session
 
 from web.core.composition import composition
 from web.core.config.providers import SECOND_FACTOR_BY_PROVIDER, SECOND_FACTOR_LOCAL, Provider
+from web.core.inputs import Code, Query
 from web.organization.accounts.authentication.provider_status import provider_failure
 from web.organization.accounts.credentials.subject_hashes import display_name
 from web.organization.accounts.identities import Visitor
@@ -25,6 +26,12 @@ _STATE: Final = "_state_"  # the prefix of Authlib's state entries in the sessio
 _PROFILE: Final = ("email", "email_verified", "preferred_username", "name")
 _MAX_SUBJECT_LENGTH: Final = 255
 _FORCE_LOGIN: Final = {"prompt": "login", "max_age": 0}
+
+
+class CallbackQuery(Query):
+    """The attempt to which a provider responds."""
+
+    state = Code()
 
 
 class ProviderSilent(Exception):
@@ -105,7 +112,7 @@ def begin_authorization(provider: Provider, intent: Mapping[str, Any], *, force_
 
 def saved_intent(provider: Provider) -> Mapping[str, Any] | None:
     """Return why the returning user was sent to the provider, or None if this browser has no such attempt."""
-    state = _client(provider).framework.get_state_data(session, request.args.get("state", ""))
+    state = _client(provider).framework.get_state_data(session, CallbackQuery().state)
     return state["errand"] if state else None
 
 

@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from http import HTTPStatus
 from typing import Any, Final
 
-from flask import Blueprint, abort, flash, make_response, redirect, render_template, request, session, url_for
+from flask import Blueprint, abort, flash, make_response, redirect, render_template, session, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -21,7 +21,6 @@ from werkzeug.wrappers import Response
 from engine import SYSTEM, UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.config.providers import Provider
-from web.core.http.preferences import safe_page_url
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public
@@ -40,6 +39,7 @@ from web.organization.accounts.browser_session import NewSession
 from web.organization.accounts.credentials import auth_time, one_time_links, sessions
 from web.organization.accounts.credentials.one_time_links import LinkStatus
 from web.organization.accounts.identities import Visitor
+from web.organization.accounts.inputs import Credentials, NextPage
 from web.organization.accounts.invites.link_emails import has_mail
 from web.organization.accounts.models import Account, OneTimeLink
 from web.organization.accounts.security_log import log_security_event, log_security_warning
@@ -64,8 +64,8 @@ _CANCELLED: Final = frozenset({"access_denied", "user_denied"})  # the standard 
 def start(key: str) -> Response:
     """Send the user to the provider. With the code of a one-time link, their work account will be linked."""
     provider = provider_or_404(key)
-    next_url = safe_page_url(request.form.get("next"), "")
-    code = request.form.get("code", "")
+    next_url = NextPage().url()
+    code = Credentials().code
     if not code:
         return redirect_to_provider(provider, {"for": SIGN_IN, "next": next_url})
     with reading() as read:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, render_template, url_for
 from flask_babel import lazy_gettext as _l
 from flask_wtf.csrf import CSRFError
 from werkzeug.wrappers import Response
@@ -15,25 +15,22 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public
 from web.core.runtime.cpu_slots import heavy_computation
-from web.core.task_forms import FormError
 from web.organization.accounts import browser_session, service
 from web.organization.accounts.account_log import log_link_use
 from web.organization.accounts.authentication.password_form import (
-    guessable_words_of,
+    NewPasswordForm,
     unchanged_password_message,
-    validate_new_password,
 )
 from web.organization.accounts.authentication.sign_in import finish_sign_in
 from web.organization.accounts.browser_session import NewSession
 from web.organization.accounts.credentials import lockout, one_time_links
 from web.organization.accounts.credentials.one_time_links import LinkStatus
 from web.organization.accounts.credentials.password_hashing import (
-    MAX_LENGTH,
-    MIN_LENGTH,
     hash_password,
     matches_password_hash,
 )
 from web.organization.accounts.identities import may_use_password
+from web.organization.accounts.inputs import Credentials
 from web.organization.accounts.models import Account, OneTimeLink
 from web.organization.accounts.reauthentication import lockout_message
 from web.organization.accounts.security_log import log_security_event, log_security_warning
@@ -60,26 +57,23 @@ def show() -> str:
 @describe_route(_l("Set the password of the account that a one-time link is for"), expect.ANYONE.checked)
 def go_on() -> tuple[str, int] | Response:
     """Show whose password the link sets or, if a new password was submitted, set it and sign the person in."""
-    password = request.form.get("new_password")
-    repeated = request.form.get("again", "")
     with reading() as read:
         link, link_status = _link(read)
-        if password is None or link is None or link_status is not LinkStatus.OPEN:
-            return _page(read, link, link_status, [])
+        if link is None or link_status is not LinkStatus.OPEN:
+            return _page(read, link, link_status)
         account = read.session.get_one(Account, link.account_id)
-        if not may_use_password(account.login, composition().settings):
-            return _page(read, link, link_status, [])
-        if errors := validate_new_password(
-            password, repeated, personal_words=guessable_words_of(read.session, account)
-        ):
-            return _page(read, link, link_status, errors)
+        form = NewPasswordForm(account.id)
+        if not (form.has_new_password and may_use_password(account.login, composition().settings) and form.validate()):
+            return _page(read, link, link_status, form)
+        password = form.new_password
         account_id = account.id
         link_id = link.id
         purpose = link.purpose
         stored_hash = account.password_hash
     if stored_hash and (problem := _password_reuse_error(account_id, stored_hash, password)):
+        form.add_error("new_password", problem)
         with reading() as read:
-            return _page(read, *_link(read), [FormError("new_password", problem)])
+            return _page(read, *_link(read), form)
     with heavy_computation():
         hashed = hash_password(password)
     new_session = transact(lambda uow: _set_password(uow, link_id, account_id, hashed), actor=SYSTEM)
@@ -93,12 +87,12 @@ def go_on() -> tuple[str, int] | Response:
 def show_anew(_error: CSRFError) -> tuple[str, int]:
     """Show the page again if the user has signed in or out in another window. The form still contains the code."""
     with reading() as read:
-        page, _status = _page(read, *_link(read), [])
+        page, _status = _page(read, *_link(read))
         return page, 400
 
 
 def _link(read: Reading) -> tuple[OneTimeLink | None, LinkStatus]:
-    return one_time_links.find_link(read.session, request.form.get("code", ""), now=read.now)
+    return one_time_links.find_link(read.session, Credentials().code, now=read.now)
 
 
 def _password_reuse_error(account_id: int, stored_hash: str, password: str) -> str:
@@ -126,7 +120,9 @@ def _set_password(uow: UnitOfWork, link_id: int, account_id: int, hashed: str) -
     return browser_session.open_browser_session(uow, account)
 
 
-def _page(read: Reading, link: OneTimeLink | None, link_status: LinkStatus, errors: list[FormError]) -> tuple[str, int]:
+def _page(
+    read: Reading, link: OneTimeLink | None, link_status: LinkStatus, form: NewPasswordForm | None = None
+) -> tuple[str, int]:
     """Return the password form or, for an invalid link, the page that explains what to do."""
     if link is None or link_status is not LinkStatus.OPEN:
         log_security_warning("link_refused", account=link.account_id if link is not None else None, reason=link_status)
@@ -134,21 +130,17 @@ def _page(read: Reading, link: OneTimeLink | None, link_status: LinkStatus, erro
     account = read.session.get_one(Account, link.account_id)
     settings = composition().settings
     login = sign_in_names_of(read.session, [account], now=read.now)[account.id]
-    page = render_template(
+    return (form or NewPasswordForm(account.id)).render(
         "accounts/begin_password.html",
-        code=request.form["code"],
+        code=Credentials().code,
         comes_back_to=_link_url(),
-        errors=errors,
-        min_length=MIN_LENGTH,
         link=link,
         login=login,
         other_login=format_login(account.login) if login != format_login(account.login) else "",
-        max_length=MAX_LENGTH,
         may_use_password=may_use_password(account.login, settings),
         providers=settings.sign_in_providers,
         name=directory().names_of(read.session, [account.person_id]).get(account.person_id, ""),
     )
-    return page, 422 if errors else 200
 
 
 def _code_page(link_status: LinkStatus | None = None, link: OneTimeLink | None = None) -> str:
@@ -157,4 +149,4 @@ def _code_page(link_status: LinkStatus | None = None, link: OneTimeLink | None =
 
 def _link_url() -> str:
     """Return the URL that opened this page, so that changing the language can return to it."""
-    return url_for("beginning.show", _anchor=request.form.get("code", "")[:_MAX_CODE_LENGTH] or None)
+    return url_for("beginning.show", _anchor=Credentials().code[:_MAX_CODE_LENGTH] or None)

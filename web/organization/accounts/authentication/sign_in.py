@@ -36,6 +36,7 @@ from web.core.encryption import SealBroken, current_cipher
 from web.core.error_pages.error_handlers import SIGNED_OUT_TEXT_HOOK
 from web.core.error_pages.error_texts import ErrorText
 from web.core.http.preferences import resolve_sign_in_language, safe_page_url
+from web.core.inputs import Action, Code, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public, signed_in
@@ -48,6 +49,7 @@ from web.organization.accounts.credentials.lockout import Bucket, wait_in_minute
 from web.organization.accounts.credentials.password_hashing import hash_password, is_outdated, matches_password_hash
 from web.organization.accounts.credentials.sessions import EndReason, OpenSession, SignInStage
 from web.organization.accounts.identities import may_use_password
+from web.organization.accounts.inputs import Credentials, NextPage
 from web.organization.accounts.security_log import log_security_event, log_security_warning
 from web.organization.accounts.sign_in_names import find_account
 
@@ -79,6 +81,19 @@ _POSITION_ENDED_ERRORS: dict[EndReason | None, ErrorText] = {
 blueprint = Blueprint("accounts", __name__)
 set_access_heading(blueprint, "everybody")
 blueprint.record_once(lambda state: state.app.extensions.update({SIGNED_OUT_TEXT_HOOK: position_ended_error}))
+
+
+class SignInQuery(Query):
+    """The provider at which a user who has signed out is still signed in."""
+
+    left = Parameter(str)
+
+
+class CapacityChoice(Action):
+    """The position to work in and, in the demo, the person."""
+
+    capacity = Code()
+    person = Code()
 
 
 def position_ended_error() -> ErrorText | None:
@@ -114,8 +129,8 @@ def sign_in_submit() -> tuple[str, int] | Response:
 
     The same queries and hashing happen whether the name is unknown, the account is closed or the password is wrong.
     """
-    typed_login = request.form.get("login", "")
-    password = request.form.get("password", "")
+    typed_login = Credentials().login
+    password = Credentials().password
     with reading() as read:
         account = find_account(read.session, typed_login, now=read.now)
         login = account.login if account is not None else service.clean_login(typed_login)
@@ -182,7 +197,7 @@ def second_step_submit() -> tuple[str, int] | str | Response:
         return _code_page(_lockout_message(wait_in_minutes(wait))), 429
     try:
         with reading() as read:
-            typed_code = request.form.get("code", "")
+            typed_code = Credentials().code
             proof = two_factor.find_proof(read.session, web_session.account_id, typed_code, current_cipher(), read.now)
     # The authenticator's stored secret cannot be decrypted.
     except SealBroken:
@@ -232,7 +247,7 @@ def sign_out() -> Response:
 @describe_route(_l("Switch to another of your positions"), expect.POSITION_HOLDER, heading="account")
 def capacity() -> Response:
     """Switch to another of the user's positions. The session gets a new token, because its rights change."""
-    chosen = next((option for option in current_user.capacities if option.id == request.form.get("capacity")), None)
+    chosen = next((option for option in current_user.capacities if option.id == CapacityChoice().capacity), None)
     if chosen is None:
         abort(403)
     session_id = current_user.session_id
@@ -243,7 +258,7 @@ def capacity() -> Response:
 
     browser_session.store_renewed_token(transact(switch_capacity))
     flash(_("You are now working as %(title)s.", title=chosen.called), "done")
-    return redirect(safe_page_url(request.form.get("next"), "/"), code=303)
+    return redirect(NextPage().url("/"), code=303)
 
 
 @blueprint.post("/demo/switch")
@@ -255,11 +270,11 @@ def demo_switch() -> Response:
         abort(404)
 
     def open_demo_session(uow: UnitOfWork) -> NewSession | None:
-        account = service.find_account_of_person(uow.session, request.form.get("person", ""), now=uow.now)
+        account = service.find_account_of_person(uow.session, CapacityChoice().person, now=uow.now)
         if account is None:
             return None
         return browser_session.open_browser_session(
-            uow, account, capacity=request.form.get("capacity", ""), skip_two_factor=True
+            uow, account, capacity=CapacityChoice().capacity, skip_two_factor=True
         )
 
     new_session = transact(open_demo_session, actor=SYSTEM)
@@ -276,7 +291,7 @@ def _open_session(
     if account is None or account.password_hash != stored_hash:
         return None
     lockout.refund_attempt(uow.session, buckets)
-    account.password_hash = verified_hash
+    service.upgrade_password_hash(account, verified_hash)
     return browser_session.open_browser_session(uow, account)
 
 
@@ -299,7 +314,7 @@ def finish_sign_in(
     new_session: NewSession, account_id: int | None, *, next_url: str | None = None, **facts: str
 ) -> Response:
     """Give the browser its session, and redirect to the requested page. By default, the form names that page."""
-    next_url = safe_page_url(request.form.get("next") if next_url is None else next_url, "")
+    next_url = safe_page_url(NextPage().next if next_url is None else next_url, "")
     browser_session.store_in_cookie(new_session)
     if new_session.stage is SignInStage.CODE:
         log_security_event("first_step_passed", account=account_id, session=new_session.session_id, **facts)
@@ -321,9 +336,9 @@ def _session_awaiting_code(read: Reading) -> OpenSession | None:
 
 def _restart_sign_in() -> Response:
     if current_user.is_authenticated:  # The user returned with the browser's Back button.
-        return redirect(safe_page_url(request.values.get("next"), "/"), code=303)
+        return redirect(NextPage().url("/"), code=303)
     flash(_("The sign-in timed out or was cancelled. Enter your name and password again."), "due")
-    return redirect(url_for("accounts.sign_in", next=safe_page_url(request.values.get("next"), "") or None), code=303)
+    return redirect(url_for("accounts.sign_in", next=NextPage().url() or None), code=303)
 
 
 def _wrong_credentials_message(typed: str) -> str:
@@ -359,7 +374,7 @@ def sign_in_error_response(
 
 
 def _code_page(problem: str = "") -> str:
-    next_url = safe_page_url(request.values.get("next"), "")
+    next_url = NextPage().url()
     return render_template("accounts/second_step.html", problem=problem, next_url=next_url)
 
 
@@ -377,11 +392,11 @@ def _sign_in_page(problem: str = "", next_url: str = "") -> str:
         session_end_message=SESSION_END_MESSAGES.get(reason, "")
         if not problem and (reason := browser_session_end_reason())
         else "",
-        login=request.form.get("login", ""),
-        next_url=safe_page_url(next_url or request.values.get("next"), ""),
+        login=Credentials().login,
+        next_url=safe_page_url(next_url or NextPage().next, ""),
         providers=settings.sign_in_providers,
         previous_provider=next(
-            (provider for provider in settings.sign_in_providers if provider.key == request.args.get("left")), None
+            (provider for provider in settings.sign_in_providers if provider.key == SignInQuery().left), None
         ),
         only_emergency=bool(settings.emergency_account),
         demo=demo,

@@ -25,7 +25,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.display.qr_codes import qr_code_svg
-from web.core.http.submitted_forms import TRANSIENT_FIELDS
+from web.core.inputs import Action, Button, Code, Flag, Many, Query, QueryOrAction
 from web.core.outbound.host_resolution import is_local_only_url
 from web.core.pagination import UncountedPage, page_number
 from web.core.permissions import expect
@@ -47,7 +47,7 @@ from web.organization.accounts.invites.invitees import (
 from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
 from web.organization.accounts.invites.sign_in_methods import SignInMethods
 from web.organization.accounts.models import OneTimeLink
-from web.organization.accounts.reauthentication import requires_reauthentication
+from web.organization.accounts.reauthentication import carried_fields, requires_reauthentication
 from web.organization.accounts.security_log import log_security_event
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Delivery
@@ -70,6 +70,30 @@ HINDRANCES: Final[dict[Hindrance, LazyString]] = {
 }
 blueprint = Blueprint("inviting", __name__, url_prefix="/users/invite")
 set_access_heading(blueprint, "administration")
+
+
+class InviteeQuery(QueryOrAction):
+    """The area or office whose people are listed, and whether they have been invited."""
+
+    area = Code(limit=MAX_CODE_LENGTH)
+    office = Code(limit=MAX_CODE_LENGTH)
+    show = Code()
+
+
+class PersonQuery(Query):
+    """The only person to show."""
+
+    person = Code(limit=MAX_CODE_LENGTH)
+
+
+class InvitationAction(Action):
+    """Whom to invite, and whether by email or on paper."""
+
+    who = Code()
+    ticked = Many(str, name="person")
+    way = Code()
+    allows_shared_address = Flag(name="shared")
+    allows_local_links = Button(name=ALLOW_LOCAL_FIELD)
 
 
 @dataclass(frozen=True, slots=True)
@@ -177,10 +201,10 @@ def send() -> str | Response:
     if question := confirm_local_links():
         return question
     criteria = _filter_from_request()
-    form = request.form
-    everybody = form.get("who") == "all"
-    by_mail = form.get("way") == "mail"
-    ticked = None if everybody else set(form.getlist("person")[:MAX_INVITEES])
+    sent = InvitationAction()
+    everybody = sent.who == "all"
+    by_mail = sent.way == "mail"
+    ticked = None if everybody else set(sent.ticked[:MAX_INVITEES])
     settings = composition().settings
 
     def create_invitations(uow: UnitOfWork) -> tuple[list[IssuedLink], int]:
@@ -188,7 +212,7 @@ def send() -> str | Response:
         reachable = [
             invitee
             for invitee in invitees
-            if not by_mail or invitee.can_be_emailed(allow_shared_address=bool(form.get("shared")))
+            if not by_mail or invitee.can_be_emailed(allow_shared_address=sent.allows_shared_address)
         ]
         issued_links = invite(uow.session, reachable, now=uow.now, settings=settings, made_by=current_user.account_id)
         action_kind = AccountActionKind.INVITED if by_mail else AccountActionKind.INVITED_BY_SLIP
@@ -226,14 +250,13 @@ def confirm_local_links() -> str | None:
     Slips are shown only once, and would be useless with such links. Return None if other machines can open the links,
     or if the user has already confirmed.
     """
-    if ALLOW_LOCAL_FIELD in request.form or not is_local_only_url(_site_url()):
+    if InvitationAction().allows_local_links or not is_local_only_url(_site_url()):
         return None
-    form_fields = [(name, value) for name, value in request.form.items(multi=True) if name not in TRANSIENT_FIELDS]
     form_action = request.full_path.rstrip("?")
     return render_template(
         "accounts/here_only.html",
         address=_site_url(),
-        form_fields=form_fields,
+        form_fields=carried_fields(),
         form_action=form_action,
         confirmation_field=ALLOW_LOCAL_FIELD,
     )
@@ -324,8 +347,7 @@ def _page(read: Reading, criteria: InviteeFilter) -> str:
 
 
 def _filter_from_request() -> InviteeFilter:
-    area, office = (request.values.get(name, "")[:MAX_CODE_LENGTH] for name in ("area", "office"))
+    query = InviteeQuery()
     # Ignore an office that is left over from a previously selected province.
-    area = office if office and province_of(office) == area else area or NATION
-    person = request.args.get("person", "")[:MAX_CODE_LENGTH]
-    return InviteeFilter(area, request.values.get("show") == "invited", page_number(), person)
+    area = query.office if query.office and province_of(query.office) == query.area else query.area or NATION
+    return InviteeFilter(area, query.show == "invited", page_number(), PersonQuery().person)

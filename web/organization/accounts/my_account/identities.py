@@ -5,7 +5,7 @@ A work account is an account at a single sign-on provider. The flash style "due"
 
 from __future__ import annotations
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -13,7 +13,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
-from web.core.http.preferences import safe_page_url
+from web.core.inputs import Action, Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import open_during_two_factor_setup, signed_in
@@ -25,12 +25,19 @@ from web.organization.accounts.authentication.provider_sign_in import (
     redirect_to_provider,
 )
 from web.organization.accounts.credentials import sessions
+from web.organization.accounts.inputs import NextPage
 from web.organization.accounts.reauthentication import requires_reauthentication
 from web.organization.accounts.security_log import log_security_warning
-from workflows.core.database.ids import MAX_ID
+from workflows.core.database.ids import is_valid_id
 
 blueprint = Blueprint("own_identities", __name__, url_prefix="/account")
 set_access_heading(blueprint, "account")
+
+
+class IdentityChoice(Action):
+    """The work account to unlink."""
+
+    identity = Parameter(int, default=0)
 
 
 @blueprint.get("/office-accounts")
@@ -66,8 +73,8 @@ def tie(key: str) -> Response:
 @describe_route(_l("Unlink your work account"), expect.ANY_USER)
 def take_off() -> Response:
     """Unlink a work account, unless the user could no longer sign in without it."""
-    submitted_id = request.form.get("identity", "")
-    identity_id = int(submitted_id) if submitted_id.isdecimal() and int(submitted_id) <= MAX_ID else 0
+    submitted_id = IdentityChoice().identity
+    identity_id = submitted_id if is_valid_id(submitted_id) else 0
     account_id = current_user.account_id
     session_id = current_user.session_id
     settings = composition().settings
@@ -101,7 +108,7 @@ def take_off() -> Response:
 @describe_route(_l("Confirm your identity with a provider"), expect.NO_SAMPLE_RECORD)
 def confirm(key: str) -> Response:
     """Send the user to a provider to be authenticated again."""
-    intent = {"for": CONFIRM, "account": current_user.account_id, "next": safe_page_url(request.form.get("next"), "")}
+    intent = {"for": CONFIRM, "account": current_user.account_id, "next": NextPage().url()}
     with reading() as read:
         intent["asked_at"] = int(read.now.timestamp())
     return redirect_to_provider(provider_or_404(key), intent, force_login=True)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -11,6 +11,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
+from web.core.inputs import Action, Code, Flag, Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
@@ -18,7 +19,7 @@ from web.organization.accounts.credentials import sessions
 from web.organization.accounts.credentials.sessions import EndReason
 from web.organization.accounts.reauthentication import requires_reauthentication
 from web.organization.accounts.security_log import log_security_event
-from workflows.core.database.ids import MAX_ID
+from workflows.core.database.ids import is_valid_id
 
 blueprint = Blueprint("own_sessions", __name__)
 set_access_heading(blueprint, "account")
@@ -36,6 +37,14 @@ END_REASON_LABELS: dict[EndReason, LazyString] = {
     EndReason.IDLE: _l("inactivity timeout"),
     EndReason.ABSOLUTE: _l("session time limit reached"),
 }
+
+
+class SessionChoice(Action):
+    """The session to end, or "others" for all but the current one."""
+
+    session = Parameter(int, default=0)
+    names_session = Flag(name="session")
+    which = Code()
 
 
 @blueprint.get("/sessions")
@@ -66,19 +75,18 @@ def show() -> str:
 @describe_route(_l("End one of your sessions"), expect.FOREIGN_RECORD_IGNORED)
 def end() -> Response:
     """End one session of this account, or all others."""
-    submitted_id = request.form.get("session", "")
-    ends_others = request.form.get("which") == "others"
+    sent = SessionChoice()
     account_id = current_user.account_id
     current_id = current_user.session_id
 
     def end_selected(uow: UnitOfWork) -> int:
-        if ends_others:
+        if sent.which == "others":
             return sessions.end_all_sessions(
                 uow.session, account_id, EndReason.BY_OWNER, now=uow.now, keeping=current_id
             )
-        if not submitted_id.isdecimal() or int(submitted_id) > MAX_ID:
+        if not is_valid_id(sent.session):
             return 0
-        return int(sessions.end_session(uow.session, int(submitted_id), account_id, EndReason.BY_OWNER, now=uow.now))
+        return int(sessions.end_session(uow.session, sent.session, account_id, EndReason.BY_OWNER, now=uow.now))
 
     count = transact(end_selected)
     log_security_event("sessions_ended_by_owner", account=account_id, count=count)

@@ -6,7 +6,7 @@ open to users who must set up a second factor before they do anything else. The 
 
 from __future__ import annotations
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -16,7 +16,7 @@ from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.display.qr_codes import qr_code_svg
 from web.core.encryption import SealBroken, current_cipher
-from web.core.http.preferences import safe_page_url
+from web.core.inputs import Action, Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import open_during_two_factor_setup, signed_in
@@ -25,11 +25,18 @@ from web.organization.accounts.credentials import sessions, two_factor
 from web.organization.accounts.credentials.permissions_stamp import needs_second_factor
 from web.organization.accounts.credentials.readable_codes import clean_code, grouped
 from web.organization.accounts.credentials.sessions import EndReason, SignInStage
+from web.organization.accounts.inputs import Credentials, NextPage
 from web.organization.accounts.reauthentication import requires_reauthentication
 from web.organization.accounts.security_log import log_security_event, log_security_warning
 
 blueprint = Blueprint("own_factor", __name__, url_prefix="/account/second-factor")
 set_access_heading(blueprint, "account")
+
+
+class SetUpAction(Action):
+    """The encrypted secret that the set-up page showed."""
+
+    secret = Code()
 
 
 @blueprint.get("")
@@ -48,7 +55,7 @@ def show() -> str:
         codes_left=codes_left,
         warning_threshold=two_factor.FEW_RECOVERY_CODES,
         is_required=_is_needed(),
-        next_url=_next_url(),
+        next_url=NextPage().url(),
     )
 
 
@@ -72,12 +79,12 @@ def set_up_submit() -> str | tuple[str, int] | Response:
     account_id = current_user.account_id
     session_id = current_user.session_id
     try:
-        secret = current_cipher().unseal(request.form.get("secret", ""), purpose=_purpose())
+        secret = current_cipher().unseal(SetUpAction().secret, purpose=_purpose())
     except SealBroken:
         flash(_("This page has expired. Start again with a new QR code."), "due")
-        return redirect(url_for("own_factor.set_up", next=_next_url() or None), code=303)
+        return redirect(url_for("own_factor.set_up", next=NextPage().url() or None), code=303)
     with reading() as read:
-        code = clean_code(request.form.get("code", ""))
+        code = clean_code(Credentials().code)
         step = two_factor.matching_step(secret, code, read.now)
     if step is None:
         problem = _("This code is incorrect or has expired. Enter the one shown now.")
@@ -151,7 +158,7 @@ def _set_up_page(secret: str, problem: str = "") -> str:
         encrypted_secret=current_cipher().seal(secret, purpose=_purpose()),
         problem=problem,
         is_required=_is_needed(),
-        next_url=_next_url(),
+        next_url=NextPage().url(),
     )
 
 
@@ -161,7 +168,7 @@ def _codes_page(codes: list[str], *, new: bool) -> str:
         codes=codes,
         is_first_set=new,
         login=current_user.login,
-        next_url=_next_url() or "/",
+        next_url=NextPage().url() or "/",
     )
 
 
@@ -172,7 +179,3 @@ def _purpose() -> str:
 
 def _is_needed() -> bool:
     return needs_second_factor(current_user.capacities, composition().settings)
-
-
-def _next_url() -> str:
-    return safe_page_url(request.values.get("next"), "")

@@ -22,15 +22,17 @@ from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.forms.people_picker import heads_country
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Action, Button, Code, Many, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import may_open, signed_in
+from web.core.record_forms import Form, Text
 from web.core.text.areas import area_name
 from web.core.text.imports.causes import file_notices
 from web.core.text.imports.spreadsheets import describe_row_location
 from web.core.text.template_texts import language
-from web.core.text.typed_text import validate_text_length
+from web.core.text.typed_text import TooMuchText, too_long_message, validate_text_length
 from web.imports import flow, pages
 from web.imports.importer import ImportPage, TableImporter
 from web.organization.staffing.confirmations import submit_and_confirm
@@ -74,6 +76,34 @@ from workflows.organization.staff_import.report import report_of
 MAX_REASON_LENGTH: Final = 1_000
 MAX_NAMES_SHOWN: Final = 100
 """The maximum number of people who are named below the totals of an import."""
+
+
+class ReviewQuery(Query):
+    """The kind of lines that the preview lists."""
+
+    show = Code()
+
+
+class StaffImportAction(Action):
+    """The province of an upload, and the buttons and hidden values of its preview."""
+
+    province = Parameter(str)
+    act = Code()
+    seen = Code()
+    show = Many(str)
+    page = Many(str)
+
+
+class ImportReasonForm(Form):
+    """The authority for the changes that a staff list makes."""
+
+    reason = Text(
+        _l("Reason"),
+        limit=MAX_REASON_LENGTH,
+        required=False,
+        hint=_l("For example an order or a letter. It appears beside everything that is changed."),
+    )
+    has_reason = Button(name="reason")
 
 
 class StaffImporter(TableImporter):
@@ -133,12 +163,15 @@ class StaffImporter(TableImporter):
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         staff_list = load_staff(stored.content)
         proposal = _compare(read, stored, staff_list)
+        reason_form = ImportReasonForm({"reason": reason_of(stored)})
+        if reason_form.has_reason:
+            reason_form.validate()
         return self._page(
             "staffing/list_review.html",
             elsewhere=area_name(proposal.elsewhere) if proposal.elsewhere else "",
-            shown=build_review(proposal, choice_of(stored), show=request.args.get("show", "")),
+            shown=build_review(proposal, choice_of(stored), show=ReviewQuery().show),
             acts=" ".join(rules_for_current_user(read).import_actions(proposal)),
-            reason=reason_of(stored),
+            reason_form=reason_form,
             states=LINE_STATE_LABELS,
             staffing=describe_staffing(report_of(proposal)),
             notices=file_notices(staff_list.findings),
@@ -151,17 +184,17 @@ class StaffImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> ImportStaffList | None:
-        form = request.form
+        sent = StaffImportAction()
         before = choice_of(stored)
         self.save_draft(uow, stored)
         choice = choice_of(stored)
         # Only the import button sends "take". The other buttons just save the answers.
-        if form.get("act") != "take":
+        if sent.act != "take":
             return None
         if choice.answers != before.answers:
             flash(_("Your answers are saved. Review their effect, then import the list."), "due")
             return None
-        preview = StaffImportPreview(Selection.of(before), form.get("seen", ""), day_of(uow.now))
+        preview = StaffImportPreview(Selection.of(before), sent.seen, day_of(uow.now))
         return ImportStaffList(
             province=self.province,
             list_id=stored.id,
@@ -251,7 +284,8 @@ def list_form(province: str) -> str:
 def list_submit(province: str) -> tuple[str, int] | Response:
     """Read an uploaded list, for the province of the form or else that of the URL."""
     importer = _importer(province)
-    return flow.upload(_importer(request.form["province"]) if "province" in request.form else importer)
+    chosen = StaffImportAction().province
+    return flow.upload(importer if chosen is None else _importer(chosen))
 
 
 @blueprint.get("/people/import/<province>/<int:list_id>")
@@ -265,12 +299,16 @@ def list_show(province: str, list_id: int) -> str:
 @blueprint.post("/people/import/<province>/<int:list_id>")
 @signed_in
 @describe_route(_l("Review and import a staff list"), expect.OFFICE_HEADS)
-def list_change(province: str, list_id: int) -> Response:
+def list_change(province: str, list_id: int) -> Response | tuple[str, int]:
     """Save the answers, and import the list if it was previewed with them."""
+    importer = _importer(province)
+    sent = StaffImportAction()
     # A pressed button's value comes last.
-    show, page = (request.form.getlist(key)[-1:] for key in ("show", "page"))
-    back = url_for("staffing.list_show", province=province, list_id=list_id, show=show, page=page)
-    return flow.apply(_importer(province), list_id, back)
+    back = url_for("staffing.list_show", province=province, list_id=list_id, show=sent.show[-1:], page=sent.page[-1:])
+    try:
+        return flow.apply(importer, list_id, back)
+    except TooMuchText as error:
+        return pages.import_page(importer, list_id, errors=[too_long_message(len(error.text), error.longest)]), 422
 
 
 @blueprint.get("/people/import/<province>/<int:list_id>/returned")

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any, Final
 
-from flask import request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
 
 from web.core.composition import Reading
-from web.core.text.typed_text import clean_text, validate_text_length
+from web.core.inputs import Code, Query
+from web.core.record_forms import Text
 from web.organization.approvals.stored_forms import fill_from_stored
-from web.organization.staffing.edit_conflicts import shown_values_of
-from web.organization.staffing.forms import MAX_REASON_LENGTH
+from web.organization.staffing.forms import MAX_REASON_LENGTH, StaffingForm
+from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.permissions import rules_for_current_user
 from web.organization.staffing.staff_members.forms import TermForm
 from web.organization.staffing.views import ID_DIGIT_LIMIT
@@ -31,23 +32,37 @@ UNDO_DEPARTURE = "return"
 CORRECTION_ACTIONS: Final = frozenset({CORRECT, UNDO_END, UNDO_APPOINTMENT, UNDO_DEPARTURE})
 
 
+class TermQuery(Query):
+    """The appointment that is opened for correction."""
+
+    term = Code()
+
+
+class UndoAppointmentForm(StaffingForm):
+    """Undoes an appointment that was a mistake. The page asks for a reason, but older clients send none."""
+
+    name_prefix = ""
+
+    why = Text(_l("Reason"), limit=MAX_REASON_LENGTH, required=False, one_of=True, attributes={"required": ""})
+
+    def __init__(self, appointment: PositionAppointment) -> None:
+        super().__init__()
+        self.appointment_id = appointment.id
+
+    @override
+    def command(self) -> UndoAppointment:
+        return UndoAppointment(self.appointment_id, self.why or str(_("entered by mistake")))
+
+
 def selected_appointment(read: Reading, person: Person) -> PositionAppointment | None:
     """Return the person's appointment that the URL or form names, if the signed-in user may change it."""
-    raw_id = request.form.get("which", "") or request.args.get("term", "")
+    raw_id = StaffingAction().term_key or TermQuery().term
     if not (raw_id.isascii() and raw_id.isdecimal() and len(raw_id) < ID_DIGIT_LIMIT):
         return None
     appointment = read.session.get(PositionAppointment, int(raw_id))
     if appointment is None or appointment.person_id != person.id:
         return None
     return appointment if rules_for_current_user(read).may_change(appointment) else None
-
-
-def build_undo_command(appointment_id: int, form: Mapping[str, str]) -> UndoEnd | UndoAppointment:
-    """Return the command for a form that undoes an appointment or its end."""
-    if form["act"] == UNDO_END:
-        return UndoEnd(appointment_id)
-    reason = validate_text_length(clean_text(form.get("why", "")).strip(), MAX_REASON_LENGTH)
-    return UndoAppointment(appointment_id, reason or str(_("entered by mistake")))
 
 
 def stored_correction(read: Reading, stored_form: StoredForm) -> StaffingCommand[Any]:
@@ -61,8 +76,10 @@ def stored_correction(read: Reading, stored_form: StoredForm) -> StaffingCommand
     )
     if appointment is None:
         raise RequestOutdated
-    if stored_form.first("act") != CORRECT:
-        return build_undo_command(appointment.id, stored_form.fields)
+    if stored_form.first("act") == UNDO_END:
+        return UndoEnd(appointment.id)
+    if stored_form.first("act") == UNDO_APPOINTMENT:
+        return fill_from_stored(read, UndoAppointmentForm(appointment), stored_form.form).command()
     form = fill_from_stored(read, TermForm(read, appointment), stored_form.form)
-    form.shown = shown_values_of(stored_form.fields)
+    form.shown = StaffingAction(stored_form).shown
     return form.command()

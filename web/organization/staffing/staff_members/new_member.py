@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any
 
-from flask import abort, redirect, render_template, request, url_for
+from flask import abort, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
@@ -14,6 +14,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -23,6 +24,7 @@ from web.core.record_forms import (
 from web.core.text.formatting import bangkok_date
 from web.core.text.template_texts import language
 from web.organization.staffing.forms import staffing_field_error
+from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.offices import get_headed_unit
 from web.organization.staffing.periods import FirstDay, LastDay
 from web.organization.staffing.permissions import rules_for_current_user
@@ -41,6 +43,12 @@ from workflows.organization.staffing.rules import StaffingRules
 from workflows.organization.structure.installation_scope import offered_positions
 
 
+class NewMemberQuery(Query):
+    """The position that a link suggests."""
+
+    position = Code()
+
+
 class MemberForm(CandidateForm):
     """Adds somebody to one of an office's positions. With several, none is chosen unless a link names it."""
 
@@ -48,9 +56,7 @@ class MemberForm(CandidateForm):
     start = FirstDay(_l("From"))
     end = LastDay(_l("Up to and including"), required=False, folded=True)
 
-    def __init__(
-        self, read: Reading, offered: Sequence[str], submitted: Mapping[str, str], preselected: str = ""
-    ) -> None:
+    def __init__(self, read: Reading, offered: Sequence[str], submitted: StaffingAction, preselected: str = "") -> None:
         initial = {"start": bangkok_date(read.now), "position": preselected if preselected in offered else None}
         super().__init__(read, offered[0], submitted, initial)
         self.offered = offered
@@ -87,7 +93,7 @@ def new_member(unit: str) -> str:
     with reading() as read:
         office_record = get_headed_unit(read, unit)
         positions = _positions(read, office_record, rules_for_current_user(read)) or abort(403)
-        return _page(read, office_record, MemberForm(read, positions, {}, request.args.get("position", "")))
+        return _page(read, office_record, MemberForm(read, positions, StaffingAction(), NewMemberQuery().position))
 
 
 @blueprint.post("/offices/<unit>/people/new")
@@ -98,7 +104,7 @@ def add_member(unit: str) -> str | tuple[str, int] | Response:
     with reading() as read:
         office_record = get_headed_unit(read, unit)
         positions = _positions(read, office_record, rules_for_current_user(read)) or abort(403)
-        form = MemberForm(read, positions, request.form)
+        form = MemberForm(read, positions, StaffingAction())
     office_url = url_for("staffing.office", unit=unit)
     if form.save(back=office_url):
         return redirect(office_url, code=303)
@@ -114,7 +120,7 @@ def _stored_member(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[
     positions = _positions(uow, uow.session.get_one(Unit, stored_form.arguments["unit"]), StaffingRules(uow))
     if not positions or stored_form.first("v:position") not in {"", *positions}:
         raise RequestOutdated
-    return MemberForm(uow, positions, stored_form.fields).stored_command(uow, stored_form)
+    return MemberForm(uow, positions, StaffingAction(stored_form)).stored_command(uow, stored_form)
 
 
 def _positions(read: Reading, office_record: Unit, rules: StaffingRules) -> Sequence[str]:

@@ -27,6 +27,7 @@ from web.core.task_forms import Field
 from web.core.task_forms.record_search import look_up
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.forms import StaffingForm, title_field
+from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.periods import date_check_variables
 from web.organization.staffing.staff_members.shared_emails import (
     check_address,
@@ -74,17 +75,15 @@ class CandidateForm(StaffingForm, ABC):
     shared = sharing_field(group=_NEW)
     title = title_field()
 
-    def __init__(
-        self, read: Reading, position: str, submitted: Mapping[str, str], initial: Mapping[str, object]
-    ) -> None:
+    def __init__(self, read: Reading, position: str, submitted: StaffingAction, initial: Mapping[str, object]) -> None:
         super().__init__({**date_check_variables(read), **initial})
         self.unit = split_group(position)[1]
-        if namesakes := people_named(read.session, submitted.get("v:name", ""), read.now):
+        if namesakes := people_named(read.session, submitted.typed_name, read.now):
             namesake_choices = {namesake.person: _describe_person(read, namesake.person) for namesake in namesakes}
             self.change("same", choices={**namesake_choices, OTHER: _("somebody else")})
         else:
             self.omit("same")
-        offer_sharing(read, self, submitted.get("v:email", ""))
+        offer_sharing(read, self, submitted.typed_email)
 
     def known_person(self) -> str:
         """Return the person who was chosen or recognised by the name. It is empty for a new person."""

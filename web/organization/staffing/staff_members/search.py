@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import render_template, request
+from flask import render_template
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import directory, reading
+from web.core.inputs import Code, QueryOrAction, SearchText
 from web.core.pagination import PAGE_SIZE, UncountedPage, offset_page, page_number
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -27,6 +28,13 @@ MAX_MATCHES: Final = 5_000
 """The pages cover this many people. The last page of a longer list asks for another search word."""
 
 
+class PeopleSearch(QueryOrAction):
+    """The words to search for, and the page of the results."""
+
+    text = SearchText(limit=MAX_QUERY_LENGTH)
+    page = Code()
+
+
 @blueprint.get("/offices/<unit>/people")
 @signed_in
 @describe_route(_l("Search for a person"), expect.OFFICE_HEADS)
@@ -40,7 +48,7 @@ def people(unit: str) -> str:
 @describe_route(_l("People search results"), expect.OFFICE_HEADS)
 def found_people(unit: str) -> str:
     """Show the search results. The query is posted so that names do not appear in URLs."""
-    return _page(unit, request.form.get("text", "")[:MAX_QUERY_LENGTH])
+    return _page(unit, PeopleSearch().text)
 
 
 def _page(unit: str, text: str) -> str:
@@ -49,9 +57,10 @@ def _page(unit: str, text: str) -> str:
         outsiders = Others.EVERYBODY if unit == NATION else Others.NOBODY
         # `left` includes people who have left or hold no position at present.
         scope = Among(areas=units_in_area(read.session, unit, read.now) or (), others=outsiders, left=True)
-        limit = page_number(values=request.values) * PAGE_SIZE + 1
+        paging = {"page": PeopleSearch().page}
+        limit = page_number(values=paging) * PAGE_SIZE + 1
         results = find_people(read.session, text, scope, read.now, limit=limit, candidate_limit=MAX_MATCHES)
-        page = offset_page("page", len(results.people), values=request.values)
+        page = offset_page("page", len(results.people), values=paging)
         page_people = page.slice(results.people)
         upcoming = next_appointments_of(
             read.session, [match.person for match in page_people if not match.posts], read.now

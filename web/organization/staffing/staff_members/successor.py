@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any, Final
 
-from flask import abort, redirect, render_template, request, url_for
+from flask import abort, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import or_, select
@@ -18,14 +18,14 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
-from web.core.inputs import Parameter
+from web.core.inputs import Parameter, QueryOrAction
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Checklist, Text
-from web.core.task_forms.values import RawInputs
 from web.core.text.formatting import bangkok_date, long_date
 from web.organization.staffing.forms import MAX_REASON_LENGTH, staffing_field_error
+from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.periods import TransferDay
 from web.organization.staffing.permissions import check_position, rules_for_current_user
 from web.organization.staffing.staff_members.person_field import CandidateForm
@@ -49,6 +49,16 @@ _TRANSFER_SEASON_START: Final = 4  # The month from which October's transfers be
 _MAX_ID_DIGITS: Final = 18
 
 
+def _appointment_id(text: str) -> int | None:
+    return int(text) if text.isascii() and text.isdecimal() and len(text) <= _MAX_ID_DIGITS else None
+
+
+class SuccessorQuery(QueryOrAction):
+    """The appointment that the successor follows."""
+
+    after = Parameter(_appointment_id)
+
+
 class SuccessorForm(CandidateForm):
     """Names the successor to the appointment `leaving`, who can also take over the holder's other positions."""
 
@@ -63,7 +73,7 @@ class SuccessorForm(CandidateForm):
         position: str,
         leaving: PositionAppointment | None,
         rules: StaffingRules,
-        submitted: Mapping[str, str],
+        submitted: StaffingAction,
     ) -> None:
         related = _related_appointments(read, leaving, rules)
         self.position = position
@@ -78,10 +88,10 @@ class SuccessorForm(CandidateForm):
         else:
             self.omit("also")
 
-    def prefill_from(self, read: Reading, typed: RawInputs) -> None:
+    def prefill(self, read: Reading) -> None:
         """Prefill this form with the input from the new member form, without validating it."""
         suggested = {"v:reason": [self.suggested_reason], "v:also": self.suggested_also}
-        self.bound = self._task_form(read).open({}, {**typed, **suggested})
+        self.bound = self._task_form(read).open({}, {**self.submission(), **suggested})
 
     @override
     def check(self, read: Reading, /) -> None:
@@ -117,7 +127,12 @@ def successor(position: str) -> str:
     with reading() as read:
         check_position(read, position)
         leaving = _outgoing_appointment(read, position)
-        return _page(read, position, leaving, SuccessorForm(read, position, leaving, rules_for_current_user(read), {}))
+        return _page(
+            read,
+            position,
+            leaving,
+            SuccessorForm(read, position, leaving, rules_for_current_user(read), StaffingAction()),
+        )
 
 
 @blueprint.post("/positions/<position>/successor")
@@ -128,7 +143,7 @@ def follow(position: str) -> str | tuple[str, int] | Response:
     with reading() as read:
         check_position(read, position)
         leaving = _outgoing_appointment(read, position)
-        form = SuccessorForm(read, position, leaving, rules_for_current_user(read), request.form)
+        form = SuccessorForm(read, position, leaving, rules_for_current_user(read), StaffingAction())
     page = url_for("staffing.show", position=position)
     if form.save(back=page):
         return redirect(page, code=303)
@@ -139,11 +154,11 @@ def follow(position: str) -> str | tuple[str, int] | Response:
 @converts("staffing.follow")
 def _stored_succession(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
     position = stored_form.arguments["position"]
-    after = _read_appointment_id(stored_form.fields)
+    after = _appointment_id(stored_form.first("after"))
     leaving = _find_current_appointment(uow, position, after)
     if after is not None and leaving is None:
         raise RequestOutdated
-    return SuccessorForm(uow, position, leaving, StaffingRules(uow), stored_form.fields).stored_command(
+    return SuccessorForm(uow, position, leaving, StaffingRules(uow), StaffingAction(stored_form)).stored_command(
         uow, stored_form
     )
 
@@ -153,8 +168,8 @@ def lead_to_successor(read: Reading, position: str, error: PositionTaken, last_d
     leaving = _outgoing_appointment(read, position)
     if leaving is None or leaving.person_id != error.facts.get("by"):
         return None
-    form = SuccessorForm(read, position, leaving, rules_for_current_user(read), request.form)
-    form.prefill_from(read, request.form.to_dict(flat=False))
+    form = SuccessorForm(read, position, leaving, rules_for_current_user(read), StaffingAction())
+    form.prefill(read)
     holder_name = directory().names_of(read.session, [leaving.person_id])[leaving.person_id]
     sentences = [
         _(
@@ -172,14 +187,9 @@ def lead_to_successor(read: Reading, position: str, error: PositionTaken, last_d
 
 def _outgoing_appointment(read: Reading, position: str) -> PositionAppointment | None:
     """Return the appointment that the URL or form names, or else that of a position's sole holder."""
-    after = _read_appointment_id(request.values)
+    after = SuccessorQuery().after
     appointment = _find_current_appointment(read, position, after)
     return abort(404) if after is not None and appointment is None else appointment
-
-
-def _read_appointment_id(form: Mapping[str, str]) -> int | None:
-    raw_id = form.get("after", "")
-    return int(raw_id) if raw_id.isascii() and raw_id.isdecimal() and len(raw_id) <= _MAX_ID_DIGITS else None
 
 
 def _find_current_appointment(read: Reading, position: str, appointment_id: int | None) -> PositionAppointment | None:

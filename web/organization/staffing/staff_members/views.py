@@ -6,10 +6,10 @@ command if an earlier release stored it for approval. The flash style "due" mark
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from typing import Any, Final
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -24,8 +24,9 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.confirmations import submit_and_confirm
-from web.organization.staffing.edit_conflicts import RegisterEditForm, shown_values_of
+from web.organization.staffing.edit_conflicts import RegisterEditForm
 from web.organization.staffing.forms import StaffingForm, staffing_field_error
+from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.permissions import describe_appointers, rules_for_current_user
 from web.organization.staffing.staff_members.corrections import (
     CORRECT,
@@ -33,7 +34,7 @@ from web.organization.staffing.staff_members.corrections import (
     UNDO_APPOINTMENT,
     UNDO_DEPARTURE,
     UNDO_END,
-    build_undo_command,
+    UndoAppointmentForm,
     selected_appointment,
     stored_correction,
 )
@@ -58,6 +59,7 @@ from workflows.organization.staffing.people import (
 )
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import POLICY, StaffingRules
+from workflows.organization.staffing.term_commands import UndoEnd
 
 AT_ONCE: Final = "at_once"
 """The action that makes a person whose last day is today leave immediately instead of at midnight."""
@@ -77,7 +79,8 @@ def person(person_id: str) -> str:
 @describe_route(_l("Edit a person, or record a transfer or departure"), expect.OFFICE_HEADS)
 def change_person(person_id: str) -> str | tuple[str, int] | Response:
     """Correct a person's details, transfer them, record their departure, or undo a mistake."""
-    action = request.form.get("act", "")
+    sent = StaffingAction()
+    action = sent.act
     if action in CORRECTION_ACTIONS - {CORRECT}:
         return _undo(person_id, action)
     if action == AT_ONCE:
@@ -87,7 +90,7 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
         if action == CORRECT:
             form: StaffingForm = TermForm(read, selected_appointment(read, member) or abort(403))
         else:
-            form = _form(read, member, request.form)
+            form = _form(read, member, sent)
     if form.save():
         return redirect(url_for("staffing.person", person_id=person_id), code=303)
     with reading() as read:
@@ -100,27 +103,32 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
 def _stored_change(uow: UnitOfWork, stored_form: StoredForm) -> StaffingCommand[Any]:
     if stored_form.first("act") in CORRECTION_ACTIONS:
         return stored_correction(uow, stored_form)
-    form = _form(uow, get_person(uow.session, stored_form.arguments["person_id"]), stored_form.fields)
+    form = _form(uow, get_person(uow.session, stored_form.arguments["person_id"]), StaffingAction(stored_form))
     if isinstance(form, RegisterEditForm):
-        form.shown = shown_values_of(stored_form.fields)
+        form.shown = StaffingAction(stored_form).shown
     return fill_from_stored(uow, form, stored_form.form).command()
 
 
-def _form(read: Reading, member: Person, submitted: Mapping[str, str]) -> StaffingForm:
-    if submitted.get("act") == "move":
+def _form(read: Reading, member: Person, sent: StaffingAction) -> StaffingForm:
+    if sent.act == "move":
         return TransferForm(read, member.id)
-    if submitted.get("act") == "correct":
-        return PersonForm(read, member, submitted.get("v:email", ""))
+    if sent.act == "correct":
+        return PersonForm(read, member, sent.typed_email)
     return DepartureForm(read, member)
 
 
-def _undo(person_id: str, action: str) -> Response:
+def _undo(person_id: str, action: str) -> Response | tuple[str, int]:
     """Undo a departure, an appointment or the end of a term."""
     with reading() as read:
         member = _get_permitted_person(read, person_id)
         command: StaffingCommand[Any] = UndoDeparture(person_id)
-        if action != UNDO_DEPARTURE:
-            command = build_undo_command((selected_appointment(read, member) or abort(403)).id, request.form)
+        if action == UNDO_END:
+            command = UndoEnd((selected_appointment(read, member) or abort(403)).id)
+        elif action == UNDO_APPOINTMENT:
+            form = UndoAppointmentForm(selected_appointment(read, member) or abort(403))
+            if not form.validate():
+                return _page(read, member, form), form.status
+            command = form.command()
     try:
         submit_and_confirm(command)
     except DomainError as error:
@@ -181,6 +189,7 @@ def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = No
     corrections = corrections_of(session, member, limit=20)
     appointment = selected_appointment(read, member)
     term_form = TermForm(read, appointment) if appointment is not None else None
+    undo_form = UndoAppointmentForm(appointment) if appointment is not None else None
     return render_template(
         "staffing/person.html",
         person=member,
@@ -202,6 +211,7 @@ def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = No
         can_return=rules.may_undo_departure(member),
         selected_appointment_id=appointment.id if appointment is not None else None,
         term_form=rejected_form if isinstance(rejected_form, TermForm) else term_form,
+        undo_form=rejected_form if isinstance(rejected_form, UndoAppointmentForm) else undo_form,
         corrections=describe_corrections(corrections),
         names=describe_authors(
             session, STAFFING_ACTIONS, ((row.recorded_by, row.recorded_at, row.request_id) for row in corrections)

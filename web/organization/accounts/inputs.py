@@ -1,0 +1,27 @@
+"""The inputs that several account pages share."""
+
+from __future__ import annotations
+
+from web.core.http.preferences import safe_page_url
+from web.core.inputs import Action, Code, QueryOrAction
+
+
+class Credentials(Action):
+    """What a user types to prove their identity.
+
+    These are not form fields, because every attempt has to be counted and answered alike, however malformed it is.
+    """
+
+    login = Code()
+    password = Code()
+    code = Code()
+
+
+class NextPage(QueryOrAction):
+    """The page to go to afterwards."""
+
+    next = Code()
+
+    def url(self, default: str = "") -> str:
+        """Return the page's URL if it belongs to this site, and otherwise the default."""
+        return safe_page_url(self.next, default)
