@@ -44,6 +44,7 @@ AREA: Final = WebArea(
             about=_l("Search all histories, verify and export them"),
             section=AUDIT,
             order=10,
+            keywords="log trail who changed ประวัติการใช้งาน ใครแก้ไข",
             template="audit/index.html",
         ),
         NavigationPage(
@@ -54,6 +55,7 @@ AREA: Final = WebArea(
             about=_l("The settings of this installation"),
             section=SETUP,
             order=145,
+            keywords="settings configuration options ตั้งค่าระบบ",
         ),
         NavigationPage(
             endpoint="first_steps.index",
@@ -63,6 +65,7 @@ AREA: Final = WebArea(
             about=_l("From an empty installation to the first task"),
             section=SETUP,
             order=150,
+            keywords="checklist install first steps เริ่มใช้งาน ติดตั้ง",
             template="first_steps/index.html",
         ),
         NavigationPage(
@@ -73,6 +76,7 @@ AREA: Final = WebArea(
             about=_l("Find and repair blocked work"),
             section=INCIDENTS,
             order=190,
+            keywords="errors stuck failed jobs retry ข้อผิดพลาด งานติดขัด",
             tab_label=_l("Unresolved"),
             template="operations/index.html",
         ),
@@ -81,9 +85,11 @@ AREA: Final = WebArea(
             label=_l("Health"),
             icon="activity",
             key="KeyV",
-            about=_l("Worker status and queues"),
+            about=_l("Backups, worker status and queues"),
             section=INCIDENTS,
             order=220,
+            keywords="system server disk version สถานะระบบ เซิร์ฟเวอร์",
+            is_setting=True,
             template="operations/health.html",
         ),
         NavigationPage(
@@ -94,6 +100,7 @@ AREA: Final = WebArea(
             about=_l("Let other systems use the API"),
             section=SETUP,
             order=260,
+            keywords="tokens keys integration เชื่อมต่อระบบ โทเคน",
             template="service_accounts/index.html",
         ),
         NavigationPage(
@@ -104,6 +111,8 @@ AREA: Final = WebArea(
             about=_l("Which roles can access which pages"),
             section=PEOPLE,
             order=290,
+            keywords="permissions สิทธิ์การใช้งาน",
+            is_setting=True,
             template="rights/index.html",
         ),
         NavigationPage(
@@ -114,6 +123,8 @@ AREA: Final = WebArea(
             about=_l("What personal data is stored, and for how long"),
             section=PEOPLE,
             order=300,
+            keywords="privacy PDPA erase retention ลบข้อมูล ความเป็นส่วนตัว",
+            is_setting=True,
             redirects_to=("privacy.find",),
             template="privacy/index.html",
         ),

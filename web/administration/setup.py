@@ -18,8 +18,10 @@ set_access_heading(blueprint, "administration")
 @requires_admin_or_auditor
 @describe_route(_l("The settings of this installation"), expect.ADMINS_AND_AUDITORS)
 def index() -> str:
-    """List the Setup pages that the user may open."""
-    pages = [
-        page for page in navigation_pages() if page.section is SETUP and not page.is_requested and opens(page.endpoint)
-    ]
-    return render_template("setup/index.html", pages=pages)
+    """List the Setup pages and the settings in other sections that the user may open."""
+    pages = [page for page in navigation_pages() if not page.is_requested and opens(page.endpoint)]
+    return render_template(
+        "setup/index.html",
+        own_pages=[page for page in pages if page.section is SETUP],
+        other_pages=[page for page in pages if page.is_setting],
+    )

@@ -83,6 +83,7 @@ AREA: Final = WebArea(
             about=_l("Spending, progress and results of the year"),
             section=FISCAL_YEAR,
             order=60,
+            keywords="project results monitoring ผลโครงการ ผลการดำเนินงาน ติดตามประเมินผล",
             blueprints=(
                 "budget",
                 "budget_statements",

@@ -63,7 +63,7 @@ SUBPAGES: Final = (
         Subpage(
             "action_plans.new", "budget ceilings envelopes กรอบวงเงิน เพดานงบประมาณ", template="action_plans/new.html"
         ),
-        Subpage("progress_sheet.register"),
+        Subpage("progress_sheet.register", "progress Excel รายงานความก้าวหน้า"),
         Subpage("spending.units", "disbursement ranking compare การเบิกจ่าย", template="monitoring/spending/units.html"),
         Subpage("spending.targets", "disbursement การเบิกจ่าย", template="monitoring/spending/targets.html"),
         Subpage("spending.upload", "GFMIS", template="monitoring/spending/upload.html"),
@@ -87,12 +87,12 @@ SUBPAGES: Final = (
             names=("action plan ranking", "ลำดับโครงการในแผนปฏิบัติราชการประจำปี"),
             template="action_plans/ranking/page.html",
         ),
-        Subpage("action_rules.checks", template="action_plans/rules/checks.html"),
+        Subpage("action_rules.checks", "errors criteria ตรวจหลักเกณฑ์", template="action_plans/rules/checks.html"),
         Subpage(
             "screening.page", "standby reserve projects Y1 Y2 โครงการสำรอง", template="action_plans/screening/page.html"
         ),
-        Subpage("ministry_answers.page", template="action_plans/ministries/answers.html"),
-        Subpage("objections.page", template="action_plans/ministries/agency_plans.html"),
+        Subpage("ministry_answers.page", "replies คำตอบกระทรวง", template="action_plans/ministries/answers.html"),
+        Subpage("objections.page", "object disagree ทักท้วง", template="action_plans/ministries/agency_plans.html"),
         locate=_own_action_plan,
     ),
     subpages(
@@ -116,9 +116,15 @@ SUBPAGES: Final = (
         ),
         Subpage("budget.history", "budget", template="budget/history.html"),
         Subpage("budget.entry", "budget", template="budget/entry.html"),
-        Subpage("budget_statements.upload", template="budget/statements/upload.html"),
-        Subpage("budget_statements.comparison", template="budget/statements/comparison.html"),
-        Subpage("budget_statements.matching", template="budget/statements/matching.html"),
+        Subpage("budget_statements.upload", "import Excel นำเข้ายอดเบิกจ่าย", template="budget/statements/upload.html"),
+        Subpage(
+            "budget_statements.comparison",
+            "reconcile differences กระทบยอด",
+            template="budget/statements/comparison.html",
+        ),
+        Subpage(
+            "budget_statements.matching", "budget codes จับคู่รหัสงบประมาณ", template="budget/statements/matching.html"
+        ),
         Subpage(
             "spending.year",
             "disbursement payments เบิกจ่าย",
@@ -132,19 +138,26 @@ SUBPAGES: Final = (
             template="monitoring/reports/index.html",
         ),
         Subpage("progress.form", "report", template="monitoring/reports/form.html"),
-        Subpage("progress_sheet.upload", template="monitoring/progress_sheet/upload.html"),
+        Subpage(
+            "progress_sheet.upload", "import Excel นำเข้าความก้าวหน้า", template="monitoring/progress_sheet/upload.html"
+        ),
         Subpage(
             "signals.index",
             "risks alerts ความเสี่ยง สัญญาณเตือนภัย แจ้งเตือนล่วงหน้า คำเตือน",
             template="monitoring/signals/index.html",
         ),
-        Subpage("project_changes.index", template="project_changes/index.html"),
+        Subpage("project_changes.index", "transfers amendments โอนเปลี่ยนแปลง", template="project_changes/index.html"),
         Subpage("project_changes.new", "transfer cancel โอนเปลี่ยนแปลง", template="project_changes/form.html"),
         Subpage("plan_indicators.index", "KPI targets", template="monitoring/indicators/index.html"),
-        Subpage("monitoring.promises", template="monitoring/overview/promises.html"),
+        Subpage("monitoring.promises", "commitments คำมั่น", template="monitoring/overview/promises.html"),
         Subpage("delivery_releases.show", "publish", template="monitoring/releases/show.html"),
         Subpage("year_end.show", "carry-over กันเงินเหลื่อมปี", template="monitoring/year_end/show.html"),
-        Subpage("evaluation.year", names=(_l("Results"),), template="evaluation/show.html"),
+        Subpage(
+            "evaluation.year",
+            "project results outcomes evaluation ผลโครงการ ผลสัมฤทธิ์ ประเมินผล",
+            names=(_l("Results"),),
+            template="evaluation/show.html",
+        ),
         locate=_current_year,
     ),
     subpages(

@@ -83,6 +83,8 @@ class NavigationPage:
         key: The second key of the shortcut "g …", or an empty string.
         about: What a user does there.
         order: The position among the tabs of the section. Lower orders come first.
+        keywords: Everyday English and Thai words by which the search also finds the page.
+        is_setting: Whether Setup links to the page although it belongs to another section.
         tab_label: A shorter name for the tab, if `label` is too long or repeats the section's name.
         view_of: The endpoint of the tab whose toolbar offers this page, if it has no tab of its own.
         shared_filters: The query parameters that the tab takes over from the current page.
@@ -99,6 +101,8 @@ class NavigationPage:
     about: LazyString
     section: NavigationSection
     order: int = field(kw_only=True)
+    keywords: str = field(default="", kw_only=True)
+    is_setting: bool = field(default=False, kw_only=True)
     tab_label: LazyString | None = None
     view_of: str = ""
     shared_filters: tuple[str, ...] = ()
@@ -252,6 +256,8 @@ def index() -> Response:
 
 def _current_page() -> NavigationPage | None:
     """Return the requested page if it is declared, otherwise the first declared page of its blueprint."""
+    if request.blueprint == "message_texts" and request.args.get("draft_id", type=int):  # a process draft's tab
+        return next((page for page in navigation_pages() if page.endpoint == "processes.drafts"), None)
     is_of_a_plan = "cycle" in (request.view_args or ())  # Every page of a plan has the plan's cycle in its path.
     name = "plans" if is_of_a_plan else (request.endpoint or "").partition(".")[0]
     exact = next((page for page in navigation_pages() if page.is_requested), None)

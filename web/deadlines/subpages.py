@@ -9,12 +9,11 @@ from web.core.search.subpages import Subpage, subpages
 SUBPAGES: Final = (
     subpages(
         Subpage("deadlines.index", "late tasks overdue work escalated งานล่าช้า งานค้าง เลยกำหนด", names=("งานเกินกำหนด",)),
-        Subpage("holidays.index", "public official national days off วันหยุดราชการ วันหยุดนักขัตฤกษ์"),
-        Subpage("holidays.announced", template="holidays/announced.html"),
+        Subpage("holidays.announced", "special cabinet วันหยุดพิเศษ", template="holidays/announced.html"),
         Subpage("holidays.new", "add new เพิ่มวันหยุด", template="holidays/edit.html"),
         Subpage("holidays.file_form", "upload", template="holidays/import.html"),
         Subpage("holidays.hours", "office settings", template="holidays/hours.html"),
-        Subpage("holidays.changes", template="holidays/changes.html"),
+        Subpage("holidays.changes", "history ประวัติวันหยุด", template="holidays/changes.html"),
         Subpage("ladders.ahead", "escalation reminders", template="ladders/ahead.html"),
     ),
 )

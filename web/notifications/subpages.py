@@ -8,12 +8,11 @@ from web.core.search.subpages import Subpage, subpages
 
 SUBPAGES: Final = (
     subpages(
-        Subpage("notifications.index", template="notifications/index.html"),
+        Subpage("notifications.index", "alerts unread ยังไม่อ่าน", template="notifications/index.html"),
         Subpage(
             "notification_settings.show",
             "email e-mail LINE digest calendar feed ตั้งค่าอีเมล",
             template="notifications/settings.html",
         ),
-        Subpage("deliveries.index", "email e-mail server settings SMTP ตั้งค่าอีเมล"),
     ),
 )

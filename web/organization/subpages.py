@@ -32,9 +32,8 @@ SUBPAGES: Final = (
         Subpage(
             "staffing.index", "roles acting orders บทบาทและตำแหน่ง คำสั่งรักษาราชการแทน", template="staffing/index.html"
         ),
-        Subpage("users.index", "users reset password unlock disable ผู้ใช้ ตั้งรหัสผ่านใหม่ ปลดล็อก"),
         Subpage("inviting.show", "invite users เชิญผู้ใช้", template="accounts/invite.html"),
-        Subpage("confirmations.index", template="approvals/index.html"),
+        Subpage("confirmations.index", "pending approvals รออนุมัติ", template="approvals/index.html"),
     ),
     subpages(
         Subpage(

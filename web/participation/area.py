@@ -48,6 +48,7 @@ AREA: Final = WebArea(
             about=_l("Stakeholders, invitations, surveys, meetings and partnerships"),
             section=PARTICIPATION,
             order=100,
+            keywords="committees partners citizens คณะกรรมการ ภาคี ภาคประชาชน",
             blueprints=("committees", "invitations", "partnerships", "surveys"),
         ),
         NavigationPage(
@@ -58,6 +59,7 @@ AREA: Final = WebArea(
             about=_l("Opinions on drafts, and their answers"),
             section=PLANS,
             order=125,
+            keywords="public hearings under way feedback ประชาพิจารณ์ เวทีรับฟัง",
             template="opinions/index.html",
         ),
     ),

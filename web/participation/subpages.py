@@ -37,11 +37,10 @@ def _newest_round(search: SearchRequest) -> SubpageTarget | None:
 
 
 SUBPAGES: Final = (
-    subpages(Subpage("opinions.index", "public hearings under way ประชาพิจารณ์")),
     subpages(
         Subpage("stakeholders.new", "new office stakeholder เพิ่มหน่วยงาน", template="stakeholders/entry.html"),
         Subpage("stakeholders.merge", "offices organisations รวมหน่วยงานซ้ำ", template="stakeholders/merge.html"),
-        Subpage("stakeholders.upload", template="stakeholders/upload.html"),
+        Subpage("stakeholders.upload", "Excel นำเข้ารายชื่อ", template="stakeholders/upload.html"),
         locate=_own_province,
     ),
     subpages(
@@ -53,20 +52,20 @@ SUBPAGES: Final = (
         Subpage("committees.new", "new add schedule committee นัดประชุม", template="committees/schedule.html"),
         Subpage("committees.seats", "committee members quorum กรรมการ องค์ประชุม", template="committees/seats.html"),
         Subpage("surveys.index", "new questionnaire แบบสอบถาม", template="surveys/index.html"),
-        Subpage("surveys.upload", template="surveys/upload.html"),
+        Subpage("surveys.upload", "questionnaire Excel นำเข้าแบบสอบถาม", template="surveys/upload.html"),
         Subpage("stakeholders.register", "register offices ทะเบียนหน่วยงาน", template="stakeholders/register.html"),
-        Subpage("stakeholders.quotas", template="stakeholders/quotas.html"),
+        Subpage("stakeholders.quotas", "representatives สัดส่วนผู้แทน", template="stakeholders/quotas.html"),
         Subpage("partnerships.index", "cooperation agreements MOU บันทึกข้อตกลง", template="partnerships/index.html"),
         Subpage("partnerships.new", "new add MOU", template="partnerships/form.html"),
-        Subpage("partnerships.commitments", template="partnerships/commitments.html"),
-        Subpage("partnerships.offer_list", template="partnerships/offers.html"),
+        Subpage("partnerships.commitments", "contributions การสนับสนุน", template="partnerships/commitments.html"),
+        Subpage("partnerships.offer_list", "private sector ข้อเสนอเอกชน", template="partnerships/offers.html"),
         locate=own_area,
     ),
     subpages(
         Subpage("opinions.register", "public hearing comments ความคิดเห็นประชาชน", template="opinions/register.html"),
         Subpage("opinions.desk", "answer topics ตอบความเห็น", template="opinions/desk.html"),
-        Subpage("opinions.key", template="opinions/key.html"),
-        Subpage("opinions.bring", template="opinions/bring.html"),
+        Subpage("opinions.key", "type paper comments คีย์ความเห็น", template="opinions/key.html"),
+        Subpage("opinions.bring", "upload comments Excel นำเข้าความเห็น", template="opinions/bring.html"),
         Subpage("opinions.held", "opinions moderation", template="opinions/held.html"),
         Subpage("opinions.announce", "consultation poster QR", template="opinions/announce.html"),
         Subpage(

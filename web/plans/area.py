@@ -93,6 +93,7 @@ AREA: Final = WebArea(
             about=_l("Every plan that you may see, with its documents"),
             section=PLANS,
             order=30,
+            keywords="provincial provinces clusters แผนจังหวัด แผนกลุ่มจังหวัด แผนพัฒนา",
             blueprints=(
                 "action_plans",
                 "action_rules",
@@ -119,6 +120,7 @@ AREA: Final = WebArea(
             about=_l("Each cycle's progress and schedule"),
             section=PLANS,
             order=40,
+            keywords="rounds submissions provinces clusters รอบแผน สถานะการส่งแผน",
             template="cycles/index.html",
         ),
         NavigationPage(
@@ -129,6 +131,7 @@ AREA: Final = WebArea(
             about=_l("Find projects by name, location and budget"),
             section=PLANS,
             order=120,
+            keywords="search all provinces ค้นหาโครงการ บัญชีโครงการ",
             redirects_to=("project_search.on_map",),
             template="projects/search.html",
         ),
@@ -140,6 +143,7 @@ AREA: Final = WebArea(
             about=_l("Import the goals that plans link to"),
             section=SETUP,
             order=185,
+            keywords="strategy master plans ยุทธศาสตร์ชาติ แผนแม่บท",
             template="references/import.html",
         ),
         NavigationPage(
@@ -150,6 +154,7 @@ AREA: Final = WebArea(
             about=_l("The files a plan needs at each step"),
             section=SETUP,
             order=170,
+            keywords="required attachments documents เอกสารแนบ สิ่งที่ส่งมาด้วย",
             redirects_to=("findings.rules",),
             template="enclosures/index.html",
         ),
@@ -161,6 +166,7 @@ AREA: Final = WebArea(
             about=_l("Form versions"),
             section=SETUP,
             order=180,
+            keywords="document templates แม่แบบเอกสาร หนังสือราชการ",
             template="papers/index.html",
         ),
         NavigationPage(
@@ -171,6 +177,7 @@ AREA: Final = WebArea(
             about=_l("Our certificate and those of other offices"),
             section=SETUP,
             order=265,
+            keywords="digital signatures certificates ลายมือชื่อดิจิทัล ใบรับรอง",
             template="seals/index.html",
         ),
     ),

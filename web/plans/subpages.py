@@ -56,7 +56,7 @@ def _newest_cycle(search: SearchRequest) -> SubpageTarget | None:
 SUBPAGES: Final = (
     subpages(
         Subpage("cycles.new", "new start", template="cycles/new.html"),
-        Subpage("registration.new", template="registration/new.html"),
+        Subpage("registration.new", "existing old plan แผนเดิม", template="registration/new.html"),
         Subpage(
             "project_search.on_map",
             "districts location อำเภอ พื้นที่",
@@ -64,7 +64,7 @@ SUBPAGES: Final = (
             template="projects/map.html",
         ),
         Subpage("papers.ask_code", "verify", template="papers/check.html"),
-        Subpage("findings.rules", template="findings/rules.html"),
+        Subpage("findings.rules", "validation กฎตรวจแผน", template="findings/rules.html"),
     ),
     subpages(
         Subpage(
@@ -75,13 +75,13 @@ SUBPAGES: Final = (
         ),
         Subpage("papers.letters", "letterhead submission invitation หัวหนังสือ หัวกระดาษ", template="papers/letters.html"),
         Subpage("plans.plan", "timeline", title=_l("History"), arguments={"tab": "history"}),
-        Subpage("paper_records.index", template="paper_records/index.html"),
+        Subpage("paper_records.index", "scans สแกนเอกสาร", template="paper_records/index.html"),
         Subpage(
             "plan_exchange.index",
             "exchange sealed receive plan PDF email แลกเปลี่ยน ส่งแผนทางอีเมล รับแผน",
             template="plan_exchange/index.html",
         ),
-        Subpage("plans.readers.index", template="plans/readers.html"),
+        Subpage("plans.readers.index", "share access สิทธิ์อ่านแผน", template="plans/readers.html"),
         locate=_newest_plan,
     ),
     subpages(
@@ -96,14 +96,14 @@ SUBPAGES: Final = (
         Subpage("projects.list_form", "imports upload projects Excel นำเข้าโครงการ", template="projects/list_form.html"),
         Subpage("projects.text_form", "imports upload", template="projects/text_form.html"),
         Subpage("projects.offers", "cluster offers ข้อเสนอโครงการกลุ่มจังหวัด", template="projects/offers_sent.html"),
-        Subpage("needs.index", template="plans/agency_needs.html"),
+        Subpage("needs.index", "problems ปัญหาความต้องการ", template="plans/agency_needs.html"),
         Subpage(
             "findings.index", "check draft plan errors problems what is wrong ตรวจแผน", template="findings/index.html"
         ),
         Subpage("findings.above", "alignment strategy ความสอดคล้อง ยุทธศาสตร์ชาติ", template="findings/above.html"),
         Subpage("findings.compare_newest", "compare changes เปรียบเทียบ", template="findings/compare.html"),
-        Subpage("findings.names", template="findings/names.html"),
-        Subpage("previous_plan.show", template="evaluation/previous.html"),
+        Subpage("findings.names", "unmatched spelling ชื่อไม่ตรง", template="findings/names.html"),
+        Subpage("previous_plan.show", "lessons learned ถอดบทเรียน", template="evaluation/previous.html"),
         locate=_working_copy,
     ),
     subpages(

@@ -8,12 +8,7 @@ from web.core.search.subpages import Subpage, subpages
 
 SUBPAGES: Final = (
     subpages(
-        Subpage("tasks.inbox", "inbox awaiting signature รอลงนาม งานค้าง"),
-        Subpage("processes.index", "workflows running cases"),
-        Subpage("processes.roles", "roles positions บทบาทและตำแหน่ง"),
-        Subpage("processes.new_matter", template="processes/matters.html"),
-        Subpage("processes.drafts", "edit diagram editor BPMN แก้ไขแผนภาพ"),
+        Subpage("processes.new_matter", "new request เริ่มเรื่องใหม่", template="processes/matters.html"),
         Subpage("processes.deploy", "upload deploy import process BPMN", template="processes/deploy.html"),
-        Subpage("processes.translations", "English ภาษาอังกฤษ"),
     ),
 )

@@ -248,6 +248,11 @@ def test_an_odd_search_gets_a_message(site, query, message):
         (ADMIN, "roles and positions", "processes.roles"),
         (ADMIN, "legal review", "processes.draft"),
         (ADMIN, "กระบวนการรับฟังความคิดเห็น", "processes.version"),
+        ("nesdc@TH", "project results", "monitoring.index"),
+        ("nesdc@TH", "cluster plans", "plans.index"),
+        (PLANNER, "project results", "evaluation.year"),
+        (ADMIN, "tweak outgoing mail settings", "deliveries.index"),
+        (ADMIN, "อยากตั้งค่าอีเมล", "deliveries.index"),
         ("nesdc@TH", "policy criteria", "action_rules.tables"),
     ],
 )

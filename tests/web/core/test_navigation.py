@@ -110,5 +110,25 @@ def test_every_page_of_these_areas_highlights_a_section(office):
     assert len(related) == len(set(related))
 
 
+def test_a_section_links_to_the_pages_that_newcomers_expect_there(office):
+    admin = office.browser("admin")
+    expected = {
+        "/setup": {
+            "holidays.index",
+            "processes.roles",
+            "processes.translations",
+            "operations.health",
+            "deliveries.index",
+        },
+        "/participation": {"opinions.index"},
+        "/monitoring": {"spending.targets"},
+    }
+    routes = office.app.url_map.bind("")
+
+    for url, endpoints in expected.items():
+        links = html.fromstring(admin.get(url).text).xpath("//main//a/@href")
+        assert {routes.build(endpoint) for endpoint in endpoints} <= {link.partition("?")[0] for link in links}
+
+
 def test_the_former_list_of_pages_redirects(office):
     assert office.browser("admin").get("/places").location == "/"

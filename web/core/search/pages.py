@@ -42,7 +42,7 @@ def _find_navigation_pages(search: SearchRequest) -> list[tuple[Rank, Navigation
 
 @lru_cache(maxsize=512)
 def _searchable_words(page: NavigationPage) -> SearchablePageText:
-    return read_searchable_text(page.endpoint, page.template, [page.label], page.about)
+    return read_searchable_text(page.endpoint, page.template, [page.label], [page.about, page.keywords])
 
 
 def _describe_pages(_search: SearchRequest, matching_pages: Sequence[NavigationPage]) -> Iterator[Result]:

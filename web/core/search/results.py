@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
+from math import ceil
 from operator import itemgetter
 from typing import Any, Final, NamedTuple
 
 from flask import Flask, current_app
 
 from web.core.composition import Reading
-from web.core.search.rewriting import alternatives, significant_terms
+from web.core.search.rewriting import alternatives, basic_terms, significant_terms
 from web.core.search.sources import GROUPS, Result, SearchRequest, SearchSource
 from web.core.text.template_texts import language
 from workflows.core.search.terms import MAX_LENGTH, Rank, Translate
@@ -50,14 +51,28 @@ def install_search_translation(app: Flask, translate: Translate) -> None:
 def find_groups(
     read: Reading, query: str, *, only_group: str, limit: int
 ) -> tuple[SearchRequest, list[SearchResultGroup]]:
-    """Search for a text. If no page matches by its own words, offer the pages that the matching help explains."""
+    """Search for a text. If no page matches by its own words, offer the pages that the matching help explains.
+
+    If there is still no useful match, offer the pages that have most of the words.
+    """
     search, groups = _search_with_fallbacks(read, query, only_group=only_group, limit=limit)
     keys = [group.key for group in groups]
     if search.terms.is_searchable and only_group in ("", "pages") and "pages" not in keys:
         position = keys.index("help") if "help" in keys else len(keys)
         groups[position:position] = _collect_groups(replace(search, through_help=True), ["pages"], limit)
+        if not _has_useful_match(groups):
+            groups[:0] = _closest_pages(replace(search, terms=basic_terms(query[:MAX_LENGTH])), limit)
         groups.sort(key=lambda group: group.matches[0].rank)
     return search, groups
+
+
+def _closest_pages(search: SearchRequest, limit: int) -> list[SearchResultGroup]:
+    """Return the pages that have the most words of a search, and at least half of them."""
+    word_count = len(search.terms.long_words)
+    for minimum in reversed(range(ceil(word_count / 2), word_count)):
+        if groups := _collect_groups(replace(search, min_page_words=minimum), ["pages"], limit):
+            return groups
+    return []
 
 
 def _search_with_fallbacks(

@@ -28,12 +28,17 @@ def significant_terms(query: str) -> SearchTerms:
     return shorter if shorter.is_searchable else terms
 
 
+def basic_terms(query: str) -> SearchTerms:
+    """Return the words of a query without filler words and plural endings. Thai is split into words."""
+    expanded = significant_terms(expand_abbreviations(query))
+    words = (word for word in _THAI_RUN.sub(_with_spaces, expanded.text).split() if not _FILLER.fullmatch(word))
+    return significant_terms(" ".join(_ACRONYMS.get(word) or _PLURAL.sub("", word) for word in words))
+
+
 def alternatives(query: str) -> Iterator[SearchTerms]:
     """Yield the search with abbreviations expanded, reduced to its basic words, and in the other keyboard layout."""
-    expanded = significant_terms(expand_abbreviations(query))
-    yield expanded
-    words = (word for word in _THAI_RUN.sub(_with_spaces, expanded.text).split() if not _FILLER.fullmatch(word))
-    yield significant_terms(" ".join(_ACRONYMS.get(word) or _PLURAL.sub("", word) for word in words))
+    yield significant_terms(expand_abbreviations(query))
+    yield basic_terms(query)
     if any(map(str.isalpha, query)):
         yield SearchTerms.parse(in_other_layout(query))
 

@@ -42,6 +42,7 @@ class SearchRequest:
     limit: int
     translate: Translate | None = None
     through_help: bool = False  # whether pages match by the full text of their help instead of their own words
+    min_page_words: int = 0  # how many of the words a page must have; 0 means all
     _shared: dict[object, Any] = field(default_factory=dict)
 
     def shared(self, load: Callable[[SearchRequest], T]) -> T:

@@ -100,7 +100,7 @@ def _title(page: Subpage) -> str:
 
 @lru_cache(maxsize=512)
 def _searchable_words(page: Subpage) -> SearchablePageText:
-    return read_searchable_text(page.endpoint, page.template, (page.title or "", *page.names), page.keywords)
+    return read_searchable_text(page.endpoint, page.template, (page.title or "", *page.names), [page.keywords])
 
 
 def _describe(_search: SearchRequest, matches: Sequence[SubpageMatch]) -> Iterator[Result]:
