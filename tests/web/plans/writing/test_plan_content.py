@@ -188,7 +188,7 @@ def test_who_signs_reads_it_on_a_page_with_its_sums_and_findings(drafting: Produ
     further, anchor = page.xpath("//*[@id='findings']//li//@href")[0].split("#")
     assert page.xpath(f"//*[@id='{anchor}']") == [], "it stands on the second page"
     (project,) = said(html.fromstring(governor.get(further).text), f"//*[@id='{anchor}']")
-    for part in (f"{weir[2]} 2,900,000 บาท", "3,000,000", "ชมรมชาวนา", "พ.ศ. 2571 2,500,000 พ.ศ. 2572 400,000"):
+    for part in (f"{weir[2]} ชมรมชาวนา 2,900,000 บาท", "3,000,000", "พ.ศ. 2571 2,500,000 พ.ศ. 2572 400,000"):
         assert part in project
     with drafting.engine.reading() as read:
         readings = read.session.execute(select(FileRead.capacity, FileRead.way).order_by(FileRead.id)).all()
