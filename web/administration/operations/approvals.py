@@ -220,7 +220,6 @@ def _render_list(parameters: MultiDict[str, str], text: str) -> str:
             proposals=[] if text or before else waiting_proposals(read),
             show_all=show_all,
             text=text,
-            max_query_length=MAX_QUERY_LENGTH,
             names=directory().names_then(
                 read.session,
                 {person_id or "" for change in change_requests for person_id in (change.asked_by, change.answered_by)},

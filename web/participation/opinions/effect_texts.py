@@ -11,6 +11,8 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.core.text.template_texts import language
+from web.core.text.years import format_year
 from workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
 from workflows.participation.opinions.answers.report import AnswerRow
 from workflows.plans.states import EffectKind
@@ -22,6 +24,36 @@ EFFECTS: Final = {
     EffectKind.BOOK: _l("Changed in the plan book"),
     EffectKind.OBSERVATION: _l("Promised for next year's plan"),
 }
+_LINE_LABELS: Final = {
+    "ชื่อ": _l("Name"),
+    "ข้อความ": _l("Text"),
+    "งบประมาณ": _l("Budget"),
+    "กิจกรรม": _l("Activities"),
+    "ตัวชี้วัด": _l("Indicator"),
+    "วัตถุประสงค์": _l("Objectives"),
+    "เหตุผล": _l("Reason"),
+    "ผลผลิต": _l("Project output"),
+    "ผลลัพธ์": _l("Project outcome"),
+    "กลุ่มเป้าหมาย": _l("Target group"),
+    "ปีที่ดำเนินการ": _l("Implementation years"),
+    "พื้นที่": _l("Area"),
+    "หน่วยงาน": _l("Offices"),
+    "ลำดับความเร่งด่วน": _l("Urgency ranking"),
+    "หน่วยวัด": _l("Unit of measure"),
+    "วิธีคำนวณ": _l("How it is computed"),
+    "แหล่งข้อมูล": _l("Data source"),
+    "ค่าฐาน": _l("Baseline"),
+    "งบประมาณปี": _l("Budget"),
+    "ค่าเป้าหมายปี": _l("Target values"),
+}
+
+
+def line_label(thai_label: str) -> str:
+    """Translate the label of a changed line, which may end in a B.E. year."""
+    name, _space, year = thai_label.partition(" ")
+    if language() == "th" or name not in _LINE_LABELS:
+        return thai_label
+    return f"{_LINE_LABELS[name]} {format_year(year or None)}".strip()
 
 
 def status_lines(row: AnswerRow, status: EffectStatus) -> list[str]:
@@ -37,7 +69,9 @@ def status_lines(row: AnswerRow, status: EffectStatus) -> list[str]:
         lines.append(_("Reason: %(reason)s", reason=status.reason))
     for change in status.lines:
         promised, current = (f"“{text}”" if text else _("no such entry") for text in (change.was, change.now))
-        lines.append(_("%(label)s: promised %(was)s, now %(now)s", label=change.label, was=promised, now=current))
+        lines.append(
+            _("%(label)s: promised %(was)s, now %(now)s", label=line_label(change.label), was=promised, now=current)
+        )
     return lines
 
 

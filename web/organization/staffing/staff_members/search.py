@@ -81,5 +81,4 @@ def _page(unit: str, text: str) -> str:
             now=read.now,
             titles=titles,
             last_day=last_day,
-            max_query_length=MAX_QUERY_LENGTH,
         )
