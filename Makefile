@@ -107,8 +107,12 @@ PYTEST = $(BIN)/python -m pytest -n $(WORKERS) --dist loadscope --no-loadscope-r
 test: test-setup ## set up, then run the core tests: the engine, every area, an upgrade, a browser journey and PostgreSQL
 	$(PYTEST) --suite core
 
-.PHONY: test-extended
-test-extended: test-setup system docs ## build the manual, and run all other tests (long scenarios, sweeps, packaging, faults)
+.PHONY: test-extended extended-suite
+test-extended: test-setup system ## build the manual, and run all other tests (long scenarios, sweeps, packaging, faults)
+	@$(MAKE) $(TOGETHER) docs extended-suite
+
+# The manual is built beside the tests, because its build uses only one core.
+extended-suite:
 	$(PYTEST) --suite extended
 
 # The tests need no snapshot of the demo, and the core tests need no programs except Chromium and PostgreSQL.
