@@ -9,7 +9,7 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from flask import flash, request
+from flask import flash
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
@@ -18,6 +18,7 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, RepairRefused, StateConflict, Task, TaskList, UnitOfWork
 from web.core.composition import unit_of_work
+from web.core.inputs import Action, Many
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -33,12 +34,18 @@ from workflows.plans.review import agendas
 _ROW_FIELD_NAME: Final = re.compile(r"(v:outcomes:s)(\d+)(:.*)")
 
 
+class AgendaSelection(Action):
+    """The tasks whose plans join this one."""
+
+    other_ids = Many(str, name="other")
+
+
 @blueprint.post("/tasks/<task_id>/agenda")
 @signed_in
 @describe_route(_l("Combine plans awaiting your committee into one task"), expect.TASK_VIEWERS.conflict)
 def unite(task_id: str) -> tuple[str, int] | Response:
     """Combine the plans of this task and of the ticked tasks into one task."""
-    other_ids = request.form.getlist("other")
+    other_ids = AgendaSelection().other_ids
     try:
         with unit_of_work() as uow:
             visible_task(uow, current_user, task_id)

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import json
 
-from flask import Response, abort, make_response, render_template, request
+from flask import Response, abort, make_response, render_template
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from engine import Task, TaskAlreadyClaimed, TaskNotActive, UnitOfWork
 from web.core.composition import composition, directory, unit_of_work
 from web.core.http.request_limits import takes_long_form
+from web.core.inputs import OneOf, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -26,8 +27,15 @@ from web.processes.tasks.form_drafts.unsent_answers import (
     was_submitted_with_task,
 )
 from web.processes.tasks.page import read_form
+from web.processes.tasks.submission import TaskSubmission
 from web.processes.tasks.views import blueprint
 from workflows.processes.claiming import claim_for_work
+
+
+class AutosaveQuery(Query):
+    """Whether the user's answers replace those that conflict with them."""
+
+    force = OneOf(["1"])
 
 
 @blueprint.post("/tasks/<task_id>/draft")
@@ -36,7 +44,7 @@ from workflows.processes.claiming import claim_for_work
 @describe_route(_l("Save a task draft"), expect.TASK_AUTOSAVE)
 def draft(task_id: str) -> Response:
     """Claim the task and save its draft. Respond with the draft's state and the hidden fields."""
-    force = request.args.get("force") == "1"
+    force = AutosaveQuery().force
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
         was_mine = task.assignee == current_user.person_id
@@ -51,13 +59,13 @@ def draft(task_id: str) -> Response:
         form = read_form(uow, task)
         if form is None:
             return make_response("")
-        answers = form.keep_declared(request.form.to_dict(flat=False))
+        answers = form.keep_declared(TaskSubmission().answers)
         variables = composition().panels.variables(uow, task)
         bound = form.open(variables, answers)
         rows = identify_answered_rows(bound)
         person = current_user.person_id
         merge = None
-        version = store.sent_version(request.form)
+        version = TaskSubmission().draft_version
         # Another person's draft of a decision is replaced, not merged.
         overwrite = is_others_decision_draft(uow, task, form, store.find_draft(uow.session, task_id), person)
         try:
@@ -114,7 +122,7 @@ def _save_after_task_ended(uow: UnitOfWork, task: Task) -> Response:
     if person_id != task.completed_by and not task.is_offered_to(person_id, current_user.actor.groups):
         raise TaskNotActive
     form = read_form(uow, task)
-    answers = form.keep_declared(request.form.to_dict(flat=False)) if form else {}
+    answers = form.keep_declared(TaskSubmission().answers) if form else {}
     if form is None or was_submitted_with_task(uow, task, form, answers):
         return make_response("")
     try:

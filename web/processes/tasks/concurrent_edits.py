@@ -5,7 +5,6 @@ from __future__ import annotations
 import datetime as dt
 from dataclasses import dataclass
 
-from flask import request
 from flask_babel import gettext as _
 from flask_login import current_user
 
@@ -15,6 +14,7 @@ from web.core.task_forms import DifferentLine, TaskForm, differing
 from web.processes.tasks.form_drafts.merging import merge_answers
 from web.processes.tasks.form_drafts.store import Draft, DraftAnswers
 from web.processes.tasks.page import describe_form_inputs
+from web.processes.tasks.submission import TaskSubmission
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +34,7 @@ def merge_with_stored_draft(
 ) -> DraftMerge:
     """Merge a page's answers with the stored draft. `keep` is "mine" or "theirs" once the user has chosen."""
     variables = composition().panels.variables(read, task)
-    base = request.form.get("draft_base", "")
+    base = TaskSubmission().draft_base or ""
     preferring_mine, preferring_theirs = (
         merge_answers(base, answers, stored_draft.typed, mine_wins=wins) for wins in (True, False)
     )

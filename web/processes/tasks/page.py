@@ -37,6 +37,7 @@ from web.processes.tasks.form_drafts.others_drafts import OthersDraft, describe_
 from web.processes.tasks.form_drafts.rows import EarlierDraft, earlier_draft, restore_row_answers, unrestored_row_names
 from web.processes.tasks.form_drafts.store import Draft, find_draft
 from web.processes.tasks.form_drafts.unsent_answers import is_unsent, submitted_variables, unrecorded_answers
+from web.processes.tasks.forms import ReassignForm
 from web.processes.tasks.page_sections.answers import Answers, describe_form_answers
 from web.processes.tasks.page_sections.case_numbers import case_numbers_of
 from web.processes.tasks.page_sections.handover_forms import adapt_handover_form
@@ -308,6 +309,11 @@ class TaskPageView:
     def colleague_lookup(self) -> Lookup | None:
         """The colleagues to whom the user can give the task."""
         return Lookup(reassignment_candidates(self._read, self.task, self._user)) if self.can_act else None
+
+    @property
+    def reassign_form(self) -> ReassignForm:
+        """The form in the dialog that gives the task to a colleague."""
+        return ReassignForm(instance=self.task.id)
 
     @lazy_property
     def is_paused(self) -> bool:

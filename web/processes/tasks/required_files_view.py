@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import render_template, request
+from flask import render_template
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
@@ -12,6 +12,7 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.processes.tasks.page import build_page, read_form
+from web.processes.tasks.submission import TaskPreviewQuery
 from web.processes.tasks.views import blueprint
 
 
@@ -23,6 +24,6 @@ def enclosures(task_id: str) -> str:
     with reading() as read:
         task = visible_task(read, current_user, task_id)
         form = read_form(read, task)
-        bound = form.open(task.variables, request.args.to_dict(flat=False)) if form else None
+        bound = form.open(task.variables, TaskPreviewQuery().answers) if form else None
         page = build_page(read, current_user, task, back={}, bound=bound)
         return render_template("tasks/_enclosures.html", page=page, task=task)

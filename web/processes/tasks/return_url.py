@@ -2,15 +2,37 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
 
-from flask import redirect, request, url_for
+from flask import redirect, url_for
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import (
     TaskList,
 )
+from web.core.inputs import Action, ByKey, Code, Query
+
+LIST_PARAMETERS = ("pane", "tab", "q", "process", "due")
+
+
+class ListQuery(Query):
+    """The inbox list, with its search and filters."""
+
+    pane = Code()
+    tab = Code()
+    q = Code()
+    process = Code()
+    due = Code()
+
+    def list_parameters(self) -> dict[str, str]:
+        """Return the parameters that are not empty."""
+        return {name: value for name in LIST_PARAMETERS if (value := getattr(self, name))}
+
+
+class ReturnAction(Action):
+    """The inbox list that a task's form carries."""
+
+    parameters = ByKey("back_")
 
 
 def redirect_to_task(task_id: str, tab: TaskList | None = None) -> AnyResponse:
@@ -24,15 +46,7 @@ def redirect_to_task(task_id: str, tab: TaskList | None = None) -> AnyResponse:
     return redirect(url_for("tasks.show", task_id=task_id), code=303)
 
 
-LIST_PARAMETERS = ("pane", "tab", "q", "process", "due")
-
-
-def list_from_query(query: Mapping[str, str]) -> dict[str, str]:
-    """Return the parameters that identify the inbox list in a URL."""
-    return {name: query[name] for name in LIST_PARAMETERS if query.get(name)}
-
-
 def list_from_form() -> dict[str, str]:
     """Return the parameters that identify the inbox list in the submitted form."""
-    form = request.form
-    return {name: form[key] for name in LIST_PARAMETERS if (key := f"back_{name}") in form and form[key]}
+    sent = ReturnAction().parameters
+    return {name: sent[name] for name in LIST_PARAMETERS if sent.get(name)}

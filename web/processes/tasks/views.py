@@ -6,7 +6,6 @@ other offices.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from urllib.parse import urlencode
 
 from flask import Blueprint, Response, flash, make_response, redirect, render_template, request, url_for
@@ -24,6 +23,7 @@ from engine import (
 from web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
 from web.core.forms.change_commands import ACTION_LABELS
 from web.core.http.double_submit import was_just_done_by_user
+from web.core.inputs import Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.approvals import waiting_change_requests, waiting_proposals, waiting_repairs
@@ -46,7 +46,7 @@ from web.processes.tasks.page import (
     build_detail,
     build_page,
 )
-from web.processes.tasks.return_url import list_from_query, redirect_to_task
+from web.processes.tasks.return_url import ListQuery, redirect_to_task
 from workflows.organization.authority import administers
 from workflows.plans.queries import any_cycle
 
@@ -59,6 +59,21 @@ URGENCY_NAMES = {
     Urgency.THIS_WEEK: _l("This week"),
     Urgency.LATER: _l("Later"),
 }
+
+
+class InboxQuery(ListQuery):
+    """The page of the list, and the task that is open beside it."""
+
+    after = Code()
+    runs_after = Code()
+    task = Code()
+
+
+class TaskQuery(ListQuery):
+    """The open detail of a task, and the edition that the user has just created beside its form."""
+
+    detail = Code()
+    edition = Code(limit=20)
 
 
 @blueprint.get("/")
@@ -80,7 +95,8 @@ def home() -> AnyResponse:
 @describe_route(_l("Your task lists"), expect.ANY_USER)
 def inbox() -> str:
     """Show one list, and beside it the opened task."""
-    criteria = InboxCriteria.from_query(request.args)
+    query = InboxQuery()
+    criteria = InboxCriteria.from_query({**query.list_parameters(), "after": query.after})
     with reading() as read:
         count_days = directory().day_counter(read.session, read.now)
         listing = read_inbox(
@@ -99,7 +115,7 @@ def inbox() -> str:
         shows_waiting = listing.criteria.tab is TaskList.WAITING and not (listing.filtered or listing.criteria.after)
         optional = OptionalPage()
         if shows_to_do and not (listing.filtered or listing.criteria.after):
-            optional = optional_work(read, current_user, after=request.args.get("runs_after", ""))
+            optional = optional_work(read, current_user, after=query.runs_after)
         proposals = waiting_proposals(read)
         repairs = waiting_repairs(read)
         change_requests = waiting_change_requests(read)
@@ -107,7 +123,7 @@ def inbox() -> str:
         approval_count = (
             0 if listing.searched else len(proposals) + len(repairs) + len(change_requests) + len(confirmations)
         )
-        open_id = request.args.get("task", "")
+        open_id = query.task
         page = _build_task_pane(read, open_id, listing.criteria) if open_id else None
         return render_template(
             "tasks/inbox.html",
@@ -156,15 +172,14 @@ def show(task_id: str) -> str:
             if position is None or request.headers.get("HX-Request"):
                 raise
             return render_template("tasks/other_position.html", task=task, position=position)
-        query = request.args
-        detail = request.args.get("detail", "")
+        query = TaskQuery()
+        detail = query.detail
         if detail in DETAILS and request.headers.get("HX-Target") == f"detail-{detail}":
-            page = build_detail(read, present_user(), task, detail, back=list_from_query(query))
+            page = build_detail(read, present_user(), task, detail, back=query.list_parameters())
             return render_template("tasks/_detail.html", page=page, task=task, name=detail)
+        chosen = {"edition": query.edition} if query.edition else {}
         opened = [name for name in DETAILS if detail in {name, "all"}]
-        page = build_page(
-            read, present_user(), task, back=list_from_query(query), chosen=_preselected_records(query), opened=opened
-        )
+        page = build_page(read, present_user(), task, back=query.list_parameters(), chosen=chosen, opened=opened)
         return _render_task(read, page)
 
 
@@ -224,8 +239,3 @@ def _render_task(read: Reading, page: TaskPageView) -> str:
         author = directory().names_of(read.session, [draft.person_id]).get(draft.person_id, "")
     template = "tasks/_task.html" if request.headers.get("HX-Request") else "tasks/task.html"
     return render_template(template, page=page, task=page.task, draft=draft, draft_by=author, now=read.now, level=2)
-
-
-def _preselected_records(query: Mapping[str, str]) -> dict[str, str]:
-    """Return the record to preselect in the form, by kind, after the user created it beside the form."""
-    return {"edition": query["edition"][:20]} if query.get("edition") else {}

@@ -9,9 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import nullcontext, suppress
 from dataclasses import dataclass, replace
-from typing import Final
 
-from flask import render_template, request
+from flask import render_template
 
 from engine import Task, TaskNotActive, UnitOfWork
 from web.core.composition import Reading, transact
@@ -20,12 +19,10 @@ from web.core.forms.confirm_questions import Questions
 from web.core.task_forms.checks import SURE
 from web.processes.tasks.page import TaskPageView
 from web.processes.tasks.page_sections.answers import describe_form_answers
+from web.processes.tasks.submission import TaskSubmission
 from workflows.plans.process.action_preview import Effects, collect_side_effects
 from workflows.plans.process.irreversible_steps import is_irreversible, opens_work_for_others
 from workflows.processes.claiming import claim_for_work
-
-FROM_PAGE: Final = "check_answers"
-"""The task page sends this field. A program that omits it is not asked to confirm a signature or a publication."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +58,7 @@ def complete_if_confirmed(
         NotShown: The user has not confirmed, or the consequences have changed since the confirmation page.
     """
     confirmed = confirmed_mark()
-    from_page = FROM_PAGE in request.form
+    from_page = TaskSubmission().is_from_page
     must_ask = confirmed is not None or (from_page and is_irreversible(task, outcome))
 
     def attempt(uow: UnitOfWork, *, with_snapshot: bool) -> Completion:

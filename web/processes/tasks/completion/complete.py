@@ -1,14 +1,8 @@
-"""Validates a task's form and completes the task. A rejected or late submission keeps all its input.
-
-Besides the answers, the form has hidden fields. `shown` identifies the plan editions that the page displayed, so that
-nobody decides on content that they have not seen. `draft_base` is the base for merging with autosaved answers.
-`draft_keep` resolves a merge conflict ("mine" or "theirs"), adopts a colleague's answers ("take"), or asks whether an
-earlier submission arrived ("ask"). `once` is the idempotency token.
-"""
+"""Validates a task's form and completes the task. A rejected or late submission keeps all its input."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 
 import structlog
@@ -35,7 +29,7 @@ from web.core.composition import Reading, composition, present_user, reading, un
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import INVALID_INPUT_ERRORS
 from web.core.forms.confirm_effects import NotShown
-from web.core.forms.confirm_questions import GO_BACK, Questions, read_answers
+from web.core.forms.confirm_questions import Questions, read_answers
 from web.core.http.post_redirect_get import keep_page
 from web.core.http.prefetch import prefetches
 from web.core.http.request_limits import takes_long_form
@@ -46,7 +40,7 @@ from web.core.permissions.visibility import visible_task
 from web.core.task_forms import BoundForm, TaskForm
 from web.core.task_forms.descriptions import describe_with_row_numbers
 from web.core.text import labels
-from web.processes.tasks.completion.check_answers import FROM_PAGE, complete_if_confirmed, confirmation_page
+from web.processes.tasks.completion.check_answers import complete_if_confirmed, confirmation_page
 from web.processes.tasks.completion.confirmation import MAX_OPEN_TASKS_READ, append_undoable_effects, completion_message
 from web.processes.tasks.completion.error_display import attach_error_to_form
 from web.processes.tasks.completion.next_task import OpenWork
@@ -72,6 +66,7 @@ from web.processes.tasks.page_sections.newer_drafts import (
 )
 from web.processes.tasks.page_sections.required_files import chosen_edition
 from web.processes.tasks.return_url import list_from_form, redirect_to_task
+from web.processes.tasks.submission import TaskSubmission
 from web.processes.tasks.views import blueprint
 from workflows.core.errors import DomainError
 from workflows.plans.editions.integrity import ensure_screened_edition_intact
@@ -99,18 +94,18 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     try:
         return _handle_submission(task_id)
     except TaskAlreadyClaimed:
-        return _render_lost_race(task_id, request.form.to_dict(flat=False))
+        return _render_lost_race(task_id)
 
 
 def _handle_submission(task_id: str) -> str | tuple[str, int] | AnyResponse:
     """Validate a submission, merge it with any newer draft, and complete the task if nothing prevents it."""
-    submission = request.form
-    answers = submission.to_dict(flat=False)
+    submission = TaskSubmission()
+    answers = submission.answers
     with reading() as read:
         task = visible_task(read, present_user(), task_id)
         shown_editions = editions_shown_by_task(read.session, task)
-        form = read_form(read, task, for_page=FROM_PAGE in submission)
-        if submission.get("draft_keep") == "ask":  # The page missed the response and asks if its form arrived.
+        form = read_form(read, task, for_page=submission.is_from_page)
+        if submission.draft_keep == "ask":  # The page missed the response and asks if its form arrived.
             is_mine = task.completed_by == current_user.person_id
             has_arrived = (
                 form is not None and is_mine and was_submitted_with_task(read, task, form, form.keep_declared(answers))
@@ -121,18 +116,18 @@ def _handle_submission(task_id: str) -> str | tuple[str, int] | AnyResponse:
         if form:
             bound, questions = read_answers(form, composition().panels.variables(read, task), answers)
         merge = _merge_with_newer_draft(read, task, form, answers) if form else None
-    version = merge.version if merge else store.sent_version(submission)
-    needs_review = "draft_keep" in submission or bool(merge and (merge.lines or merge.has_unseen_answers))
-    if task.ended_at and (needs_review or GO_BACK in submission or (bound and bound.errors)):
-        return _render_lost_race(task_id, answers)
+    version = merge.version if merge else submission.draft_version
+    needs_review = submission.draft_keep is not None or bool(merge and (merge.lines or merge.has_unseen_answers))
+    if task.ended_at and (needs_review or submission.goes_back or (bound and bound.errors)):
+        return _render_lost_race(task_id)
     if form and needs_review:
-        adopts_draft = submission.get("draft_keep") == "take"
+        adopts_draft = submission.draft_keep == "take"
         return (
             _adopt_draft(task, form)
             if adopts_draft
             else _show_merge_for_review(task_id, form.keep_declared(answers), merge)
         )
-    if GO_BACK in submission:
+    if submission.goes_back:
         return _save_and_redisplay(task_id, bound, version), 200
     if bound and bound.errors:
         return _render_errors(task_id, bound, version), 422
@@ -152,7 +147,7 @@ def _complete_valid_task(
     def finish(uow: UnitOfWork, can_reopen: bool) -> Task:  # noqa: FBT001 - a callback
         if shown_editions or edition_to_submit is not None:
             with suppress(TaskNotActive):  # Completing the task below handles repeated and late submissions.
-                shown_token = request.form.get("shown", "")
+                shown_token = TaskSubmission().shown
                 ensure_shown_editions_unchanged(
                     uow.session,
                     uow.tasks.hold(task_id),
@@ -187,7 +182,7 @@ def _complete_valid_task(
         return _render_errors(task_id, bound, version, denied), 403
     except (StateConflict, TaskNotFound, NotAuthorized) as conflict:
         log.info("complete_lost", task_id=task_id, code=conflict.code)
-        response = _render_lost_race(task_id, request.form.to_dict(flat=False))
+        response = _render_lost_race(task_id)
         if isinstance(conflict, NotAuthorized):
             log.warning("access_denied", endpoint=request.endpoint, code=conflict.code, task_id=task_id)
         return response
@@ -210,14 +205,15 @@ def _merge_with_newer_draft(
     read: Reading, task: Task, form: TaskForm, answers: store.DraftAnswers
 ) -> DraftMerge | None:
     """Merge a submission with a draft saved since its page was shown. Return None if there is none."""
-    if "draft_base" not in request.form or not can_work_on(read, task, current_user.actor):
+    submission = TaskSubmission()
+    if submission.draft_base is None or not can_work_on(read, task, current_user.actor):
         return None
     stored_draft = store.find_draft(read.session, task.id)
-    if stored_draft is None or stored_draft.version == store.sent_version(request.form):
+    if stored_draft is None or stored_draft.version == submission.draft_version:
         return None
     if is_others_decision_draft(read, task, form, stored_draft, current_user.person_id):
         return None
-    keep = request.form.get("draft_keep", "")
+    keep = submission.draft_keep or ""
     return merge_with_stored_draft(
         read, task, form, form.keep_declared(answers), stored_draft, keep=keep if keep in {"mine", "theirs"} else ""
     )
@@ -235,21 +231,22 @@ def _adopt_draft(task: Task, form: TaskForm) -> AnyResponse:
 
 def _show_merge_for_review(task_id: str, answers: store.DraftAnswers, merge: DraftMerge | None) -> tuple[str, int]:
     """Show the merged draft, or the conflicts to resolve, so that the user submits nothing unseen."""
-    version = store.sent_version(request.form)
+    submission = TaskSubmission()
+    version = submission.draft_version
     conflict = merge if merge and merge.lines else None
     if conflict is None:
         answers = merge.merged_answers if merge else answers
         version = _claim_and_save_draft(task_id, answers, merge.version if merge else version)
-    was_sent = "draft_keep" not in request.form
+    was_sent = submission.draft_keep is None
     with reading() as read:
         task = visible_task(read, current_user, task_id)
         form = read_form(read, task)
         bound = form.open(composition().panels.variables(read, task), answers) if form else None
         page = build_page(read, current_user, task, back=list_from_form(), bound=bound)
         page.draft_version = version
-        page.submitted_editions_token = request.form.get("shown", "")
+        page.submitted_editions_token = submission.shown
         if conflict is not None:
-            page.submitted_merge_base = request.form.get("draft_base", "")
+            page.submitted_merge_base = submission.draft_base or ""
             page.blocking_messages = [
                 _("The same fields were changed elsewhere. Choose which answers to keep, then send.")
             ]
@@ -264,7 +261,7 @@ def _render_errors(
     """Show the form with the error that was raised and all other errors that can be predicted."""
     with reading() as read:
         predicted = predict_completion_errors(
-            read, visible_task(read, current_user, task_id), bound, request.form.get("shown", "")
+            read, visible_task(read, current_user, task_id), bound, TaskSubmission().shown
         )
     errors: list[DomainError | EngineError] = [] if raised is None else [raised]
     errors += [error for error in predicted if type(error) is not type(raised)]
@@ -288,7 +285,7 @@ def _save_and_redisplay(
         page.blocking_messages = blockers
         if reports_change:
             page.slots.opened.add("documents")
-        page.submitted_editions_token = "" if reports_change else request.form.get("shown", "")
+        page.submitted_editions_token = "" if reports_change else TaskSubmission().shown
         return _render_task_page(read, page)
 
 
@@ -346,24 +343,23 @@ def _render_task_page(read: Reading, page: TaskPageView, conflict: DraftMerge | 
     return render_template("tasks/task.html", page=page, task=page.task, draft=None, difference=conflict, now=read.now)
 
 
-def _render_lost_race(task_id: str, answers: Mapping[str, list[str]]) -> tuple[str, int] | AnyResponse:
+def _render_lost_race(task_id: str) -> tuple[str, int] | AnyResponse:
     """Report who claimed or completed the task first, and keep the user's input."""
+    submission = TaskSubmission()
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
         # A feature may accept the late submission at another URL. Status 307 posts the form there again.
-        if "draft_keep" not in request.form and (url := composition().panels.fallback(uow, task)):
+        if submission.draft_keep is None and (url := composition().panels.fallback(uow, task)):
             return redirect(url, 307)
         if task.state is TaskState.CREATED and not can_work_on(uow, task, current_user.actor):
             raise NotAuthorized  # There was no race. This user may not do the task.
         form = read_form(uow, task)
-        declared_answers = form.keep_declared(answers) if form else {}
+        declared_answers = form.keep_declared(submission.answers) if form else {}
         stored_draft = store.find_draft(uow.session, task_id)
         is_offered = task.is_offered_to(current_user.person_id, current_user.actor.groups)
         if not is_offered and stored_draft and stored_draft.person_id != current_user.person_id:
             raise NotAuthorized  # A user who can only view the task must not overwrite another person's draft.
-        is_saved = bool(declared_answers) and save_unsent_answers(
-            uow, task, declared_answers, store.sent_version(request.form)
-        )
+        is_saved = bool(declared_answers) and save_unsent_answers(uow, task, declared_answers, submission.draft_version)
     with reading() as read:
         page = build_page(read, current_user, task, back={})
         if task.ended_at is not None:
@@ -381,5 +377,5 @@ def _render_lost_race(task_id: str, answers: Mapping[str, list[str]]) -> tuple[s
 
 def _idempotency_key(task_id: str) -> str | None:
     """Return the key that makes a submission take effect once, however often it arrives."""
-    token = request.form.get("once", "")[:64]
+    token = TaskSubmission().once
     return f"complete:{task_id}:{present_user().person_id}:{token}" if token else None

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from dataclasses import dataclass, replace
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -14,7 +14,6 @@ from werkzeug.wrappers import Response
 from engine import Task, TaskFollowed, TaskState, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
 from web.core.forms.confirm_effects import NotShown, sent_again, told_effects, transact_shown
-from web.core.forms.confirm_questions import GO_BACK
 from web.core.http.post_redirect_get import keep_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -23,13 +22,11 @@ from web.core.permissions.visibility import visible_task
 from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
-from web.core.text.typed_text import validate_text_length
 from web.processes.tasks.form_drafts.store import task_ids_with_drafts
+from web.processes.tasks.forms import ReopenForm
 from web.processes.tasks.views import blueprint
 from workflows.plans.editions.required_files import HOLD_MEETING_STEP
 from workflows.plans.process.action_preview import Effects, SideEffectKind, own_cancelled_tasks
-
-MAX_REASON_LENGTH = 1_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,8 +35,6 @@ class ReopenStatus:
 
     blocking_reason: str = ""  # Why the task cannot be reopened. Empty if it can.
     alternative_advice: str = ""  # What the user can do instead.
-    # The reason for reopening that the user has entered.
-    reason: str = ""
 
 
 @blueprint.get("/tasks/<task_id>/take-back")
@@ -49,7 +44,7 @@ def ask_take_back(task_id: str) -> str:
     """Ask for the reason for reopening a completed task."""
     with reading() as read:
         task = visible_task(read, current_user, task_id)
-        return _render_reopen_page(read, task, check_reopening(read, task))
+        return _render_reopen_page(read, task, ReopenForm())
 
 
 @blueprint.post("/tasks/<task_id>/take-back")
@@ -57,12 +52,13 @@ def ask_take_back(task_id: str) -> str:
 @describe_route(_l("Reopen a task you completed"), expect.TASK_VIEWERS.conflict)
 def take_back(task_id: str) -> str | tuple[str, int] | Response:
     """Show how reopening a task affects other users or, once confirmed, reopen it."""
-    reason = validate_text_length(request.form.get("reason", "").strip(), MAX_REASON_LENGTH)
+    form = ReopenForm()
     with reading() as read:
         task = visible_task(read, current_user, task_id)
-        if GO_BACK in request.form:
+        if not form.validate():
             keep_page()
-            return _render_reopen_page(read, task, replace(check_reopening(read, task), reason=reason))
+            return _render_reopen_page(read, task, form), 200 if form.goes_back else form.status
+    reason = form.reason
 
     def reopen_task(uow: UnitOfWork) -> None:
         uow.reopenings.reopen(task_id, reason=reason)
@@ -82,7 +78,7 @@ def take_back(task_id: str) -> str | tuple[str, int] | Response:
             )
     except TaskFollowed:
         with reading() as read:
-            return _render_reopen_page(read, task, check_reopening(read, task)), 409
+            return _render_reopen_page(read, task, form), 409
     flash(_("“%(name)s” has been reopened with your input.", name=translated(task.name)), "done")
     return redirect(url_for("tasks.show", task_id=task_id), code=303)
 
@@ -150,6 +146,7 @@ def _describe_follow_up(read: Reading, task: Task, followed: TaskFollowed) -> st
     return str(_("This can no longer be undone, because it has been acted on: %(what)s.", what=description))
 
 
-def _render_reopen_page(read: Reading, task: Task, status: ReopenStatus) -> str:
+def _render_reopen_page(read: Reading, task: Task, form: ReopenForm) -> str:
+    status = check_reopening(read, task)
     subject = composition().panels.subjects(read, [task.business_key or ""]).get(task.business_key or "")
-    return render_template("tasks/take_back.html", task=task, found=status, subject=subject, now=read.now)
+    return render_template("tasks/take_back.html", task=task, found=status, form=form, subject=subject, now=read.now)

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from flask import request
 from flask_babel import gettext as _
 
 from engine import Task
@@ -20,6 +19,7 @@ from web.core.text import labels
 from web.core.text.dispatch import dispatch_instruction
 from web.processes.tasks.page_sections.missing_minutes import minutes_advice
 from web.processes.tasks.page_sections.substance_question import SUBSTANCE
+from web.processes.tasks.submission import TaskSubmission
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
@@ -36,7 +36,7 @@ def adapt_handover_form(read: Reading, task: Task, schema: FormSchema, *, for_pa
         return schema
     if step in BEFORE_SIGNATURE:
         # A page can show the question after a refusal, but a script that does not know the field cannot.
-        can_answer = for_page or f"v:{OMISSION_REASON}" in request.form
+        can_answer = for_page or TaskSubmission().has_omission_reason
         return _with_omission_reason(read, task, schema) if can_answer else schema
     # An installation that serves only one unit has to dispatch the plan to the national level.
     if task.element_id in SIGNING_STEP_IDS and served_unit_code(read.session) != NATION:

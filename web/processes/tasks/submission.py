@@ -1,0 +1,37 @@
+"""Reads what a task's form sends: the answers that its diagram asks for, and the page's hidden inputs."""
+
+from __future__ import annotations
+
+from web.core.forms.confirm_questions import GO_BACK
+from web.core.inputs import Action, Button, Code, Parameter, Query
+from web.processes.tasks.form_drafts.store import sent_version
+from workflows.plans.handover.omitted_files import OMISSION_REASON
+
+
+class TaskSubmission(Action):
+    """A submitted or autosaved task form."""
+
+    # The task page sends this. A program that omits it is not asked to confirm a signature or a publication.
+    is_from_page = Button(name="check_answers")
+    goes_back = Button(name=GO_BACK)
+    has_omission_reason = Button(name=f"v:{OMISSION_REASON}")
+    shown = Code()  # identifies the plan editions that the page displayed
+    once = Code(limit=64)  # the idempotency token
+    draft_base = Parameter(str)  # the base for merging with autosaved answers
+    # "mine" or "theirs" resolves a conflict, "take" adopts a colleague's answers, and "ask" asks whether an earlier
+    # submission arrived.
+    draft_keep = Parameter(str)
+
+    @property
+    def draft_version(self) -> int:
+        """The version of the draft that the page last saw."""
+        return sent_version(self.sent_values())
+
+    @property
+    def answers(self) -> dict[str, list[str]]:
+        """All inputs, from which the task's form picks its own."""
+        return self.sent_values().to_dict(flat=False)
+
+
+class TaskPreviewQuery(TaskSubmission, Query):
+    """The answers so far, which the page's script sends in a URL."""
