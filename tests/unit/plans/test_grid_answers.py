@@ -22,7 +22,6 @@ CELLS = {"S1:2024": "-5", "S1:2025": "0", "S2:2025": "คงเดิม"}
         ("๑,๒๓๔.๕๐", "1234.5"),
         ("0", "0"),
         ("(12)", "-12"),
-        ("12.5%", "12.5"),
         ("1,200 ตัน", "1200"),
         ("Unchanged", "7;repeated"),
         ("เท่าเดิม", "7;repeated"),
@@ -38,6 +37,11 @@ def test_answers(typed, stored):
     answer = read_answer(typed, last=Decimal(7), today=TODAY, unit="ตัน")
     assert answer.text == stored
     assert CellAnswer.from_stored(stored) == answer
+
+
+def test_a_percentage_is_no_answer_for_a_measure_in_tonnes():
+    assert read_answer("12.5%", last=None, today=TODAY, unit="ร้อยละ").text == "12.5"
+    assert not isinstance(read_answer("12.5%", last=None, today=TODAY, unit="ตัน"), CellAnswer)
 
 
 @pytest.mark.parametrize(

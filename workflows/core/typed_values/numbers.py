@@ -67,11 +67,9 @@ def parse_percent(text: str) -> Decimal | None:
 
 
 def parse_figure(text: str, unit: str) -> Decimal | None:
-    """Return a value of a statistic, which may be a percentage unless it is money.
-
-    Its unit is free text from the publisher, and often means a percentage without saying so.
-    """
-    if "%" in text and "%" not in unit and not is_money_unit(unit):
+    """Return a value of a statistic. A percentage needs a unit that is blank, names a percentage or can mean one."""
+    may_be_percent = PERCENT_WORD.search(unit) or _IMPLIED_PERCENT.fullmatch(canonical(unit))
+    if "%" in text and "%" not in unit and may_be_percent and not is_money_unit(unit):
         return parse_percent(text)
     return parse_number(text, unit)
 

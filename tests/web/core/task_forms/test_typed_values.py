@@ -136,6 +136,13 @@ def test_an_indicator_accepts_a_percentage_only_if_its_unit_can_mean_one():
         assert normalize_input("baseline", without_unit("baseline", "12.5%", unit)) == "12.5%", unit
 
 
+def test_a_statistic_accepts_a_percentage_only_if_its_unit_can_mean_one():
+    for unit in ("", "%", "ร้อยละของครัวเรือน", "อัตรา"):
+        assert parse_figure("12.5%", unit) == 12.5, unit
+    for unit in ("ตัน", "tonnes", "ล้านบาท"):
+        assert parse_figure("12.5%", unit) is None, unit
+
+
 def test_a_unit_never_removes_a_sign_or_a_digit():
     assert parse_figure("-5", "-") == -5
     assert parse_figure("121", "1") == 121

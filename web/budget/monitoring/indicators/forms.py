@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from dataclasses import replace
 from decimal import Decimal
 
 from flask_babel import gettext as _
@@ -11,17 +13,35 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.inputs import Parameter
-from web.core.record_forms import Checkbox, Choice, EditForm, Number, Text
+from web.core.record_forms import Checkbox, Choice, EditForm, FormField, Text
+from web.core.task_forms import Field
+from web.core.task_forms.values import Wrong
+from web.core.text.value_messages import invalid_number_message
 from web.core.text.years import year_label
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.actuals import find_indicator, recordable_years
 from workflows.budget.monitoring.indicators import IndicatorPoint, IndicatorStatus
 from workflows.core.errors import DomainError
+from workflows.core.typed_values.numbers import parse_indicator_value
 from workflows.data.errors import UnconfirmedJump
 from workflows.data.versions import lock_catalogue
 
 _MAX_SOURCE_LENGTH = 300
+
+
+class IndicatorValue(FormField[Decimal | None]):
+    """A number in an indicator's unit, which is read like the indicator's targets."""
+
+    @override
+    def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
+        return replace(super().schema_field(numbers, name_prefix), parse=self._parse)
+
+    def _parse(self, text: str) -> Decimal:
+        number = parse_indicator_value(text, str(self.unit))
+        if number is None:
+            raise Wrong(invalid_number_message())
+        return number
 
 
 class ActualForm(EditForm[IndicatorStatus]):
@@ -34,7 +54,7 @@ class ActualForm(EditForm[IndicatorStatus]):
     name_prefix = "v:"
 
     year = Choice[int](_l("Year"), stored=False)
-    number = Number(_l("Actual value"), stored=False)
+    number = IndicatorValue(_l("Actual value"), attributes={"inputmode": "decimal"}, stored=False)
     source = Text(_l("Source"), limit=_MAX_SOURCE_LENGTH, stored=False)
     provisional = Checkbox(_l("This value is provisional"), stored=False)
     checked = Parameter(str)  # The number that the user was asked to confirm.
@@ -46,7 +66,7 @@ class ActualForm(EditForm[IndicatorStatus]):
         # The number that the user is now asked to confirm. It comes back as `checked`.
         self.questioned = ""
         self.change("year", choices={number: year_label(number) for number in recordable_years(read, indicator)})
-        self.change("number", hint=indicator.body.unit)
+        self.change("number", unit=indicator.body.unit)
 
     @override
     def state_of(self, indicator: IndicatorStatus, /) -> object:
