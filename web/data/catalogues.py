@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import abort, request
+from flask import abort
 
 from web.core.composition import Reading, current_access
+from web.core.inputs import Code, QueryOrAction
 from web.core.permissions.access_terms import CLUSTER, OVERSEERS, PROVINCE
 from workflows.data.models import Measure
 from workflows.data.permissions import DataAccess, readable_measure
@@ -21,10 +22,16 @@ READER_ROLES: Final = PROVINCE_READERS | CLUSTER
 """The roles that read any catalogue. Only they see "Data" in the navigation."""
 
 
+class CatalogueChoice(QueryOrAction):
+    """The catalogue that a link or a form names."""
+
+    unit = Code()
+
+
 def current_catalogue(read: Reading) -> str:
     """Return the catalogue that the parameter `unit` names, or else the user's own."""
     access = current_access(DataAccess)
-    if unit := request.values.get("unit"):
+    if unit := CatalogueChoice().unit:
         return unit if access.may_read(unit) else abort(404)
     return next(iter(readable_catalogues(read.session, access)), None) or abort(403)
 
@@ -32,3 +39,10 @@ def current_catalogue(read: Reading) -> str:
 def visible_measure(read: Reading, measure_id: int) -> Measure:
     """Return a measure that the user may read. Any other gives 404."""
     return readable_measure(read.session, measure_id, current_access(DataAccess))
+
+
+def editable_measure(read: Reading, measure_id: int) -> Measure:
+    """Return a measure that the user may edit. One that they may only read gives 403."""
+    measure = visible_measure(read, measure_id)
+    current_access(DataAccess).require_edit(measure)
+    return measure

@@ -8,7 +8,6 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 
-from flask import request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
@@ -16,6 +15,7 @@ from typing_extensions import override
 from web.core.composition import Reading
 from web.core.forms.confirm_questions import OpenQuestions, Questions
 from web.core.forms.date_ranges import UNTIL_TODAY
+from web.core.inputs import Code, Parameter, Query
 from web.core.record_forms import Choice, Day, Form, Hidden, Text
 from web.core.task_forms.checks import read_confirmed_marks
 from web.core.text.formatting import display_year
@@ -28,6 +28,13 @@ from workflows.data.observations import Observation, ObservationChange, Observat
 from workflows.data.periods import is_fiscal, period_containing, period_kind_of, shift_period
 from workflows.data.states import Channel, Missing, Status
 from workflows.imports.readers.values.amounts import is_blank_cell
+
+
+class ValueQuery(Query):
+    """The series and period that the form opens with."""
+
+    series = Parameter(int, default=0)
+    period = Code()
 
 
 class ValueForm(Form):
@@ -49,7 +56,7 @@ class ValueForm(Form):
     shown = Hidden(str)  # the number that the form corrects
 
     def __init__(self, read: Reading, measure: Measure) -> None:
-        offered = offered_series(read.session, measure, request.args.get("series", 0, type=int))
+        offered = offered_series(read.session, measure, ValueQuery().series)
         self._measure = measure
         self._series = {f"S{series.id}": series for series in offered}
         self._targets = {
@@ -141,14 +148,14 @@ def require_confirmation(form: ValueForm, change: ObservationChange, today: dt.d
         questions.append(_("This period has not begun yet. Check the year."))
     # A confirmation carries this hash, so it is valid only for exactly this change.
     change_hash = hashlib.sha256(repr(change).encode()).hexdigest()[:16]
-    if questions and change_hash not in read_confirmed_marks(request.form.to_dict(flat=False)):
+    if questions and change_hash not in read_confirmed_marks(form.submission()):
         raise OpenQuestions(
             form.bound, Questions(questions, f"{form.bound.confirmed} {change_hash}".strip(), are_open=True)
         )
 
 
 def _requested_period() -> str:
-    period = request.args.get("period", "")
+    period = ValueQuery().period
     try:
         period_kind_of(period)
     except InvalidPeriod:

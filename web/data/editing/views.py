@@ -6,31 +6,28 @@ disagreement stays open until the measure's owner chooses one of them.
 
 from __future__ import annotations
 
-import re
 from decimal import Decimal
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
-from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, current_access, directory, reading, unit_of_work
+from web.core.inputs import Action, Button
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
-from web.core.text.typed_text import validate_text_length
-from web.data.catalogues import current_catalogue, visible_measure
+from web.data.catalogues import current_catalogue, editable_measure
+from web.data.editing.decision_forms import SeriesWithdrawalForm, SourcesForm
 from web.data.editing.measure_form import EditMeasureForm, NewMeasureForm, change_log
 from web.data.editing.value_form import ValueForm, require_confirmation
 from workflows.core.calendar import day_of
 from workflows.data.decisions import (
-    VersionChoice,
-    choices_for_source,
     choose_versions,
     disagreements,
     open_disagreements,
@@ -48,14 +45,16 @@ from workflows.data.permissions import DataAccess
 from workflows.data.recording import preview, record
 
 PAGE_SIZE: Final = 50
-# A choice is submitted as "choice:<series id>:<period>" with "<chosen version>:<last version seen>".
-_CHOICE_FIELD: Final = re.compile(r"choice:(\d{1,18}):([\dQ-]{4,10})", re.ASCII)
-_CHOICE_VALUE: Final = re.compile(r"(\d{1,9}):(\d{1,9})", re.ASCII)
 
 blueprint = Blueprint("data_editing", __name__, url_prefix="/data/measures")
 set_access_heading(blueprint, "data")
 _PLANNING_ROLES = ("province_strategy", "cluster_office")
-_MAX_NOTE_LENGTH: Final = 1000
+
+
+class ArchiveAction(Action):
+    """The button that restores a measure instead of archiving it."""
+
+    restore = Button()
 
 
 @blueprint.get("/new")
@@ -93,7 +92,7 @@ def add() -> Response | tuple[str, int]:
 def edit(measure_id: int) -> str:
     """Show a measure's description and recent changes."""
     with reading() as read:
-        measure = _require_editable_measure(read, measure_id)
+        measure = editable_measure(read, measure_id)
         return _edit_page(read, measure, EditMeasureForm(read, measure))
 
 
@@ -103,7 +102,7 @@ def edit(measure_id: int) -> str:
 def save(measure_id: int) -> Response | tuple[str, int]:
     """Save a measure's description."""
     with reading() as read:
-        form = EditMeasureForm(read, _require_editable_measure(read, measure_id))
+        form = EditMeasureForm(read, editable_measure(read, measure_id))
 
     def save_description(uow: UnitOfWork) -> None:
         description = form.description(uow)
@@ -112,7 +111,7 @@ def save(measure_id: int) -> Response | tuple[str, int]:
     if form.submit(save_description):
         return _flash_and_redirect(_("The measure was saved."), url_for("data.measure", measure_id=measure_id))
     with reading() as read:
-        return _edit_page(read, _require_editable_measure(read, measure_id), form), form.status
+        return _edit_page(read, editable_measure(read, measure_id), form), form.status
 
 
 @blueprint.post("/<int:measure_id>/archive")
@@ -120,7 +119,7 @@ def save(measure_id: int) -> Response | tuple[str, int]:
 @describe_route(_l("Archive the measure"), expect.MEASURE_OWNERS)
 def archive(measure_id: int) -> Response:
     """Archive or restore a measure."""
-    archived = "restore" not in request.form
+    archived = not ArchiveAction().restore
     with unit_of_work() as uow:
         archive_measure(uow.session, measure_id, actor=uow.actor, now=uow.now, archived=archived)
     message = _("The measure was archived.") if archived else _("The measure was restored.")
@@ -133,7 +132,7 @@ def archive(measure_id: int) -> Response:
 def value(measure_id: int) -> str:
     """Show the form for one value."""
     with reading() as read:
-        measure = _require_editable_measure(read, measure_id)
+        measure = editable_measure(read, measure_id)
         return render_template("data/editing/value.html", measure=measure, form=ValueForm(read, measure))
 
 
@@ -143,7 +142,7 @@ def value(measure_id: int) -> str:
 def save_value(measure_id: int) -> Response | tuple[str, int]:
     """Record one value, after asking about anything implausible."""
     with reading() as read:
-        measure = _require_editable_measure(read, measure_id)
+        measure = editable_measure(read, measure_id)
         form = ValueForm(read, measure)
 
     def record_value(uow: UnitOfWork) -> tuple[bool, str]:
@@ -167,22 +166,30 @@ def save_value(measure_id: int) -> Response | tuple[str, int]:
 def sources(measure_id: int) -> str:
     """List the periods for which sources disagree."""
     with reading() as read:
-        measure = _require_editable_measure(read, measure_id)
+        measure = editable_measure(read, measure_id)
         page = sources_page(read, measure)
-        return render_template("data/editing/sources.html", measure=measure, max_note=_MAX_NOTE_LENGTH, **page)
+        return render_template("data/editing/sources.html", measure=measure, form=SourcesForm(), **page)
 
 
 @blueprint.post("/<int:measure_id>/sources")
 @signed_in
 @describe_route(_l("Choose between sources"), expect.MEASURE_OWNERS)
-def choose_sources(measure_id: int) -> Response:
+def choose_sources(measure_id: int) -> Response | tuple[str, int]:
     """Record the chosen sources, and stay on the page while other periods are open."""
-    note = validate_text_length(request.form.get("note", ""), _MAX_NOTE_LENGTH)
-    with unit_of_work() as uow:
-        measure = lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now)
-        choices = submitted_choices(uow.session, measure.id)
-        count = choose_versions(uow.session, measure.id, choices, actor=uow.actor, now=uow.now, note=note)
-        endpoint = ".sources" if open_disagreements(uow.session, measure_id) else "data.measure"
+    with reading() as read:
+        measure = editable_measure(read, measure_id)
+    form = SourcesForm()
+
+    def choose(uow: UnitOfWork) -> tuple[int, str]:
+        lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now)
+        choices = form.choices(uow.session, measure_id)
+        count = choose_versions(uow.session, measure_id, choices, actor=uow.actor, now=uow.now, note=form.note)
+        return count, ".sources" if open_disagreements(uow.session, measure_id) else "data.measure"
+
+    if not (saved := form.submit(choose)):
+        with reading() as read:
+            return form.render("data/editing/sources.html", measure=measure, **sources_page(read, measure))
+    count, endpoint = saved.result
     message = _("Your choice of sources was saved.") if count else _("Nothing was changed.")
     return _flash_and_redirect(message, url_for(endpoint, measure_id=measure_id))
 
@@ -190,16 +197,21 @@ def choose_sources(measure_id: int) -> Response:
 @blueprint.post("/<int:measure_id>/series/withdraw")
 @signed_in
 @describe_route(_l("Withdraw this series"), expect.MEASURE_OWNERS)
-def withdraw(measure_id: int) -> Response:
+def withdraw(measure_id: int) -> Response | tuple[str, int]:
     """Withdraw the series that the URL names."""
-    note = validate_text_length(request.form.get("note", ""), _MAX_NOTE_LENGTH)
+    with reading() as read:
+        measure = editable_measure(read, measure_id)
     series_id = int_cursor("series", strict=True)
-    with unit_of_work() as uow:
-        lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now)
-        count = series_id and withdraw_series(
-            uow.session, measure_id, series_id, actor=uow.actor, now=uow.now, note=note
-        )
-    message = _("The series was withdrawn.") if count else _("Nothing was changed.")
+    form = SeriesWithdrawalForm()
+
+    def withdraw_values(uow: UnitOfWork) -> int:
+        if not series_id:
+            return 0
+        return withdraw_series(uow.session, measure_id, series_id, actor=uow.actor, now=uow.now, note=form.note)
+
+    if not (saved := form.submit(withdraw_values)):
+        return form.render("data/editing/withdraw.html", measure=measure)
+    message = _("The series was withdrawn.") if saved.result else _("Nothing was changed.")
     return _flash_and_redirect(message, url_for("data.measure", measure_id=measure_id))
 
 
@@ -207,12 +219,6 @@ def _require_managed_catalogue(read: Reading) -> str:
     catalogue = current_catalogue(read)
     current_access(DataAccess).require_manage(catalogue)
     return catalogue
-
-
-def _require_editable_measure(read: Reading, measure_id: int) -> Measure:
-    measure = visible_measure(read, measure_id)
-    current_access(DataAccess).require_edit(measure)
-    return measure
 
 
 def _edit_page(read: Reading, measure: Measure, form: EditMeasureForm) -> str:
@@ -253,16 +259,3 @@ def sources_page(read: Reading, measure: Measure) -> dict[str, object]:
         ),
         "pagination": pagination,
     }
-
-
-def submitted_choices(session: Session, measure_id: int) -> list[VersionChoice]:
-    """Return the submitted choices. A choice for one period overrides the source chosen for all periods."""
-    source = request.form.get("source")
-    last_batch_id = request.form.get("last_batch", 0, type=int)
-    choices = choices_for_source(session, measure_id, source, last_batch_id) if source else []
-    choices += [
-        VersionChoice(int(cell[1]), cell[2], int(versions[1]), int(versions[2]))
-        for name, value in request.form.items()
-        if (cell := _CHOICE_FIELD.fullmatch(name)) and (versions := _CHOICE_VALUE.fullmatch(value))
-    ]
-    return list({(choice.series_id, choice.period): choice for choice in choices}.values())

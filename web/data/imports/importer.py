@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from decimal import Decimal
 from typing import Any, Final, Self
 
-from flask import abort, request, url_for
+from flask import abort, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
@@ -23,6 +23,7 @@ from web.core.pagination import offset_page
 from web.core.text.imports.data_imports import COUNT_LABELS, example_sentence, import_notices
 from web.core.text.imports.spreadsheets import describe_import_finding
 from web.data import labels
+from web.data.imports.inputs import PreviewAction
 from web.data.imports.review import example_fields, review_import
 from web.data.uses import CITING_USES
 from web.imports import pages
@@ -103,6 +104,7 @@ class DataImporter(TableImporter):
         page = offset_page("page", len(values))
         context = {
             "review": review,
+            "preview_action": PreviewAction(),
             "count_labels": COUNT_LABELS,
             "page": page,
             "values": page.slice(values),
@@ -122,13 +124,12 @@ class DataImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        form = request.form
-        # "seen" is the fingerprint of the preview, and "confirmed" accepts more than tenfold changes.
+        action = PreviewAction()
         start_import(
             uow,
             stored,
-            preview_fingerprint=form.get("seen", ""),
-            confirmed="confirmed" in form,
+            preview_fingerprint=action.fingerprint,
+            confirmed=action.accepts_jumps,
             office=current_user_office(),
         )
 

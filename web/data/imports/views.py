@@ -7,9 +7,8 @@ then imports it into the data catalogue.
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Final
 
-from flask import Blueprint, abort, flash, redirect, render_template, request
+from flask import Blueprint, abort, flash, redirect, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -17,6 +16,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, reading, transact
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.http.request_limits import takes_files
+from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import background, requires_role, signed_in
@@ -24,13 +24,13 @@ from web.core.text.imports.data_imports import COUNT_LABELS
 from web.core.text.imports.interpretation import question_text
 from web.data.catalogues import current_catalogue
 from web.data.imports.importer import MAX_FILES, DataImporter
+from web.data.imports.inputs import FilesAction, FilesQuery, PreviewAction
 from web.data.imports.review import DataImportReview, review_import
 from web.imports import flow, pages
 from web.imports.sheet import SheetPreview
 from web.imports.sheet_fields import CHOICE_FIELD_PREFIX, SubmittedChoices
 from web.imports.sheet_form import parse_submitted_choices
 from workflows.core.errors import DomainError
-from workflows.core.thai import tidy
 from workflows.data.imports.jobs import ImportRunner, is_large, job_key
 from workflows.data.imports.progress import progress_of
 from workflows.imports.models import StoredImport
@@ -39,9 +39,6 @@ from workflows.imports.store import choices_of, interpretation_of, options_of, r
 blueprint = Blueprint("data_imports", __name__, url_prefix="/data/import")
 set_access_heading(blueprint, "data")
 _IMPORTING_ROLES = ("province_strategy", "cluster_office", "agency", "district_office", "local_government")
-
-_OPTION_BY_FORM_FIELD: Final = {"source": "source", "measure": "measure", "value_unit": "unit"}
-"""Maps the preview's fields to import options. `unit` already names the catalogue, hence `value_unit`."""
 
 
 @blueprint.get("")
@@ -94,7 +91,7 @@ def apply_files() -> Response:
     imported = 0
     skipped = 0
     for import_id in _requested_import_ids():
-        if (revision := request.form.get(f"file-{import_id}", type=int)) is not None:
+        if (revision := int_cursor(str(import_id), FilesAction().revisions)) is not None:
             try:
                 flow.apply_once(importer, import_id, revision)
                 imported += 1
@@ -117,7 +114,7 @@ def apply(import_id: int) -> Response | tuple[str, int]:
         sheet = _corrected_sheet(importer, import_id)
         if sheet and sheet.errors:
             return pages.import_page(importer, import_id, sheet=sheet), 422
-        if _update_preview(importer, import_id, sheet.submitted if sheet else None) or "refresh" in request.form:
+        if _update_preview(importer, import_id, sheet.submitted if sheet else None) or PreviewAction().refresh:
             return redirect(importer.url(import_id), code=303)
         return flow.apply(importer, import_id)
     except flow.ReadingRefused as refused:
@@ -153,16 +150,17 @@ def _importer_of(import_id: int) -> DataImporter:
 
 
 def _requested_import_ids() -> list[int]:
-    return list(dict.fromkeys(request.args.getlist("id", type=int)))[:MAX_FILES]
+    return list(dict.fromkeys(FilesQuery().ids))[:MAX_FILES]
 
 
 def _corrected_sheet(importer: DataImporter, import_id: int) -> SheetPreview | None:
     """Return the sheet with the corrections that the form carries, if it has any."""
-    entries = {name: text for name, text in request.form.items() if name.startswith(CHOICE_FIELD_PREFIX)}
+    action = PreviewAction()
+    entries = {CHOICE_FIELD_PREFIX + key: text for key, text in action.corrections.items()}
     with reading() as read:
         stored = importer.find(read, import_id)
         is_corrected = entries and (any(entries.values()) or choices_of(stored))
-        if not is_corrected or not stored.is_preview or stored.revision != request.form.get("revision", type=int):
+        if not is_corrected or not stored.is_preview or stored.revision != action.revision:
             return None  # An outdated form is refused afterwards.
         sheet = pages.build_sheet_preview(read, importer, stored)
         return replace(sheet, submitted=parse_submitted_choices(sheet, entries)) if sheet else None
@@ -170,16 +168,16 @@ def _corrected_sheet(importer: DataImporter, import_id: int) -> SheetPreview | N
 
 def _update_preview(importer: DataImporter, import_id: int, corrections: SubmittedChoices | None) -> bool:
     """Read a preview again if the form changes its options or choices, and return whether it does."""
-    typed = {option: tidy(request.form[name]) for name, option in _OPTION_BY_FORM_FIELD.items() if name in request.form}
+    action = PreviewAction()
     with reading() as read:
         stored = importer.find(read, import_id)
         options = options_of(stored)
         revision = stored.revision
-        changed = {name: text for name, text in typed.items() if text != options.get(name, "")}
+        changed = {name: text for name, text in action.options().items() if text != options.get(name, "")}
         choices = corrections.choices if corrections else choices_of(stored)
         if (not changed and choices == choices_of(stored)) or not stored.is_preview:
             return False
-        require_preview(stored, request.form.get("revision", type=int))
+        require_preview(stored, action.revision)
         if "measure" in changed:
             # A name for the whole file replaces the names that were entered for single sheets.
             choices = {key: value for key, value in choices.items() if not key.startswith("context:measure")}

@@ -4,15 +4,23 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from flask import request
 from sqlalchemy.orm import Session
 
+from web.core.inputs import Button, Code, Query
 from web.core.pagination import int_cursor
 from workflows.data.calculations.aggregation import aggregation_of
 from workflows.data.calculations.arithmetic import YearFigure
 from workflows.data.calculations.formulas import Formula
 from workflows.data.calculations.queries import calculate_figures, offered_formulas
 from workflows.data.models import Measure, Series
+
+
+class CalculationQuery(Query):
+    """The calculation to show, and the figure that a link cites."""
+
+    calculation = Code()
+    year = Code()
+    is_citation = Button(name="revision")
 
 
 class Calculations(NamedTuple):
@@ -26,6 +34,7 @@ class Calculations(NamedTuple):
     needs_aggregation: bool
     # True if the URL cites a figure that is no longer current.
     is_citation_outdated: bool
+    is_requested: bool
 
 
 def calculations_of(session: Session, measure: Measure, series: Series) -> Calculations | None:
@@ -35,11 +44,11 @@ def calculations_of(session: Session, measure: Measure, series: Series) -> Calcu
     if not choices:
         return None
     usual = max(choices, key=lambda formula: any(figure.is_complete for figure in results[formula]))
-    requested_code = request.args.get("calculation")
-    formula = next((formula for formula in choices if formula.code == requested_code), usual)
+    query = CalculationQuery()
+    formula = next((formula for formula in choices if formula.code == query.calculation), usual)
     figures = results[formula][::-1]
     public = {figure.year: figure.number for figure in calculate_figures(session, [formula], released=True)[formula]}
-    cited = (requested_code, request.args.get("year"), int_cursor("revision"))
+    cited = (query.calculation, query.year, int_cursor("revision"))
     current = [(formula.code, figure.year, figure.version) for figure in figures if figure.is_complete]
     return Calculations(
         formula=formula,
@@ -47,5 +56,6 @@ def calculations_of(session: Session, measure: Measure, series: Series) -> Calcu
         figures=figures,
         public_years={figure.year for figure in figures if public.get(figure.year) == figure.number},
         needs_aggregation=bool(formula.aggregation) and not aggregation_of(measure),
-        is_citation_outdated="revision" in request.args and cited not in current,
+        is_citation_outdated=query.is_citation and cited not in current,
+        is_requested=bool(query.calculation),
     )

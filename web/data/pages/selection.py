@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from flask import request
 from sqlalchemy.orm import Session
 
+from web.core.inputs import Code, Flag, Parameter, Query
 from web.core.pagination import int_cursor
 from web.data import labels
 from web.data.pages.sentences import LEVELS
@@ -20,6 +20,15 @@ from workflows.data.queries.series import area_choices, counterpart_series, defa
 from workflows.organization.name_order import name_order
 
 Options = list[tuple[int, str]]
+
+
+class MeasureQuery(Query):
+    """The arguments of a measure's page, map and download."""
+
+    period = Code()
+    has_series = Flag(name="series")
+    map_level = Code(name="by")
+    file_format = Parameter(str, default="csv", name="format")
 
 
 def selected_series(session: Session, measure: Measure) -> Series | None:
@@ -34,7 +43,7 @@ def selected_series(session: Session, measure: Measure) -> Series | None:
 
 def selected_period(series: Series) -> str:
     """Return the requested period. It is ignored if it does not fit, as after a switch from months to years."""
-    period = request.args.get("period", "")
+    period = MeasureQuery().period
     try:
         require_period_kind(period, series.period_kind)
     except (InvalidPeriod, PeriodMismatch):

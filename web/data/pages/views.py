@@ -8,23 +8,25 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, render_template, request
+from flask import Blueprint, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
+from web.core.inputs import Code, Query, SearchText
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.data import labels
 from web.data.catalogues import READER_ROLES, current_catalogue, visible_measure
+from web.data.editing.decision_forms import SeriesWithdrawalForm
 from web.data.pages import sentences
 from web.data.pages.exports import measure_sheet, series_sheet
 from web.data.pages.indicator import series_context
-from web.data.pages.selection import selected_period, selected_series, series_options
+from web.data.pages.selection import MeasureQuery, selected_period, selected_series, series_options
 from web.data.uses import MEASURE_USES
 from workflows.core.calendar import day_of
 from workflows.data.decisions import open_disagreements
@@ -46,7 +48,14 @@ blueprint.context_processor(lambda: {"sentences": sentences, "is_expired": is_ex
 
 _PROFILE_MEASURES: Final = 200  # measures per page
 _PROFILE_SERIES: Final = 4  # series shown for a measure without a total
-_MAX_SEARCH_LENGTH: Final = 100
+
+
+class CatalogueQuery(Query):
+    """The filters of the catalogue."""
+
+    search = SearchText(limit=100, name="q")
+    owner = Code()
+    state = Code()
 
 
 @blueprint.get("")
@@ -57,14 +66,13 @@ def index() -> str:
     with reading() as read:
         unit = current_catalogue(read)
         today = day_of(read.now)
-        state = request.args.get("state", "")
+        query = CatalogueQuery()
         owners = _owners(read, unit)
-        owner = request.args.get("owner", "")
         criteria = MeasureFilter(
-            text=request.args.get("q", "")[:_MAX_SEARCH_LENGTH].strip(),
-            owner=owner if owner in owners else "",
-            expired_on=today if state == "expired" else None,
-            archived=state == "archived",
+            text=query.search,
+            owner=query.owner if query.owner in owners else "",
+            expired_on=today if query.state == "expired" else None,
+            archived=query.state == "archived",
         )
         measure_ids = find_measures(read.session, unit, criteria)
         page = offset_page("page", len(measure_ids))
@@ -80,6 +88,7 @@ def index() -> str:
             # The measures that have changed since they were published as open data.
             outdated=list(filter(access.may_edit, outdated_measures(read.session, unit))),
             criteria=criteria,
+            query=query,
             is_filtered=criteria != MeasureFilter(),
             page=page,
             summaries=summarise_measures(read.session, page.slice(measure_ids)),
@@ -122,6 +131,7 @@ def show_measure(measure_id: int) -> str:
             measure=measure,
             series=series,
             uses=uses,
+            withdrawal_form=SeriesWithdrawalForm(instance="withdraw"),
             today=day_of(read.now),
             owner=sentences.owner_name(read.session.get_one(Unit, measure.owner), measure.catalogue),
             may_edit=current_access(DataAccess).may_edit(measure),
@@ -139,7 +149,7 @@ def show_map(measure_id: int) -> str:
         session = read.session
         measure = visible_measure(read, measure_id)
         series = selected_series(session, measure)
-        province = province_around(series) if series and request.args.get("by") == "district" else ""
+        province = province_around(series) if series and MeasureQuery().map_level == "district" else ""
         context = {"measure": measure, "series": series, "province": province, "today": day_of(read.now)}
         if series is None or not (periods := map_periods(session, series, province)):
             return render_template("data/map.html", **context)
@@ -167,8 +177,9 @@ def export(measure_id: int) -> Response:
     """Download the values of one series, or without `series` of the whole measure."""
     with reading() as read:
         measure = visible_measure(read, measure_id)
-        if request.args.get("series") and (series := selected_series(read.session, measure)):
-            return download_sheet(series_sheet(read.session, measure, series), request.args.get("format", "csv"))
+        query = MeasureQuery()
+        if query.has_series and (series := selected_series(read.session, measure)):
+            return download_sheet(series_sheet(read.session, measure, series), query.file_format)
         return download_sheet(measure_sheet(read.session, measure), "csv")
 
 

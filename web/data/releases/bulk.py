@@ -10,13 +10,14 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Final
 
-from flask import Blueprint, redirect, render_template, request, url_for
+from flask import Blueprint, redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from web.core.composition import Reading, current_access, reading
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role
@@ -34,6 +35,12 @@ set_access_heading(blueprint, "data")
 
 MAX_MEASURES: Final = 40
 _MAX_LISTED: Final = 200
+
+
+class BulkReleaseQuery(Query):
+    """The ids of the measures to release, separated by commas."""
+
+    measures = Code()
 
 
 @blueprint.app_template_global()
@@ -78,10 +85,9 @@ def release() -> ResponseReturnValue:
             if not was_released(read.session, measure):
                 terms = replace(terms, licence=str(form.values["licence"]))
             submission.add(read.session, measure, terms, f"_{measure.id}")
-        if form.errors or "back" in request.form:
+        if form.errors or form.back:
             return _render_form(listed, form), form.status
-        # Only the preview page sends "seen", which holds the hashes of the confirmed previews.
-        if not request.form.get("seen"):
+        if not form.preview_hashes:
             return submission.preview_page(url)
     if submission.release():
         return redirect(url, code=303)
@@ -105,7 +111,7 @@ def _name_measures_in_summary(form: BoundForm, measures: list[Measure]) -> None:
 
 def _requested_measures(read: Reading) -> list[Measure]:
     """Return the readable measures of the URL by catalogue, which is the order in which they are locked."""
-    ids = [int(digits) for digits in re.findall(r"\b[0-9]{1,9}\b", request.args.get("measures", ""))[:_MAX_LISTED]]
+    ids = [int(digits) for digits in re.findall(r"\b[0-9]{1,9}\b", BulkReleaseQuery().measures)[:_MAX_LISTED]]
     query = select(Measure).where(Measure.id.in_(ids), Measure.archived_at.is_(None))
     measures = read.session.scalars(query.order_by(Measure.catalogue, Measure.id))
     return [measure for measure in measures if current_access(DataAccess).may_read(measure.catalogue)]

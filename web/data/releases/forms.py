@@ -11,15 +11,16 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from typing import Final
 
-from flask import request
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
 from sqlalchemy.orm import object_session
 from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.record_forms import Checkbox, Choice, EditForm, Group, LongText, Text
+from web.core.inputs import Button, ByKey, Code
+from web.core.record_forms import Checkbox, Choice, EditForm, Form, Group, LongText, Text
 from web.core.record_forms.field_set import FieldOptions
 from workflows.data.measures import MAX_LENGTHS, lock_measure
 from workflows.data.models import Batch, Measure
@@ -38,6 +39,10 @@ class TermsForm(EditForm[Sequence[Measure]]):
     # The HTML inputs are named "v:<field>", as in task forms.
     name_prefix = "v:"
     merges = False  # Concurrent edits are not merged, so saving publishes exactly what the preview showed.
+
+    back = Button()
+    preview_hashes = Code(name="seen")  # Only the preview page sends them.
+    preview_pages = ByKey("page")
 
     def suffix_of(self, _measure: Measure, /) -> str:
         """Return the suffix of a measure's field keys."""
@@ -108,6 +113,8 @@ class ReleaseForm(TermsForm):
 class BulkReleaseForm(TermsForm):
     """Releases the measures that the user ticks. The keys of each measure's fields end in its id."""
 
+    sent_sources = ByKey("v:default_source_")
+
     def __init__(self, read: Reading, measures: Sequence[Measure]) -> None:
         super().__init__(measures, {"licence": "cc-by"} | {f"use_{measure.id}": True for measure in measures})
         # The shared email and licence inputs are not fields of any one stored measure.
@@ -133,7 +140,7 @@ class BulkReleaseForm(TermsForm):
                 key = f"default_source_{measure.id}"
                 shared = (batches[measure.id], self.initial[key])
                 # An older client sends a source for each measure.
-                is_separate = shared in groups and f"v:{key}" in request.form
+                is_separate = shared in groups and str(measure.id) in self.sent_sources
                 groups.setdefault(key if is_separate else shared, []).append(measure)
         for measures in groups.values():
             key = f"default_source_{measures[0].id}"
@@ -158,6 +165,12 @@ class BulkReleaseForm(TermsForm):
             key: value for key, value in self.values.items() if key.startswith("use_") or not key.endswith(unticked)
         }
         super().prepare(uow)
+
+
+class WithdrawalForm(Form):
+    """Removes a measure from the public site."""
+
+    reason = Text(_l("Reason"), limit=MAX_LINE_LENGTH, required=False)
 
 
 def _email_field(*, stored: bool = True) -> Text:

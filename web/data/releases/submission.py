@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import asdict, replace
 from typing import Any
 
-from flask import flash, render_template, request
+from flask import flash, render_template
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
@@ -32,6 +32,7 @@ class MeasureSubmission:
 
     def __init__(self, form: TermsForm) -> None:
         self._form = form
+        self._pages = {f"page{suffix}": number for suffix, number in form.preview_pages.items()}
         self._proposals: dict[tuple[str, str], ProposedRelease] = {}
         self._previews: list[tuple[ReleasePreview, Page]] = []
         self._hidden_fields = {"seen": ""}
@@ -49,7 +50,7 @@ class MeasureSubmission:
         identity = (measure.catalogue, name_key(proposal.name, proposal.unit))
         if self._proposals.setdefault(identity, proposal) != proposal:
             self._form.add_error(field, user_message(MeasureExists))
-        page = offset_page(f"page{suffix}", len(preview.values), values=request.form)
+        page = offset_page(f"page{suffix}", len(preview.values), values=self._pages)
         self._previews.append((replace(preview, values=page.slice(preview.values)), page))
         # The confirmation carries the derived terms, so that sending it twice gives the same release.
         self._hidden_fields |= {
@@ -68,13 +69,14 @@ class MeasureSubmission:
             "seen": preview_hashes,
             "sent": sent_again(self._hidden_fields),
             "action": action,
+            "turned_pages": self._pages,
         }
         return render_template("data/releases/preview.html", words=labels, **context)
 
     def release(self) -> bool:
         """Release the confirmed measures. If that is refused, return False, and the form shows the reason."""
         proposals = list(self._proposals.values())
-        preview_hashes = request.form["seen"].split()
+        preview_hashes = self._form.preview_hashes.split()
         if not self._form.submit(lambda uow: release_all(uow, proposals, preview_hashes)):
             return False
         flash(_("The data is released."), "done")

@@ -4,24 +4,21 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from web.core.composition import Reading, current_access, current_or_new_reading, directory, reading, transact
+from web.core.composition import Reading, current_or_new_reading, directory, reading
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
-from web.core.text.typed_text import clean_text, validate_text_length
-from web.data.catalogues import visible_measure
-from web.data.releases.forms import ReleaseForm
+from web.data.catalogues import editable_measure
+from web.data.releases.forms import ReleaseForm, WithdrawalForm
 from web.data.releases.submission import MeasureSubmission
 from workflows.data.models import Measure
-from workflows.data.permissions import DataAccess
 from workflows.data.releases import commands
-from workflows.data.releases.description import MAX_LINE_LENGTH
 from workflows.data.releases.models import Release
 from workflows.data.releases.preview import default_terms
 from workflows.data.releases.queries import find_release
@@ -45,7 +42,7 @@ def current_release(measure: Measure) -> Release | None:
 def show(measure_id: int) -> str:
     """Show whether a measure is public, and the prefilled form."""
     with reading() as read:
-        measure = _require_editable_measure(read, measure_id)
+        measure = editable_measure(read, measure_id)
         return _render_form(read, measure, ReleaseForm(read, measure))
 
 
@@ -55,20 +52,19 @@ def show(measure_id: int) -> str:
 def release(measure_id: int) -> ResponseReturnValue:
     """Preview the release, or publish the preview whose hash the form confirms."""
     with reading() as read:
-        measure = _require_editable_measure(read, measure_id)
+        measure = editable_measure(read, measure_id)
         form = ReleaseForm(read, measure)
         submission = MeasureSubmission(form)
         if form.validate():
             submission.add(read.session, measure, default_terms(read.session, measure))
-        if form.errors or "back" in request.form:
+        if form.errors or form.back:
             return _render_form(read, measure, form), form.status
-        # Only the preview page sends "seen", which holds the hash of the confirmed preview.
-        if not request.form.get("seen"):
+        if not form.preview_hashes:
             return submission.preview_page(url_for(".release", measure_id=measure_id))
     if submission.release():
         return redirect(url_for(".show", measure_id=measure_id), code=303)
     with reading() as read:
-        return _render_form(read, _require_editable_measure(read, measure_id), form), form.status
+        return _render_form(read, editable_measure(read, measure_id), form), form.status
 
 
 @blueprint.post("/withdraw")
@@ -76,20 +72,26 @@ def release(measure_id: int) -> ResponseReturnValue:
 @describe_route(_l("Withdraw the data"), expect.MEASURE_OWNERS)
 def withdraw(measure_id: int) -> ResponseReturnValue:
     """Remove a measure from the public site."""
-    reason = validate_text_length(clean_text(request.form.get("reason", "")), MAX_LINE_LENGTH)
-    transact(lambda uow: commands.withdraw(uow, measure_id, reason))
+    with reading() as read:
+        editable_measure(read, measure_id)
+    form = WithdrawalForm()
+    if not form.submit(lambda uow: commands.withdraw(uow, measure_id, form.reason)):
+        with reading() as read:
+            measure = editable_measure(read, measure_id)
+            return _render_form(read, measure, ReleaseForm(read, measure), form), form.status
     flash(_("The data is no longer public."), "done")
     return redirect(url_for(".show", measure_id=measure_id), code=303)
 
 
-def _require_editable_measure(read: Reading, measure_id: int) -> Measure:
-    measure = visible_measure(read, measure_id)
-    current_access(DataAccess).require_edit(measure)
-    return measure
-
-
-def _render_form(read: Reading, measure: Measure, form: ReleaseForm) -> str:
+def _render_form(read: Reading, measure: Measure, form: ReleaseForm, withdrawal: WithdrawalForm | None = None) -> str:
     newest = select(Release).filter_by(measure_id=measure.id).order_by(Release.id.desc())
     history = read.session.scalars(newest.limit(_HISTORY_LENGTH)).all()
     names = directory().names_then(read.session, {entry.recorded_by for entry in history})
-    return render_template("data/releases/form.html", measure=measure, form=form, history=history, names=names)
+    return render_template(
+        "data/releases/form.html",
+        measure=measure,
+        form=form,
+        history=history,
+        names=names,
+        withdrawal_form=withdrawal or WithdrawalForm(),
+    )

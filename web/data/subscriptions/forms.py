@@ -1,4 +1,4 @@
-"""The form for a subscription's schedule."""
+"""The inputs that find datasets and change a subscription."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory
+from web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, Query
 from web.core.record_forms import Choice, EditForm
 from web.data.subscriptions.labels import SCHEDULES
 from workflows.data.permissions import access_of
@@ -28,3 +29,30 @@ class ScheduleForm(EditForm[Subscription]):
     @override
     def lock(self, uow: UnitOfWork) -> Subscription:
         return managed_subscription(uow.session, self.record.id, access_of(uow.session, uow.actor, uow.now), lock=True)
+
+
+class DatasetSearch(Action):
+    """The search in a CKAN site, and the datasets that are ticked in its results."""
+
+    address = Code()
+    words = Parameter(str, name="q")  # Only the dataset picker sends them.
+    page = Code()
+    datasets = Many(str, name="dataset")
+    titles = ByKey("title:")
+    subscribe = Button()
+
+
+class PickerQuery(Query):
+    """Whether the dataset picker ticks everything on its page."""
+
+    selects_all = Button(name="all")
+
+
+class SubscriptionAction(Action):
+    """The buttons of a subscription. Those that decide on a table send the table's id."""
+
+    unsubscribe = Button()
+    saves_schedule = Button(name="interval_days")
+    decline = Parameter(int)
+    ignore = Parameter(int)
+    again = Parameter(int)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -20,10 +20,10 @@ from web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page, page_n
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import background, requires_role, signed_in
-from web.data.catalogues import current_catalogue
+from web.data.catalogues import CatalogueChoice, current_catalogue
 from web.data.imports.importer import MAX_FILES
 from web.data.subscriptions import labels
-from web.data.subscriptions.forms import ScheduleForm
+from web.data.subscriptions.forms import DatasetSearch, PickerQuery, ScheduleForm, SubscriptionAction
 from web.data.subscriptions.transport import CheckedTransport
 from workflows.data.permissions import DataAccess
 from workflows.data.subscriptions import commands, queries
@@ -35,7 +35,7 @@ from workflows.data.subscriptions.models import Subscription
 from workflows.data.subscriptions.urls import parse_address
 
 _SEARCH_SECONDS: Final = 20.0
-_TABLE_ACTIONS: Final = {"decline": commands.decline, "ignore": commands.ignore_table, "again": commands.offer_again}
+
 
 blueprint = Blueprint("data_subscriptions", __name__, url_prefix="/data/subscriptions")
 set_access_heading(blueprint, "data")
@@ -68,19 +68,21 @@ def add() -> Response | tuple[str, int]:
     """Show the datasets at an address, or subscribe to the selected ones."""
     with reading() as read:
         unit = _managed_catalogue(read)
-    form = request.form
-    selected = {key: form.get(f"title:{key}", "") for key in form.getlist("dataset")}
+    search = DatasetSearch()
+    titles = search.titles
+    selected = {key: titles.get(key, "") for key in search.datasets}
     try:
-        if "subscribe" not in form:
+        if not search.subscribe:
             return _render_dataset_picker(unit, selected), 200
         if not selected:
             return _render_dataset_picker(unit, selected, errors=[_("Select at least one dataset.")]), 422
-        transact(lambda uow: commands.subscribe(uow, unit, form.get("address", ""), selected))
+        transact(lambda uow: commands.subscribe(uow, unit, search.address, selected))
     except CatalogueFailed as error:
         errors = [labels.failure_text(error.failure, error.detail)]
-        # Only the dataset picker has the search field "q", so show the error there.
-        if "q" in form:
-            return render_template("data/subscriptions/pick.html", unit=unit, selected=selected, errors=errors), 422
+        if search.words is not None:
+            return render_template(
+                "data/subscriptions/pick.html", unit=unit, sent=search, selected=selected, errors=errors
+            ), 422
         return _list_page("data/subscriptions/index.html", errors=errors), 422
     flash(_("Subscribed. Nothing is imported until you have reviewed it."), "done")
     return redirect(url_for(".index", unit=unit), code=303)
@@ -99,15 +101,19 @@ def show(subscription_id: int) -> str:
 @describe_route(_l("Check, change or end a subscription"), expect.PRIVATE_TO_PLANNERS)
 def change(subscription_id: int) -> Response | tuple[str, int]:
     """Unsubscribe, save the schedule or decide on a table. Without any of these, check for changes now."""
-    form = request.form
-    if "unsubscribe" in form:
+    action = SubscriptionAction()
+    if action.unsubscribe:
         unit = transact(lambda uow: commands.unsubscribe(uow, subscription_id))
         flash(_("Unsubscribed. The imported values are kept."), "done")
         return redirect(url_for(".index", unit=unit), code=303)
-    if "interval_days" in form:
+    if action.saves_schedule:
         return _save_schedule(subscription_id)
-    if name := next((action for action in _TABLE_ACTIONS if action in form), None):
-        transact(lambda uow: _TABLE_ACTIONS[name](uow, subscription_id, int_cursor(name, form) or 0))
+    if declined_id := action.decline:
+        transact(lambda uow: commands.decline(uow, subscription_id, declined_id))
+    elif ignored_id := action.ignore:
+        transact(lambda uow: commands.ignore_table(uow, subscription_id, ignored_id))
+    elif offered_id := action.again:
+        transact(lambda uow: commands.offer_again(uow, subscription_id, offered_id))
     else:
         transact(lambda uow: commands.refresh_now(uow, subscription_id))
     return redirect(url_for(".show", subscription_id=subscription_id), code=303)
@@ -142,7 +148,7 @@ def _managed_catalogue(read: Reading) -> str:
     """Return the catalogue that the parameter `unit` names, or else the one that the user manages."""
     access = current_access(DataAccess)
     unit = current_catalogue(read)
-    if not request.values.get("unit"):
+    if not CatalogueChoice().unit:
         unit = next(filter(access.may_manage, access.catalogues), unit)
     access.require_manage(unit)
     return unit
@@ -150,10 +156,11 @@ def _managed_catalogue(read: Reading) -> str:
 
 def _render_dataset_picker(unit: str, selected: dict[str, str], errors: Sequence[str] = ()) -> str:
     """Query the CKAN site in the form, and render the datasets to choose from."""
-    address = parse_address(request.form.get("address", ""))
+    sent = DatasetSearch()
+    address = parse_address(sent.address)
     ckan = Ckan(address.site, CheckedTransport(composition().settings.ckan_hosts), seconds=_SEARCH_SECONDS)
-    search = json_text(request.form.get("q", address.search_text))
-    number = page_number(values=request.form)
+    search = json_text(address.search_text if sent.words is None else sent.words)
+    number = page_number(values={"page": sent.page})
     if address.dataset:
         datasets = [ckan.dataset(address.dataset)]
         total = 1
@@ -167,6 +174,8 @@ def _render_dataset_picker(unit: str, selected: dict[str, str], errors: Sequence
             unit=unit,
             is_single=bool(address.dataset),
             search=search,
+            sent=sent,
+            query=PickerQuery(),
             datasets=datasets,
             page=Page("page", number, total),
             selected=selected,
@@ -183,7 +192,13 @@ def _list_page(template: str, errors: Sequence[str] = ()) -> str:
         page = offset_page("page", queries.count_subscriptions(read.session, unit))
         rows = queries.list_subscriptions(read.session, unit, offset=page.offset, limit=page.size)
         return render_template(
-            template, unit=unit, page=page, subscriptions=rows, errors=errors, **_status_context(read, rows)
+            template,
+            unit=unit,
+            page=page,
+            subscriptions=rows,
+            sent=DatasetSearch(),
+            errors=errors,
+            **_status_context(read, rows),
         )
 
 
