@@ -151,7 +151,7 @@ def test_a_planner_answers_many_projects_and_overrides_one(office):
 
     for reason in (" ", "ย" * 1001):
         refused = submit(planner, page, "/overrides", {"reason": reason})
-        (field,) = html.fromstring(refused.text).xpath("//details[@open]//textarea[@aria-invalid]")
+        (field,) = html.fromstring(refused.text).xpath("//main//textarea[@aria-invalid]")
         assert (refused.status_code, field.value.strip()) == (422, reason.strip())
     assert submit(planner, page, "/overrides", {"reason": "<b>มติ</b>"}).location == page
     assert "&lt;b&gt;มติ" in planner.get(f"{page}?status=overridden").text

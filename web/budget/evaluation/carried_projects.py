@@ -14,6 +14,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import Reading, reading
+from web.core.inputs import Many
 from web.core.record_forms import Checklist, Form
 from workflows.budget.evaluation.carried_results import is_contracted_one_off, is_finished_one_off, previous_results
 from workflows.budget.evaluation.figures import OUTCOMES, ProjectResult
@@ -52,6 +53,7 @@ class CarryForm(Form):
     """Copies the selected projects. An empty plan also gets the rest of the previous plan's content."""
 
     uid = Checklist[str](_l("Projects"), required=False)
+    ticked_uids = Many(str, name="uid")
 
     def __init__(self, read: Reading, document: Document) -> None:
         super().__init__()
@@ -85,7 +87,7 @@ class CarryForm(Form):
     def ticked(self) -> set[str]:
         """Return the uids of the projects that the user selected, or the default selection for an empty plan."""
         if request.method == "POST" or not self.begins_plan:
-            return set(request.form.getlist("uid"))
+            return set(self.ticked_uids)
         return {offer.uid for offer in self.offers if not (offer.is_funded and self.is_new_period)}
 
     def offers_by_group(self) -> dict[str, list[CarryCandidate]]:

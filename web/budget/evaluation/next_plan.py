@@ -4,20 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask import Blueprint, abort, flash, redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.budget.evaluation import labels
 from web.budget.evaluation.carried_projects import choose_projects
 from web.budget.evaluation.page import load_evaluation, scope_url
 from web.core.composition import Reading, current_access, current_or_new_reading, reading, unit_of_work
+from web.core.inputs import Code, Parameter
 from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
+from web.core.record_forms import Form, LongText
 from workflows.budget.evaluation.carried_results import previous_results
 from workflows.budget.evaluation.figures import ProjectResult
 from workflows.budget.evaluation.next_plan import answer_lesson, lessons_for
@@ -29,6 +32,7 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.new_plan.previous_results import refresh_results
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.storage.sealing import editions_with_content
+from workflows.plans.content.storage.working_copy import get_writable_plan
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Document
 from workflows.plans.states import FINAL_STATES
@@ -38,23 +42,41 @@ set_access_heading(blueprint, "budget")
 blueprint.context_processor(lambda: {"evaluation_words": labels, "scope_url": scope_url})
 
 
+class LessonAnswerForm(Form):
+    """Uses or declines a lesson."""
+
+    lesson_id = Parameter(int, default=0, name="lesson")
+    seen_version = Parameter(int, default=0, name="seen")
+    answer = Code()
+    reason = LongText(
+        _l("How the plan uses it, or why not (required to decline)"), limit=4000, required=False, one_of=True, height=2
+    )
+
+
 @blueprint.get("")
 @signed_in
 @describe_route(_l("Previous results and lessons"), expect.OWN_PROVINCE_STAFF)
 def show(cycle: str, unit: str) -> str:
     """Show the lessons, and the results of the previous plan."""
+    return _render_lessons(cycle, unit)
+
+
+def _render_lessons(cycle: str, unit: str, refused: LessonAnswerForm | None = None) -> str:
     with reading() as read:
         document = _own_development_plan(read, cycle, unit)
         scope = previous_scope(read.session, document)
         lessons = lessons_for(read.session, document.plan_key)
+        requested_id = refused.lesson_id if refused else int_cursor("lesson")
+        expanded_id = requested_id or next((entry.lesson.id for entry in lessons if entry.is_open), 0)
+        reasons = {entry.lesson.id: entry.answer.reason for entry in lessons if entry.answer}
         return render_template(
             "evaluation/previous.html",
             document=document,
             view=load_evaluation(read, scope, ignore_interim=True) if scope else None,
             has_content=bool(editions_with_content(read.session, document)),
             lessons=lessons,
-            expanded_lesson_id=int_cursor("lesson")
-            or next((entry.lesson.id for entry in lessons if entry.is_open), None),
+            expanded_lesson_id=expanded_id,
+            form=refused or LessonAnswerForm({"reason": reasons.get(expanded_id)}),
             may_write=current_access(BudgetAccess).may_write(unit) and document.state not in FINAL_STATES,
         )
 
@@ -74,23 +96,20 @@ def projects(cycle: str, unit: str) -> ResponseReturnValue:
 @blueprint.post("/lessons")
 @signed_in
 @describe_route(_l("Use this lesson"), expect.OWN_PROVINCE_DRAFTERS.conflict)
-def answer(cycle: str, unit: str) -> Response:
+def answer(cycle: str, unit: str) -> ResponseReturnValue:
     """Use or decline a lesson."""
-    form = request.form
-    lesson_id = int_cursor("lesson", form) or 0
-    seen_revision = int_cursor("seen", form) or 0
-    with unit_of_work() as uow:
-        key = _own_development_plan(uow, cycle, unit).plan_key
-        answer_lesson(
-            uow,
-            key,
-            lesson_id,
-            used=form.get("answer") == "use",
-            reason=form.get("reason", ""),
-            seen_version=seen_revision,
+    with reading() as read:
+        key = _own_development_plan(read, cycle, unit).plan_key
+        get_writable_plan(read, key, actor=current_user.actor)
+    form = LessonAnswerForm()
+    if not form.submit(
+        lambda uow: answer_lesson(
+            uow, key, form.lesson_id, used=form.answer == "use", reason=form.reason, seen_version=form.seen_version
         )
+    ):
+        return _render_lessons(cycle, unit, form), form.status
     flash(_("The answer to the lesson is saved."), "done")
-    return redirect(url_for(".show", cycle=cycle, unit=unit, _anchor=f"lesson-{lesson_id}"), 303)
+    return redirect(url_for(".show", cycle=cycle, unit=unit, _anchor=f"lesson-{form.lesson_id}"), 303)
 
 
 @blueprint.post("/chapter")

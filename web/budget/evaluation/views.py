@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import secrets
 
-from flask import Blueprint, flash, redirect, render_template, request
+from flask import Blueprint, flash, redirect, render_template
 from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -20,6 +20,7 @@ from web.budget.evaluation.page import load_evaluation, readable_scope, scope_ur
 from web.budget.evaluation.report import evaluation_report
 from web.budget.layout import YearFrame, load_readable_year
 from web.core.composition import Reading, current_access, directory, reading, unit_of_work
+from web.core.inputs import Action, Button, Code, Parameter, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -35,6 +36,30 @@ from workflows.core.calendar import day_of
 blueprint = Blueprint("evaluation", __name__)
 set_access_heading(blueprint, "budget")
 blueprint.context_processor(lambda: {"evaluation_words": labels, "scope_url": scope_url})
+
+
+class EvaluationQuery(Query):
+    """The lesson or judgement whose form is open."""
+
+    lesson = Code()
+    judge = Code()
+
+
+class EvaluationAction(Action):
+    """The lesson or judgement that is saved, and the button that reopens the evaluation."""
+
+    lesson = Parameter(str)
+    about = Parameter(str, default=OVERALL)
+    reopen = Button()
+
+
+class ProjectsQuery(Query):
+    """The filters of the projects by result."""
+
+    latest = Button()
+    issue = Code()
+    status = Code()
+    show = Code()
 
 
 @blueprint.get("/budget/<int:year_id>/evaluation")
@@ -63,15 +88,14 @@ def show(scope: str) -> str:
 @describe_route(_l("Projects by result"), expect.UNIT_READERS)
 def projects(scope: str) -> str:
     """List the projects with their results."""
+    query = ProjectsQuery()
     with reading() as read:
-        view = load_evaluation(read, readable_scope(read, scope), ignore_interim="latest" in request.args)
-        issues = (issue for issue in view.figures.issues if request.args.get("issue", "") in {"", issue.key})
-        rows = [
-            project for issue in issues for project in issue.projects if _matches(project, request.args.get("show", ""))
-        ]
-        rows = [project for project in rows if request.args.get("status", "") in {"", project.outcome}]
+        view = load_evaluation(read, readable_scope(read, scope), ignore_interim=query.latest)
+        issues = (issue for issue in view.figures.issues if query.issue in {"", issue.key})
+        rows = [project for issue in issues for project in issue.projects if _matches(project, query.show)]
+        rows = [project for project in rows if query.status in {"", project.outcome}]
         page = offset_page("page", len(rows))
-        return render_template("evaluation/projects.html", view=view, rows=page.slice(rows), page=page)
+        return render_template("evaluation/projects.html", view=view, rows=page.slice(rows), page=page, query=query)
 
 
 @blueprint.get("/evaluations/<scope>/report")
@@ -89,8 +113,9 @@ def report(scope: str) -> Response:
 @describe_route(_l("Write the judgement"), expect.UNIT_PLANNERS.checked)
 def save(scope: str) -> Response | tuple[str, int]:
     """Save a judgement or a lesson."""
-    is_lesson = "lesson" in request.form
-    key = request.form.get("lesson" if is_lesson else "about", OVERALL)
+    action = EvaluationAction()
+    is_lesson = action.lesson is not None
+    key = action.about if action.lesson is None else action.lesson
     with reading() as read:
         evaluation_scope = readable_scope(read, scope)
         current_access(BudgetAccess).require_write(evaluation_scope.unit)
@@ -109,7 +134,7 @@ def conclude(scope: str) -> Response:
     """Conclude or reopen an evaluation."""
     with unit_of_work() as uow:
         evaluation_scope = readable_scope(uow, scope)
-        if "reopen" in request.form:
+        if EvaluationAction().reopen:
             commands.reopen_evaluation(uow, evaluation_scope)
         else:
             commands.conclude_evaluation(uow, evaluation_scope)
@@ -120,15 +145,17 @@ def conclude(scope: str) -> Response:
 def _render_evaluation(read: Reading, scope: EvaluationScope, form: NoteForm | None = None) -> str:
     view = load_evaluation(read, scope)
     access = current_access(BudgetAccess)
-    key = request.args.get("lesson") or request.args.get("judge")
+    query = EvaluationQuery()
+    key = query.lesson or query.judge
     if form is None and key and access.may_write(scope.unit) and not view.concluded:
-        form = NoteForm(view, key, is_lesson="lesson" in request.args)
+        form = NoteForm(view, key, is_lesson=bool(query.lesson))
     budget_year = find_year(read.session, scope.unit, scope.first) if scope.is_year else None
     others = (other_scope for other_scope in evaluation_scopes(read.session, scope.unit) if other_scope != scope)
     return render_template(
         "evaluation/show.html",
         view=view,
         form=form,
+        query=query,
         frame=YearFrame(budget_year, access) if budget_year else None,
         tab="evaluation.year",
         may_write=access.may_write(scope.unit),

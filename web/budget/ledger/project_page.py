@@ -18,6 +18,7 @@ from web.budget.layout import YearFrame, load_readable_year, load_writable_year,
 from web.budget.ledger.project_form import ProjectForm
 from web.budget.ledger.project_timeline import build_project_timeline
 from web.core.composition import Reading, reading
+from web.core.inputs import Flag, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -34,6 +35,12 @@ from workflows.budget.monitoring.public_commitments import promises_of_year
 from workflows.budget.monitoring.reports.recording import may_report
 from workflows.budget.monitoring.reports.status import accepts_reports
 from workflows.imports.readers.values.areas import thai_area_name
+
+
+class ProjectQuery(Query):
+    """The sections of a project's page that a link opens."""
+
+    edit = Flag()
 
 
 @signed_in
@@ -97,6 +104,7 @@ def _render_project(read: Reading, frame: YearFrame, year_project: YearProject, 
         timeline=build_project_timeline(read, row, ledger, origin, promises),
         sections=project_sections(read, frame, year_project),
         form=form,
+        query=ProjectQuery(),
     )
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import Final
 
-from flask import Blueprint, render_template, request
+from flask import Blueprint, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -17,6 +17,7 @@ from web.budget.ledger.labels import AMOUNTS
 from web.budget.ledger.project_page import correct, project
 from web.core.composition import Reading, reading
 from web.core.http.downloads import download_sheet
+from web.core.inputs import OneOf, Query, SearchText
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -31,7 +32,13 @@ from workflows.core.spreadsheets import ExportSheet, Value
 from workflows.imports.readers.values.areas import thai_area_name
 
 _NAME_LENGTH: Final = 56
-_QUERY_LENGTH: Final = 100
+
+
+class ProjectFilters(Query):
+    """The filters of the project table."""
+
+    search = SearchText(limit=100, name="q")
+    status = OneOf(STATUSES)
 
 
 def add_routes(blueprint: Blueprint) -> None:
@@ -49,8 +56,9 @@ class ProjectTable:
 
     def __init__(self, read: Reading, frame: YearFrame) -> None:
         self.ledger = frame.ledger(read)
-        self.query = request.args.get("q", "")[:_QUERY_LENGTH].strip()
-        self.status = request.args.get("status") if request.args.get("status") in STATUSES else None
+        filters = ProjectFilters()
+        self.query = filters.search
+        self.status = filters.status
         self.readable = project_rows(read.session, frame.access.projects(frame.year), self.ledger, frame.progress(read))
         matching_rows = [row for row in self.readable if not self.query or row.matches(self.query)]
         self.counts = Counter(row.status for row in matching_rows)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import Blueprint, redirect, render_template, request, url_for
+from flask import Blueprint, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
@@ -14,6 +14,7 @@ from web.budget.layout import load_readable_year
 from web.budget.ledger import labels, projects, statements
 from web.budget.ledger.reader_roles import READER_ROLES
 from web.core.composition import Reading, current_access, directory, reading
+from web.core.inputs import Button, Query
 from web.core.pagination import cursor_page, int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -39,6 +40,12 @@ projects.add_routes(blueprint)
 statements.add_routes(blueprint)
 
 
+class YearsQuery(Query):
+    """Whether the user asked for the list of years."""
+
+    has_year = Button(name="year")
+
+
 @blueprint.get("")
 @requires_role(*READER_ROLES)
 @describe_route(_l("Budget"), expect.STAFF_AND_PROJECT_OWNERS)
@@ -56,7 +63,7 @@ def index() -> Response | str:
             year.id: url_for(".overview" if access.may_read(year.unit) else ".projects", year_id=year.id)
             for year in visible_years
         }
-        if has_single_unit and "year" not in request.args:
+        if has_single_unit and not YearsQuery().has_year:
             return redirect(urls[years[0].id], 303)
         if has_single_unit:
             years = sorted(visible_years, key=lambda year: -year.fiscal_year)

@@ -11,13 +11,13 @@ from collections.abc import Iterator, Mapping
 from dataclasses import asdict, replace
 from typing import Any
 
-from flask import request
 from flask_babel import gettext as _
 from sqlalchemy import select
 from typing_extensions import override
 
 from web.budget.project_changes.labels import FIELDS
 from web.core.composition import Reading
+from web.core.inputs import Code, Parameter, Query
 from web.core.record_forms import Checkbox, Choice, Form, FormField, Group, LongText, Money, Text
 from web.core.text.formatting import short_date
 from web.core.text.years import format_fiscal_year
@@ -49,11 +49,21 @@ KeyedField = tuple[str, FormField[Any]]
 NEW_PROJECT = "new"
 
 
+class TargetQuery(Query):
+    """The reserve project or lapsed contract that a link preselects."""
+
+    fund = Code()
+    compensate = Code()
+
+
 class ChangeForm(Form):
     """The form that changes a project or, if no project is given, spends the year's free funds."""
 
     # The inputs are named as in task forms.
     name_prefix = "v:"
+
+    project_digest = Parameter(str, name="seen")
+    previewed_digest = Code(name="shown")
 
     def __init__(
         self,
@@ -244,9 +254,10 @@ class ChangeForm(Form):
 
     def _linked_values(self) -> dict[str, object]:
         """Preselect the Y2 project or the lapsed contract that a link names."""
-        if (target := f"y2:{request.args.get('fund')}") in self.standby:
+        query = TargetQuery()
+        if (target := f"y2:{query.fund}") in self.standby:
             return {"target": target}
-        target = f"lapse:{request.args.get('compensate')}"
+        target = f"lapse:{query.compensate}"
         return {"target": target} if target in self.lapsed else {}
 
     def _earlier_values(self, earlier: ProjectChangeProposal) -> dict[str, object]:

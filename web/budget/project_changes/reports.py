@@ -9,7 +9,7 @@ import datetime as dt
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from flask import Response, abort, request
+from flask import Response, abort
 from flask_babel import force_locale
 from flask_babel import lazy_gettext as _l
 
@@ -17,6 +17,7 @@ from web.budget.layout import YearFrame, load_readable_year
 from web.budget.project_changes.labels import CASES, FIELDS, OUTCOMES, STATES, STEPS
 from web.budget.project_changes.page import ChangePage
 from web.core.composition import Reading, current_access, reading
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -58,6 +59,12 @@ _BLANK: Final = "." * 60
 _QUARTERS: Final = {"": 0, "1": 1, "2": 2, "3": 3, "4": 4}
 
 
+class ReportQuery(Query):
+    """The quarter to report on. It is empty for the whole year."""
+
+    quarter = Code()
+
+
 @signed_in
 @describe_route(_l("Print the request"), expect.UNIT_READERS)
 def print_request(change_id: int) -> Response:
@@ -83,7 +90,7 @@ def print_changes(year_id: int) -> Response:
     with reading() as read:
         frame = load_readable_year(read, year_id)
         year = frame.year
-        if (quarter := _QUARTERS.get(request.args.get("quarter", ""))) is None:
+        if (quarter := _QUARTERS.get(ReportQuery().quarter)) is None:
             abort(404)
         entries = [
             entry

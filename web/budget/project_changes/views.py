@@ -21,12 +21,15 @@ from web.budget.project_changes.reports import print_changes, print_request
 from web.core.composition import Reading, reading, transact
 from web.core.forms.confirm_effects import sent_again
 from web.core.http.request_limits import takes_files, takes_long_form
+from web.core.inputs import Code, Parameter, Query, QueryOrAction
 from web.core.pagination import PAGE_SIZE, cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
+from web.core.record_forms import Form, Text
 from web.organization.approvals.forms import send_for_confirmation
 from workflows.budget.ledger.balances import load_year_position
+from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.permissions import budget_access_of, readable_project
 from workflows.budget.project_changes import commands, queries
@@ -50,6 +53,24 @@ blueprint.get("/project-changes/<int:change_id>/report")(print_request)
 blueprint.get("/budget/<int:year_id>/changes/report")(print_changes)
 
 
+class ChangesQuery(Query):
+    """The filter of the list of changes."""
+
+    state = Code()
+
+
+class ResolutionTask(QueryOrAction):
+    """The task whose resolution is recorded from paper."""
+
+    task_id = Parameter(str, name="task")
+
+
+class WithdrawalForm(Form):
+    """Withdraws a pending change."""
+
+    reason = Text(_l("Reason"), limit=MAX_TEXT)
+
+
 @blueprint.get("/budget/<int:year_id>/changes")
 @signed_in
 @describe_route(_l("Project changes"), expect.UNIT_READERS)
@@ -58,7 +79,7 @@ def index(year_id: int) -> str:
     with reading() as read:
         frame = load_readable_year(read, year_id, require_full_access=False)
         query = queries.readable_changes(frame.year, frame.access).limit(PAGE_SIZE + 1)
-        if request.args.get("state") == ChangeState.PENDING:
+        if pending_only := ChangesQuery().state == ChangeState.PENDING:
             query = query.where(ProjectChange.state == ChangeState.PENDING)
         if before := int_cursor("before"):
             query = query.where(ProjectChange.id < before)
@@ -68,6 +89,7 @@ def index(year_id: int) -> str:
             frame=frame,
             tab="project_changes.index",
             changes=changes,
+            pending_only=pending_only,
             page=page,
             free_funds=load_year_position(read.session, year_id).pool.available,
             may_request=bool(requesting_position(frame.year, frame.access)),
@@ -92,16 +114,15 @@ def new(year_id: int) -> ResponseReturnValue:
         if earlier and not earlier.may_manage:
             abort(403)
         form = ChangeForm(read, frame.year, frame.access, project, earlier.change.proposal if earlier else None)
-    project_digest = request.form.get("seen", form.seen)
-    previewed_digest = request.form.get("shown", "")
+    project_digest = form.seen if form.project_digest is None else form.project_digest
     if form.validate():
         try:
             change_request = form.request(project_digest)
-            if previewed_digest:
+            if form.previewed_digest:
                 change_id = transact(
                     lambda uow: (
                         commands.send_change(
-                            uow, change_request, preview_digest=previewed_digest, replaces=earlier_id
+                            uow, change_request, preview_digest=form.previewed_digest, replaces=earlier_id
                         ).id
                     )
                 )
@@ -127,7 +148,9 @@ def new(year_id: int) -> ResponseReturnValue:
 def show(change_id: int) -> str:
     """Show a change with its route and decisions."""
     with reading() as read:
-        return render_template("project_changes/show.html", page=_load_change_page(read, change_id))
+        return render_template(
+            "project_changes/show.html", page=_load_change_page(read, change_id), form=WithdrawalForm()
+        )
 
 
 @blueprint.post("/project-changes/<int:change_id>/withdraw")
@@ -135,7 +158,13 @@ def show(change_id: int) -> str:
 @describe_route(_l("Withdraw the request"), expect.UNIT_PLANNERS.checked)
 def withdraw(change_id: int) -> ResponseReturnValue:
     """Withdraw a pending change."""
-    transact(lambda uow: commands.withdraw_change(uow, change_id, request.form.get("reason", "")))
+    with reading() as read:
+        if not _load_change_page(read, change_id).may_manage:
+            abort(403)
+    form = WithdrawalForm()
+    if not form.submit(lambda uow: commands.withdraw_change(uow, change_id, form.reason)):
+        with reading() as read:
+            return form.render("project_changes/show.html", page=_load_change_page(read, change_id))
     flash(_("The request is withdrawn, and its funds are no longer reserved."), "done")
     return redirect(url_for(".show", change_id=change_id), code=303)
 
@@ -153,8 +182,7 @@ def record(change_id: int) -> ResponseReturnValue:
         task_ids = [
             candidate.id
             for candidate in tasks
-            if change_step_of_task(read, candidate) in BODIES
-            and request.values.get("task", candidate.id) == candidate.id
+            if change_step_of_task(read, candidate) in BODIES and ResolutionTask().task_id in {None, candidate.id}
         ]
         if not task_ids:
             raise ChangeClosed

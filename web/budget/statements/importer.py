@@ -6,24 +6,23 @@ statement of the same or the previous stage.
 
 from __future__ import annotations
 
-import datetime as dt
 from collections.abc import Mapping
 from typing import Any, Final, Self
 
-from flask import request, url_for
+from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
 from web.budget.layout import load_writable_year
-from web.budget.ledger.entry_form import transfers_field
+from web.budget.ledger.entry_form import INCLUDES_TRANSFERS
 from web.budget.statements import labels
 from web.budget.statements.comparison import StatementComparison, statement_label
 from web.core.composition import Reading
 from web.core.forms.date_ranges import UNTIL_TODAY
-from web.core.forms.page_forms import date_field, page_form, schema, text_field
-from web.core.task_forms import BoundForm, TaskForm
+from web.core.inputs import Parameter, QueryOrAction
+from web.core.record_forms import Checkbox, Day, Form, Text
 from web.core.text.formatting import bangkok_date
 from web.core.text.imports.causes import notices
 from web.core.text.imports.spreadsheets import describe_import_finding
@@ -42,6 +41,28 @@ from workflows.imports.store import outcome_of
 _REJECTED_CODES: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
 
 
+class StageChoice(QueryOrAction):
+    """The stage that the upload form sent, and the one that a link suggests."""
+
+    stage = Parameter(str)
+    kind = Parameter(str)
+
+
+class DetailsForm(Form):
+    """The details of the document that a file holds."""
+
+    name_prefix = "v:"
+
+    as_of = Day(_l("Date of the document"), within=UNTIL_TODAY)
+    reference = Text(_l("Reference number"), limit=300, required=False)
+    includes_transfers = Checkbox(INCLUDES_TRANSFERS)
+
+    def __init__(self, read: Reading, *, has_transfers: bool) -> None:
+        super().__init__({"as_of": bangkok_date(read.now), "includes_transfers": True})
+        if not has_transfers:
+            self.omit("includes_transfers")
+
+
 class BudgetImporter(TableImporter):
     """Imports a statement into a budget year, for the planners of its unit."""
 
@@ -54,7 +75,7 @@ class BudgetImporter(TableImporter):
         self.scope = str(year_id)
         self.province = frame.year.unit
         self.fiscal_year = frame.year.fiscal_year
-        self._details: BoundForm | None = None
+        self._details: DetailsForm | None = None
 
     @classmethod
     @override
@@ -69,10 +90,10 @@ class BudgetImporter(TableImporter):
 
     @override
     def form(self, _read: Reading, /) -> ImportPage:
-        selected_stage = request.form.get("stage") or request.args.get("kind")
+        choice = StageChoice()
         return ImportPage(
             "budget/statements/upload.html",
-            {"stages": imports.STAGES, "selected_stage": selected_stage, "words": labels},
+            {"stages": imports.STAGES, "selected_stage": choice.stage or choice.kind, "words": labels},
         )
 
     @override
@@ -96,20 +117,19 @@ class BudgetImporter(TableImporter):
             is_instalment=stage is StatementKind.ALLOTMENT and not replaces,
         )
         has_transfers = stage is StatementKind.ALLOTMENT and bool(last_transfer_id(read.session, self.year_id))
-        values = {"as_of": bangkok_date(read.now), "includes_transfers": True}
         context = {
             "compared": compared,
             "base_label": statement_label(base) if base else "",
             "replaces": replaces,
-            "details_form": self._details or _details_form(read, has_transfers=has_transfers).open(values),
+            "details_form": self._details or DetailsForm(read, has_transfers=has_transfers),
         }
         return ImportPage("budget/statements/preview.html", context | _findings_context(stored))
 
     def accepts_details(self, read: Reading) -> bool:
         """Validate the preview's fields, which `apply` or the next `preview` then uses."""
         has_transfers = bool(last_transfer_id(read.session, self.year_id))
-        self._details = _details_form(read, has_transfers=has_transfers).submit({}, request.form.to_dict(flat=False))
-        return not self._details.errors
+        self._details = DetailsForm(read, has_transfers=has_transfers)
+        return self._details.validate()
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
@@ -117,10 +137,9 @@ class BudgetImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        values = self._details.values if self._details else {}
-        as_of = dt.date.fromisoformat(str(values["as_of"]))
-        included = bool(values.get("includes_transfers"))
-        imports.apply_statement(uow, stored, as_of, str(values.get("reference") or ""), includes_transfers=included)
+        form = self._details
+        assert form is not None
+        imports.apply_statement(uow, stored, form.as_of, form.reference, includes_transfers=form.includes_transfers)
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
@@ -147,9 +166,3 @@ def _findings_context(stored: StoredImport) -> dict[str, Any]:
         "notices": notices(findings),
         "has_rejected": any(finding.code in _REJECTED_CODES for finding in findings),
     }
-
-
-def _details_form(read: Reading, *, has_transfers: bool) -> TaskForm:
-    day = date_field("as_of", _("Date of the document"), within=UNTIL_TODAY)
-    reference = text_field("reference", _("Reference number"), required=False)
-    return page_form(read, schema("statement", day, reference, *([transfers_field()] if has_transfers else [])))

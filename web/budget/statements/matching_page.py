@@ -16,7 +16,8 @@ from web.budget.layout import load_readable_year
 from web.budget.statements import labels
 from web.budget.statements.importer import BudgetImporter
 from web.core.composition import reading
-from web.core.pagination import int_cursor, offset_page
+from web.core.inputs import Action, Code, Many, Parameter, QueryOrAction
+from web.core.pagination import offset_page
 from workflows.budget.ledger.imports import STAGES
 from workflows.budget.ledger.lines import current_statements, load_statement_lines
 from workflows.budget.ledger.matching.groups import alternative_targets, group_lines
@@ -28,10 +29,25 @@ _MATCH: Final = re.compile(r"([0-9]{1,18}(?:,[0-9]{1,18})*):([0-9]{1,18})")
 _VERSION: Final = re.compile(r"([0-9]{1,18}):([0-9]{1,18})")
 
 
+class MatchingQuery(QueryOrAction):
+    """The statement, page and line that the matching page shows."""
+
+    kind = Code()
+    page = Parameter(int)
+    edit = Parameter(int)
+
+
+class MatchesAction(Action):
+    """The ticked matches, and the versions of the shares that they replace."""
+
+    matches = Many(str, name="match")
+    versions = Many(str, name="seen")
+
+
 def sent_matches() -> dict[tuple[int, ...], set[int]]:
     """Return the ticked activities of each group. A tick has the form `line,line:activity`."""
     matches = defaultdict(set)
-    for match in filter(None, map(_MATCH.fullmatch, request.form.getlist("match"))):
+    for match in filter(None, map(_MATCH.fullmatch, MatchesAction().matches)):
         line_ids = tuple(dict.fromkeys(map(int, match[1].split(","))))
         matches[line_ids].add(int(match[2]))
     return matches
@@ -39,22 +55,23 @@ def sent_matches() -> dict[tuple[int, ...], set[int]]:
 
 def sent_versions() -> dict[int, int]:
     """Return the versions of the shares that the page offered to replace, by line id."""
-    versions = filter(None, map(_VERSION.fullmatch, request.form.getlist("seen")))
+    versions = filter(None, map(_VERSION.fullmatch, MatchesAction().versions))
     return {int(version[1]): int(version[2]) for version in versions}
 
 
 def matching_page(year_id: int) -> str:
     """Render the matching page. After a rejected save, the planner's selection is kept."""
+    query = MatchingQuery()
     with reading() as read:
         frame = load_readable_year(read, year_id)
         current = current_statements(read.session, [year_id])[year_id]
         kinds = [kind for kind in MATCHED_KINDS if kind in current]
-        preferred_kinds = (request.values.get("kind", ""), StatementKind.ACT, StatementKind.ALLOTMENT, *kinds)
+        preferred_kinds = (query.kind, StatementKind.ACT, StatementKind.ALLOTMENT, *kinds)
         statement = next((current[kind] for kind in preferred_kinds if kind in kinds), None)
         lines = load_statement_lines(read.session, statement) if statement else []
         targets = load_match_targets(read.session, year_id, lines)
         offered = [target for target in targets if frame.may_write and target.activity.state == ProjectState.ACTIVE]
-        groups = group_lines(lines, offered, int_cursor("edit"))
+        groups = group_lines(lines, offered, query.edit)
         page = offset_page("page", len(groups))
         latest = max((STAGES.index(kind) for kind in kinds if kind in STAGES), default=len(STAGES))
         return render_template(
@@ -69,7 +86,8 @@ def matching_page(year_id: int) -> str:
                 for group in page.slice(groups)
             ],
             page=page,
-            ticked=set(request.form.getlist("match")) if request.method == "POST" else None,
+            query=query,
+            ticked=set(MatchesAction().matches) if request.method == "POST" else None,
             targets={target.activity.id: target for target in targets},
             remainders=[member.remainder for member in lines if member.remainder],
             unfunded=[target for target in targets if target.is_planned and not target.assigned_satang],

@@ -18,13 +18,17 @@ from web.budget.layout import load_readable_year, load_writable_year
 from web.budget.statements import labels
 from web.budget.statements.comparison import StatementComparison, statement_label
 from web.budget.statements.importer import BudgetImporter
-from web.budget.statements.matching_page import MATCHED_KINDS, matching_page, sent_matches, sent_versions
+from web.budget.statements.matching_page import MATCHED_KINDS, MatchingQuery, matching_page, sent_matches, sent_versions
 from web.core.composition import Reading, reading, transact
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Action, Code, Parameter
 from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
+from web.core.record_forms import Form, Text
 from web.core.text.value_messages import INVALID_AMOUNT
 from web.imports import flow, pages
 from workflows.budget.ledger.command_support import MAX_TEXT
@@ -36,6 +40,7 @@ from workflows.budget.ledger.matching.groups import proposed_shares
 from workflows.budget.ledger.matching.suggestions import ActivityMatcher, MatchTarget, load_match_targets
 from workflows.budget.ledger.shares import confirm_shares
 from workflows.budget.ledger.states import StatementKind
+from workflows.core.errors import DomainError
 from workflows.core.money import format_baht
 from workflows.core.typed_values.numbers import parse_baht
 from workflows.imports.readers.values.amounts import is_blank_cell
@@ -45,6 +50,19 @@ _MAX_OTHER_ACTIVITIES: Final = 30
 
 blueprint: Final = Blueprint("budget_statements", __name__, url_prefix="/budget/<int:year_id>")
 set_access_heading(blueprint, "budget")
+
+
+class SplitAction(Action):
+    """The pressed button, and the version of the line's shares that the page showed."""
+
+    action = Code()
+    version = Parameter(int, default=0)
+
+
+class LineProjectForm(Form):
+    """Names the project for a budget line that the action plan does not have."""
+
+    name = Text(_l("Project name"), limit=MAX_TEXT)
 
 
 class SplitForm:
@@ -151,7 +169,12 @@ def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
         is_valid = not importer.find(read, import_id).is_preview or importer.accepts_details(read)
     if not is_valid:
         return pages.import_page(importer, import_id), 422
-    result = flow.apply(importer, import_id)
+    try:
+        result = flow.apply(importer, import_id)
+    except DomainError as error:
+        status = http_status_for_error(error)
+        flash(describe_form_refusal(error, status).message, "due")
+        return pages.import_page(importer, import_id), status
     with reading() as read:
         stored = importer.find(read, import_id)
         statement = current_statements(read.session, [year_id])[year_id].get(stage_of(stored))
@@ -215,8 +238,12 @@ def confirm(year_id: int) -> Response | tuple[str, int]:
     except BudgetChanged:
         flash(_("Someone changed these lines in the meantime. Check your selection and confirm it again."), "due")
         return matching_page(year_id), 409
+    except DomainError as error:
+        status = http_status_for_error(error)
+        flash(describe_form_refusal(error, status).message, "due")
+        return matching_page(year_id), status
     flash(_("Matches confirmed: %(count)s.", count=sum(map(len, matches))), "done" if matches else "due")
-    return _redirect_to_matching(year_id, request.form.get("kind", ""))
+    return _redirect_to_matching(year_id, MatchingQuery().kind)
 
 
 @blueprint.get("/lines/<int:line_id>")
@@ -232,18 +259,23 @@ def split(year_id: int, line_id: int) -> str:
 @describe_route(_l("Save the shares"), expect.UNIT_PLANNERS)
 def save_split(year_id: int, line_id: int) -> Response | str | tuple[str, int]:
     """Save a line's shares. Searching and recalculating keep the typed amounts and store nothing."""
-    if request.form.get("action") != "save":
+    if SplitAction().action != "save":
         return _split_page(year_id, line_id, request.form)
     with reading() as read:
+        load_writable_year(read, year_id)
         form, kind = _split_form(read, year_id, line_id, request.form)
     if form.errors:
         return _split_page(year_id, line_id, request.form), 422
-    versions = {line_id: int_cursor("version", request.form) or 0}
+    versions = {line_id: SplitAction().version}
     try:
         transact(lambda uow: confirm_shares(uow, year_id, {line_id: form.shares}, versions=versions))
     except BudgetChanged:
         flash(_("Someone changed this line in the meantime. Compare the saved shares with yours."), "due")
         return _split_page(year_id, line_id, {key: text for key, text in request.form.items() if key != "version"}), 409
+    except DomainError as error:
+        status = http_status_for_error(error)
+        flash(describe_form_refusal(error, status).message, "due")
+        return _split_page(year_id, line_id, request.form), status
     flash(_("The shares have been saved."), "done")
     return _redirect_to_matching(year_id, kind)
 
@@ -251,11 +283,17 @@ def save_split(year_id: int, line_id: int) -> Response | str | tuple[str, int]:
 @blueprint.post("/lines/<int:line_id>/project")
 @signed_in
 @describe_route(_l("Add as a project"), expect.UNIT_PLANNERS.conflict)
-def add_project(year_id: int, line_id: int) -> Response:
+def add_project(year_id: int, line_id: int) -> Response | tuple[str, int]:
     """Create a project for a budget line that the action plan does not have."""
     with reading() as read:
-        kind = _split_form(read, year_id, line_id, {})[1]
-    transact(lambda uow: add_project_for_line(uow, year_id, line_id, request.form.get("name", "")))
+        load_writable_year(read, year_id)
+        statement, lines = statement_containing_line(read.session, year_id, line_id)
+        kind = statement.kind
+    form = LineProjectForm()
+    if lines[line_id].remainder <= 0 and not form.validate():
+        raise BudgetChanged
+    if not form.submit(lambda uow: add_project_for_line(uow, year_id, line_id, form.name)):
+        return _split_page(year_id, line_id, None, form), form.status
     flash(_("The project has been added. Enter its responsible office on its page."), "done")
     return _redirect_to_matching(year_id, kind)
 
@@ -264,24 +302,26 @@ def _split_form(
     read: Reading, year_id: int, line_id: int, form_data: Mapping[str, str] | None
 ) -> tuple[SplitForm, str]:
     """Return the form of a line, and the kind of its statement."""
-    load_writable_year(read, year_id)
     statement, by_id = statement_containing_line(read.session, year_id, line_id)
     lines = list(by_id.values())
     return SplitForm(by_id[line_id], lines, load_match_targets(read.session, year_id, lines), form_data), statement.kind
 
 
-def _split_page(year_id: int, line_id: int, form_data: Mapping[str, str] | None) -> str:
+def _split_page(
+    year_id: int, line_id: int, form_data: Mapping[str, str] | None, project_form: LineProjectForm | None = None
+) -> str:
     with reading() as read:
+        frame = load_writable_year(read, year_id)
         form, kind = _split_form(read, year_id, line_id, form_data)
         return render_template(
             "budget/statements/split.html",
-            frame=load_readable_year(read, year_id),
+            frame=frame,
             tab="budget_statements.matching",
             words=labels,
             form=form,
             kind=kind,
             is_submitted=form_data is not None,
-            max_name_length=MAX_TEXT,
+            project_form=project_form or LineProjectForm({"name": form.assigned.line.text}),
         )
 
 

@@ -1,4 +1,4 @@
-"""Reads the forms of the proposal pages.
+"""Reads the editor of a proposal, with its evidence files.
 
 A `Request` is a project's budget request in an action plan, whereas `request` is the HTTP request. Its `part` is 1 for
 key projects and 2 for others, and `works` is the project's main kind of work.
@@ -12,9 +12,11 @@ from typing import Any
 import orjson
 from flask import request
 from flask_babel import gettext as _
+from werkzeug.datastructures import FileStorage
 
-from web.budget.action_plans.rules.forms import facts_from
+from web.budget.action_plans.rules.forms import SentFacts
 from web.core.http.uploads import UploadProblem
+from web.core.inputs import Action, ByKey, Code, Flag, Many
 from web.core.record_forms import conflict_message
 from web.core.text.translated_names import translated
 from web.core.text.typed_text import too_long_message
@@ -29,11 +31,23 @@ from workflows.plans.content.objects.tree import Content
 from workflows.processes.decision_tables.contracts import PROJECT_INPUTS
 
 
-class ProposalForm:
-    """The submitted form and its errors."""
+class ProposalForm(Action):
+    """The submitted editor and its errors."""
+
+    seen = Code()
+    part = Code()
+    flagship = Flag()
+    administration = Flag()
+    facts = SentFacts()
+    notes = ByKey("note.")
+    removed_evidence = Many(str, name="remove")
 
     def __init__(self) -> None:
         self.errors: list[UploadProblem] = []
+
+    def uploads(self) -> dict[str, FileStorage]:
+        """Return the chosen evidence files by topic."""
+        return {topic: upload for topic in self.notes if (upload := request.files.get(f"file.{topic}"))}
 
     def refuse(self, field: str, message: str) -> None:
         """Record an error at a field."""
@@ -52,19 +66,17 @@ class ProposalForm:
             return replace(seen, facts=replace(seen.facts, works=Works(stored) if stored else None))
         return replace(seen, ministry=stored)
 
-    def text(self, field: str, max_length: int, *, required: bool = False) -> str:
-        """Return a field's text, and record an error if it is too long or missing."""
+    def text(self, field: str, max_length: int) -> str:
+        """Return a field's text, and record an error if it is too long."""
         text = request.form.get(field, "").strip()
         if len(text) > max_length:
             self.refuse(field, too_long_message(len(text), max_length))
-        elif required and not text:
-            self.refuse(field, _("Enter the ministry's name or the note."))
         return text
 
     def original_request(self) -> Request:
         """Return the request as the page showed it."""
         try:
-            return from_plain(Request, orjson.loads(request.form.get("seen", "")))
+            return from_plain(Request, orjson.loads(self.seen))
         except (orjson.JSONDecodeError, ContentRefused):
             self.refuse("request", _("Check the entries and save again."))
             return Request()
@@ -72,11 +84,11 @@ class ProposalForm:
     def submitted_request(self) -> Request:
         """Return the request as it was filled in."""
         return Request(
-            part=1 if request.form.get("part") == "1" else 2,
-            flagship=bool(request.form.get("flagship")),
+            part=1 if self.part == "1" else 2,
+            flagship=self.flagship,
             ministry=" ".join(self.text("ministry", MAX_MINISTRY_LENGTH).split()),
-            administration=bool(request.form.get("administration")),
-            facts=facts_from(request.form),
+            administration=self.administration,
+            facts=self.facts,
         )
 
 

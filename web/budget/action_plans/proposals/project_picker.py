@@ -2,22 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import fold
+from web.budget.action_plans.proposals.list_forms import ProposalsQuery, TickedProjectsForm
 from web.budget.action_plans.proposals.loading import (
     blueprint,
     load_proposal_workspace,
     pickable_projects,
     writable_plan_key,
 )
-from web.core.composition import reading, transact
-from web.core.http.uploads import UploadProblem
+from web.core.composition import reading
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -32,7 +30,7 @@ _PAGE_SIZE = 200
 @describe_route(_l("Pick from the development plan"), expect.ACTION_PLAN_DRAFTERS)
 def pick_form(document_id: int) -> str:
     """List the projects that can still be picked."""
-    return _render_picker(document_id)
+    return _render_picker(document_id, TickedProjectsForm())
 
 
 @blueprint.post("/pick")
@@ -40,19 +38,24 @@ def pick_form(document_id: int) -> str:
 @describe_route(_l("Propose the ticked projects"), expect.ACTION_PLAN_DRAFTERS.checked)
 def pick_projects(document_id: int) -> Response | tuple[str, int]:
     """Propose the ticked projects."""
-    if not (uids := request.form.getlist("uid")):
-        return _render_picker(document_id, [UploadProblem("candidates", _("Tick at least one project."))]), 422
-    count = transact(lambda uow: propose_from_plan(uow, writable_plan_key(uow, document_id), uids))
-    flash(_("Projects proposed from the development plan: %(count)s.", count=count), "done")
+    with reading() as read:
+        key = writable_plan_key(read, document_id)
+    form = TickedProjectsForm()
+    if not (saved := form.submit(lambda uow: propose_from_plan(uow, key, form.uids))):
+        return _render_picker(document_id, form), form.status
+    flash(_("Projects proposed from the development plan: %(count)s.", count=saved.result), "done")
     return redirect(url_for(".index", document_id=document_id), code=303)
 
 
-def _render_picker(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
+def _render_picker(document_id: int, form: TickedProjectsForm) -> str:
+    query = ProposalsQuery()
     with reading() as read:
         # Called only to check the permission.
         writable_plan_key(read, document_id)
         workspace, office = load_proposal_workspace(read, document_id)
-        candidates = list(filter(_matches_filters, pickable_projects(read, workspace, office)))
+        candidates = [
+            project for project in pickable_projects(read, workspace, office) if _matches_filters(project, query)
+        ]
         page = offset_page("page", len(candidates), size=_PAGE_SIZE)
         return render_template(
             "action_plans/proposals/pick.html",
@@ -61,19 +64,21 @@ def _render_picker(document_id: int, errors: Sequence[UploadProblem] = ()) -> st
             page=page,
             year=workspace.content.frame.fiscal_year,
             office=office,
-            errors=errors,
+            form=form,
+            errors=form.errors,
+            query=query,
         )
 
 
-def _matches_filters(candidate: CandidateProject) -> bool:
+def _matches_filters(candidate: CandidateProject, query: ProposalsQuery) -> bool:
     """Return whether a project matches the search and the scope in the URL.
 
     By default, only projects that need money this year are listed. A namesake is an existing proposal of the same name.
     """
     body = candidate.item.body
-    scope = request.args.get("scope")
+    scope = query.scope
     text = fold(" ".join((body.name, *(lead.name for lead in candidate.leads), *(place.text for place in body.places))))
     is_listed = (
         candidate.namesake is not None if scope == "namesakes" else scope == "all" or candidate.needs_money_this_year
     )
-    return is_listed and all(word in text for word in fold(request.args.get("q", "")).split())
+    return is_listed and all(word in text for word in fold(query.search).split())

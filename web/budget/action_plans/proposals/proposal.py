@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from flask import flash, redirect, request, url_for
+from flask import flash, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -18,6 +18,8 @@ from engine import UnitOfWork
 from web.budget.action_plans.proposals.forms import ProposalForm, changed_fields, ministries_in
 from web.budget.action_plans.proposals.loading import blueprint, load_proposal_workspace, writable_plan_key
 from web.core.composition import composition, reading, transact
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.error_pages.user_messages import user_message
 from web.core.forms.confirm_questions import amount_question
 from web.core.http.request_limits import takes_files
@@ -29,6 +31,7 @@ from web.plans.checks.display import unresolved_findings
 from web.plans.projects.project_views import project_of, render_project_page
 from workflows.budget.action_plans.proposals import editing
 from workflows.budget.action_plans.rules.checks import edition_checks
+from workflows.core.errors import DomainError
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.kinds import KIND_OF_TYPE
 from workflows.core.files.names import clean_name
@@ -66,7 +69,7 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
     facts = changed_fields(original.facts, submitted.facts)
     status = 422
     edit = editing.RequestEdit(
-        fields, facts, removed_evidence_keys=request.form.getlist("remove"), shown_requests={project: original}
+        fields, facts, removed_evidence_keys=form.removed_evidence, shown_requests={project: original}
     )
     try:
         _save_with_evidence(form, key, project, edit)
@@ -79,6 +82,9 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
         form.refuse("evidence", user_message(error))
     except FileRefused as error:
         form.refuse("evidence", describe_file_refusal(error, ""))
+    except DomainError as error:
+        status = http_status_for_error(error)
+        form.refuse("request", describe_form_refusal(error, status).message)
     if form.errors:
         return _render_proposal(document_id, uid, form.errors, (original, submitted)), status
     flash(_("The request is saved and checked."), "done")
@@ -86,9 +92,10 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
 
 
 def _save_with_evidence(form: ProposalForm, key: str, uid: str, edit: editing.RequestEdit) -> None:
-    topics = [name.removeprefix("note.") for name in request.form if name.startswith("note.")]
-    added = {topic: Evidence(topic=topic, note=form.text(f"note.{topic}", editing.MAX_NOTE_LENGTH)) for topic in topics}
-    uploads = {topic: upload for topic in topics if (upload := request.files.get(f"file.{topic}"))}
+    added = {
+        topic: Evidence(topic=topic, note=form.text(f"note.{topic}", editing.MAX_NOTE_LENGTH)) for topic in form.notes
+    }
+    uploads = form.uploads()
     with receiving(composition().files, list(uploads.values()), photographs=True) as incoming:
         for problem in incoming.problems:
             form.refuse("evidence", problem.message)
@@ -149,6 +156,7 @@ def _render_proposal(
             "form_request": submitted,
             "original_request_json": to_json(replace(original, evidence=())).decode(),
             "errors": errors,
+            "sent_proposal": ProposalForm(),
             "check": check,
             "amount": requested_amount(full_content, project),
             "ministries": ministries_in(workspace.content),

@@ -7,6 +7,7 @@ from flask_login import current_user
 from engine import Task
 from web.budget.action_plans.proposals.loading import pickable_projects
 from web.core.composition import Reading
+from web.core.inputs import Flag, Query
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.plans.projects.working_copy import load_project_workspace
@@ -16,6 +17,12 @@ from workflows.plans.content.annual.requests import requested_amount
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.ownership.assigned_parts import PROPOSE
 from workflows.plans.states import is_action_key
+
+
+class ProposingQuery(Query):
+    """Whether the office has chosen to answer without proposals."""
+
+    empty = Flag()
 
 
 def install_panels(panels: Panels) -> None:
@@ -39,6 +46,7 @@ def _proposals_panel(read: Reading, task: Task) -> Contribution | None:
         "count": len(projects),
         "satang": sum(requested_amount(workspace.whole, project) for project in projects),
         "to_pick": sum(candidate.is_led_by(share) for candidate in due),
+        "sends_nothing": ProposingQuery().empty,
         "can_pick": bool(due),
         "to_complete": sum(
             checks[project.uid].status not in ("passed", "overridden") for project in projects if project.uid in checks

@@ -6,17 +6,16 @@ holds the key projects, and part 2 the others.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import replace
 from typing import Final
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, fold
-from web.budget.action_plans.proposals.forms import ProposalForm, ministries_in
+from web.budget.action_plans.proposals.forms import ministries_in
+from web.budget.action_plans.proposals.list_forms import BulkChangeForm, ProposalsQuery
 from web.budget.action_plans.proposals.loading import (
     accessible_plan,
     blueprint,
@@ -25,22 +24,12 @@ from web.budget.action_plans.proposals.loading import (
     writable_plan_key,
 )
 from web.core.composition import reading, transact
-from web.core.error_pages.user_messages import user_message
-from web.core.http.uploads import UploadProblem
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.checks.display import unresolved_findings
 from web.plans.projects.office_notices import describe_change_by_others
-from workflows.budget.action_plans.proposals.editing import (
-    MAX_MINISTRY_LENGTH,
-    MAX_NOTE_LENGTH,
-    RequestChanged,
-    RequestEdit,
-    edit_requests,
-    withdraw_proposals,
-)
 from workflows.budget.action_plans.proposals.initial_content import (
     adopt_newest_source,
     find_source_edition,
@@ -49,20 +38,11 @@ from workflows.budget.action_plans.proposals.initial_content import (
 from workflows.budget.action_plans.rules.checks import edition_checks
 from workflows.plans.content.annual.requests import request_of, requested_amount
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
-from workflows.plans.content.objects.annual_values import Evidence, Request
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.projects.summaries import summary_of
 from workflows.plans.editions.lifecycle import get_document
 
 PROPOSALS_PER_PAGE: Final = 100
-_BULK_CHANGES: Final[Mapping[str, Mapping[str, object]]] = {
-    "part_1": {"part": 1},
-    "part_2": {"part": 2},
-    "flagship": {"flagship": True},
-    "no_flagship": {"flagship": False},
-    "own_budget": {"ministry": ""},
-}
-_EVIDENCE_PREFIX: Final = "evidence."
 
 
 @blueprint.get("/proposals")
@@ -70,7 +50,7 @@ _EVIDENCE_PREFIX: Final = "evidence."
 @describe_route(_l("Proposals"), expect.ACTION_PLAN_VIEWERS)
 def index(document_id: int) -> str:
     """List the proposals with their amounts and the results of the rules."""
-    return _list_page(document_id)
+    return _list_page(document_id, BulkChangeForm())
 
 
 @blueprint.post("/proposals")
@@ -80,28 +60,15 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
     """Apply one change to the ticked proposals, or withdraw them."""
     with reading() as read:
         key = writable_plan_key(read, document_id)
-    form = ProposalForm()
-    uids = request.form.getlist("uid")
-    edit = _bulk_edit(form, request.form.get("change", ""))
-    if not uids:
-        form.refuse("proposals", _("Tick at least one project."))
-    if form.errors:
-        return _list_page(document_id, form.errors), 422
-    if edit is None:
-        transact(lambda uow: withdraw_proposals(uow, key, uids))
-        flash(_("Proposals withdrawn: %(count)s. “Undo my changes” restores them.", count=len(uids)), "done")
+    form = BulkChangeForm()
+    if not form.submit(lambda uow: form.apply(uow, key)):
+        return _list_page(document_id, form), form.status
+    if form.action == "withdraw":
+        flash(_("Proposals withdrawn: %(count)s. “Undo my changes” restores them.", count=len(form.uids)), "done")
     else:
-        # A "was:" input holds the ministry that the page showed, so that a colleague's change is detected.
-        originals = {uid: Request(ministry=request.form[f"was:{uid}"]) for uid in uids if f"was:{uid}" in request.form}
-        try:
-            transact(lambda uow: edit_requests(uow, key, uids, replace(edit, shown_requests=originals)))
-        except RequestChanged as conflict:
-            form.refuse("proposals", user_message(conflict))
-            return _list_page(document_id, form.errors), 409
         flash(_("The projects are saved."), "done")
-    search_text = request.args.get("q") or None
-    page = request.args.get("page")
-    return redirect(url_for(".index", document_id=document_id, q=search_text, page=page), code=303)
+    query = ProposalsQuery()
+    return redirect(url_for(".index", document_id=document_id, q=query.search or None, page=query.page), code=303)
 
 
 @blueprint.post("/source")
@@ -114,21 +81,8 @@ def adopt_source(document_id: int) -> Response:
     return redirect(url_for(".index", document_id=document_id), code=303)
 
 
-def _bulk_edit(form: ProposalForm, change: str) -> RequestEdit | None:
-    """Return the edit for the chosen bulk action, or None for a withdrawal or an unknown action."""
-    if change in _BULK_CHANGES:
-        return RequestEdit(_BULK_CHANGES[change])
-    if change == "ministry":
-        return RequestEdit({"ministry": " ".join(form.text("text", MAX_MINISTRY_LENGTH, required=True).split())})
-    if change.startswith(_EVIDENCE_PREFIX):
-        note = form.text("text", MAX_NOTE_LENGTH, required=True)
-        return RequestEdit(added_evidence=[Evidence(topic=change.removeprefix(_EVIDENCE_PREFIX), note=note)])
-    if change != "withdraw":
-        form.refuse("change", _("Choose what to do with the ticked projects."))
-    return None
-
-
-def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
+def _list_page(document_id: int, form: BulkChangeForm) -> str:
+    query = ProposalsQuery()
     with reading() as read:
         document = accessible_plan(read, document_id)
         session = read.session
@@ -139,7 +93,7 @@ def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
         summaries = workspace.whole.map_projects(summary_of)
         amounts = workspace.whole.map_projects(requested_amount)
         requests = {project.uid: request_of(project.body) for project in workspace.content.every(Project)}
-        search_terms = fold(request.args.get("q", "")).split()
+        search_terms = fold(query.search).split()
         matching_uids = [uid for uid in requests if all(word in summaries[uid].search_text for word in search_terms)]
         page = offset_page("page", len(matching_uids), size=PROPOSALS_PER_PAGE)
         source = find_source_edition(session, document)
@@ -157,7 +111,9 @@ def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
             document=document,
             workspace=workspace,
             office=office,
-            errors=errors,
+            form=form,
+            errors=form.errors,
+            query=query,
             page=page,
             rows=[summaries[uid] for uid in page_uids],
             requests=requests,

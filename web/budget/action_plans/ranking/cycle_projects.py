@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from http import HTTPStatus
 
-from flask import Response, abort, render_template, request
+from flask import Response, abort, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -16,6 +16,7 @@ from sqlalchemy import select
 from web.budget.action_plans.ranking.views import blueprint
 from web.core.composition import reading
 from web.core.http.downloads import download_sheet
+from web.core.inputs import Code, OneOf, Query, SearchText
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -33,6 +34,16 @@ from workflows.plans.models import Cycle, CycleUnit
 from workflows.plans.states import CycleKind
 
 
+class CycleProjectsQuery(Query):
+    """The filters of the submitted projects, and the format of their export."""
+
+    search = SearchText(limit=100, name="q")
+    area = SearchText(limit=100)
+    part = Code()
+    outcome = Code()
+    file_format = OneOf(("csv", "xlsx"), name="format")
+
+
 @blueprint.get("/cycles/<int:cycle_id>/projects")
 @signed_in
 @describe_route(_l("Submitted projects"), expect.OPEN_CYCLE_VIEWERS)
@@ -44,8 +55,9 @@ def cycle_projects(cycle_id: int) -> str | Response:
         ScreeningOutcome.UNSUPPORTED: _("Unsupported"),
         UNSCREENED: _("Not screened"),
     }
-    text, area, part, outcome = (tidy(request.args.get(name, "")[:100]) for name in ("q", "area", "part", "outcome"))
-    filters = CycleProjectFilter(text, area, {"1": 1, "2": 2}.get(part), outcome if outcome in outcomes else "")
+    query = CycleProjectsQuery()
+    outcome = query.outcome if query.outcome in outcomes else ""
+    filters = CycleProjectFilter(tidy(query.search), query.area, {"1": 1, "2": 2}.get(query.part), outcome)
     with reading() as read:
         visible = select(CycleUnit.cycle_id).where(CycleUnit.cycle_id == cycle_id, sight().of_units())
         cycle = read.session.scalar(select(Cycle).where(Cycle.id.in_(visible), Cycle.kind == CycleKind.ACTION_PLAN))
@@ -53,8 +65,8 @@ def cycle_projects(cycle_id: int) -> str | Response:
             abort(HTTPStatus.NOT_FOUND)
         projects = CycleProjects(read.session, cycle_id, budget_access_of(read, current_user.actor), filters)
         totals = projects.totals()
-        if request.args.get("format") in {"csv", "xlsx"}:
-            return download_sheet(_export_sheet(cycle, projects, totals.projects), request.args["format"])
+        if query.file_format:
+            return download_sheet(_export_sheet(cycle, projects, totals.projects), query.file_format)
         page = offset_page("page", totals.projects)
         codes = {
             code for cycle_unit in projects.units for code in (cycle_unit.unit, cycle_unit.cluster, cycle_unit.region)

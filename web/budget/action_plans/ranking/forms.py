@@ -1,11 +1,37 @@
-"""Reads the amounts of a ranked project, and asks about implausible ones."""
+"""The inputs of the ranked list."""
 
 from __future__ import annotations
 
+from web.core.forms.confirm_questions import GO_BACK
+from web.core.inputs import Action, Button, ByKey, Code, Flag, OneOf, Parameter, Query
 from web.core.record_forms import Form, Money
+from web.plans.writing.inputs import record_id
 from workflows.plans.content.annual.requests import requested_by_activity
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, Item
+
+
+class RankingQuery(Query):
+    """The list and view to show, the project whose editor is open, and whether the last change was a drop."""
+
+    list_name = OneOf(["ministries"], name="list")
+    view = OneOf(["projector"])
+    edit = Code()
+    dropped = Flag()
+
+
+class RankingAction(Action):
+    """A change to one row of the ranked list, or the saved step to undo."""
+
+    uid = Code()
+    version = Code()
+    rank = Parameter(str)
+    amounts = ByKey("amount-")
+    drop = Button()
+    neighbour = Code()
+    goes_back = Button(name=GO_BACK)
+    first = Parameter(record_id, default=0)
+    last = Parameter(record_id, default=0)
 
 
 class AmountsForm(Form):

@@ -18,24 +18,24 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
 from web.budget.action_plans.overview.page import visible_action_plan
-from web.budget.action_plans.ranking.forms import AmountsForm
+from web.budget.action_plans.ranking.forms import AmountsForm, RankingAction, RankingQuery
 from web.budget.action_plans.ranking.page import RankedListView, threshold_lines
 from web.core.composition import Reading, reading, transact
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import describe_form_refusal
-from web.core.forms.confirm_questions import GO_BACK
 from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import background, signed_in
+from web.core.task_forms import FormError
 from web.plans.attachments.files import log_file_access
 from web.plans.attachments.read_permissions import readable_contents
 from web.plans.working_copy import reads_working_copy
 from workflows.budget.action_plans.ranking import commands
 from workflows.core.errors import DomainError
 from workflows.core.money import format_baht
-from workflows.core.thai import shortened, tidy, to_arabic_digits
-from workflows.core.typed_values.numbers import parse_baht
+from workflows.core.thai import shortened
+from workflows.core.typed_values.numbers import parse_baht, parse_number
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.annual.requests import request_of
@@ -58,6 +58,10 @@ set_access_heading(blueprint, "plans")
 @describe_route(_l("Ranked list"), expect.ACTION_PLAN_VIEWERS)
 def show(document_id: int) -> str | Response:
     """Show the current list to the plan's own unit. Others go to the newest sealed list that they may read."""
+    return _render_current_list(document_id)
+
+
+def _render_current_list(document_id: int, error: FormError | None = None) -> str | Response:
     with reading() as read:
         document = visible_action_plan(read, document_id)
         editions = _sealed_files(read, document)
@@ -72,7 +76,12 @@ def show(document_id: int) -> str | Response:
         view = RankedListView(read, document, content, sealed_edition, ministries=_is_ministries())
         undo_step = SavedStep(int_cursor("first") or 0, int_cursor("last") or 0)
         return _render(
-            view, editions=editions, may_rank=may_rank, state=_state_token(read, document, content), step=undo_step
+            view,
+            editions=editions,
+            may_rank=may_rank,
+            state=_state_token(read, document, content),
+            step=undo_step,
+            error=error,
         )
 
 
@@ -114,14 +123,18 @@ def version(document_id: int) -> dict[str, str]:
 @describe_route(_l("Move a project in the ranked list"), expect.ACTION_PLAN_DRAFTERS.conflict)
 def move(document_id: int) -> Response:
     """Move a project. The page's script gets the new totals as JSON."""
-    key, uid, list_version = _read_form_target(document_id)
-    rank = int_cursor("rank", {"rank": to_arabic_digits(tidy(request.form.get("rank", "")))}) or 0
+    key = _plan_key(document_id)
+    action = RankingAction()
+    number = parse_number(action.rank or "") or 0
+    rank = int(number) if number == int(number) else 0
     wants_json = request.accept_mimetypes.best == "application/json"
     try:
-        ranking, before = transact(lambda uow: commands.move_project(uow, key, uid, rank, version=list_version))
+        ranking, before = transact(
+            lambda uow: commands.move_project(uow, key, action.uid, rank, version=action.version)
+        )
     except DomainError as error:
         if not wants_json:
-            raise
+            return _render_refusal(document_id, error, f"rank-{action.uid}")
         status = http_status_for_error(error)
         return make_response({"code": error.code, "title": describe_form_refusal(error, status).message}, status)
     message = _(
@@ -133,7 +146,7 @@ def move(document_id: int) -> Response:
     )
     if not wants_json:
         flash(message, "done")
-        return _redirect_to_list(document_id, uid)
+        return _redirect_to_list(document_id, action.uid)
     with reading() as read:
         document = read.session.get_one(Document, document_id)
         content = get_working_content(read.session, document)
@@ -154,22 +167,26 @@ def move(document_id: int) -> Response:
 @describe_route(_l("Change the amount or drop the project"), expect.ACTION_PLAN_DRAFTERS.conflict)
 def change(document_id: int) -> str | Response:
     """Save a project's amounts, or drop it."""
-    key, uid, list_version = _read_form_target(document_id)
-    if "drop" in request.form:
-        dropped = transact(lambda uow: commands.drop_project(uow, key, uid, version=list_version))
-        return _redirect_to_list(document_id, request.form.get("neighbour", ""), dropped=1, **dropped._asdict())
-    form = _amounts_form(document_id, uid, list_version)
+    key = _plan_key(document_id)
+    action = RankingAction()
+    try:
+        return _change_project(document_id, key, action)
+    except DomainError as error:
+        return _render_refusal(document_id, error, str(error.facts.get("field", f"project-{action.uid}")))
+
+
+def _change_project(document_id: int, key: str, action: RankingAction) -> str | Response:
+    if action.drop:
+        dropped = transact(lambda uow: commands.drop_project(uow, key, action.uid, version=action.version))
+        return _redirect_to_list(document_id, action.neighbour, dropped=1, **dropped._asdict())
+    form = _amounts_form(document_id, action.uid, action.version)
     if form and not form.validate():
-        if GO_BACK in request.form:
-            return show(document_id)
+        if action.goes_back:
+            return _render_current_list(document_id)
         raise commands.RankingAmountInvalid(field=next(cell.field.key for cell in form.bound.walk() if cell.error))
-    amounts = {
-        name.removeprefix("amount-"): parse_baht(text)
-        for name, text in request.form.items()
-        if name.startswith("amount-")
-    }
-    saved = transact(lambda uow: commands.set_amounts(uow, key, uid, amounts, version=list_version))
-    return _redirect_to_list(document_id, uid, **(saved._asdict() if saved else {}))
+    amounts = {uid: parse_baht(text) for uid, text in action.amounts.items()}
+    saved = transact(lambda uow: commands.set_amounts(uow, key, action.uid, amounts, version=action.version))
+    return _redirect_to_list(document_id, action.uid, **(saved._asdict() if saved else {}))
 
 
 @blueprint.post("/<int:document_id>/ranking/undo")
@@ -177,21 +194,26 @@ def change(document_id: int) -> str | Response:
 @describe_route(_l("Undo"), expect.ACTION_PLAN_DRAFTERS.conflict)
 def undo(document_id: int) -> Response:
     """Undo a change of amounts or a drop."""
-    key = _read_form_target(document_id)[0]
-    step = SavedStep(int_cursor("first", request.form) or 0, int_cursor("last", request.form) or 0)
+    key = _plan_key(document_id)
+    action = RankingAction()
+    step = SavedStep(action.first, action.last)
     transact(lambda uow: commands.undo(uow, key, step))
     flash(_("The change is undone."), "done")
     return _redirect_to_list(document_id)
 
 
-def _read_form_target(document_id: int) -> tuple[str, str, str]:
-    """Return the plan's key, and the project and version that the form names."""
+def _plan_key(document_id: int) -> str:
     with reading() as read:
-        return (
-            visible_action_plan(read, document_id).plan_key,
-            request.form.get("uid", ""),
-            request.form.get("version", ""),
-        )
+        return visible_action_plan(read, document_id).plan_key
+
+
+def _render_refusal(document_id: int, error: DomainError, html_id: str) -> Response:
+    """Show the current list with what the user typed, and the error at the element `html_id`."""
+    status = http_status_for_error(error)
+    if status not in {HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY}:
+        raise error
+    message = describe_form_refusal(error, status).message
+    return make_response(_render_current_list(document_id, FormError(html_id, message)), status)
 
 
 def _amounts_form(document_id: int, uid: str, version: str) -> AmountsForm | None:
@@ -229,11 +251,11 @@ def _sealed_files(read: Reading, document: Document) -> dict[int, PlanFile]:
 
 
 def _is_ministries() -> bool:
-    return request.args.get("list") == "ministries"
+    return RankingQuery().list_name == "ministries"
 
 
 def _is_projector() -> bool:
-    return request.args.get("view") == "projector"
+    return RankingQuery().view == "projector"
 
 
 def _url(endpoint: str, document_id: int, **query: Any) -> str:
@@ -255,6 +277,9 @@ def _render(view: RankedListView, **values: object) -> str:
         f"action_plans/ranking/{'projector' if _is_projector() else 'page'}.html",
         document=view.document,
         view=view,
+        list_endpoint="ranking.show" if request.method == "POST" else request.endpoint,
+        query=RankingQuery(),
+        sent=RankingAction(),
         projector=_is_projector(),
         list_url=lambda endpoint, **query: _url(endpoint, view.document.id, **query),
         **values,

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -19,9 +19,10 @@ from werkzeug.wrappers import Response
 
 from engine import GridColumn, Task
 from web.budget.action_plans.overview.page import visible_action_plan
-from web.budget.action_plans.rules.forms import facts_from
+from web.budget.action_plans.rules.forms import AnswersForm, OverrideForm
 from web.core.composition import Reading, current_or_new_reading, directory, reading, transact
 from web.core.http.submitted_forms import form_source_url
+from web.core.inputs import Action, Code, Parameter, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -29,19 +30,18 @@ from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.core.text.translated_names import translated
-from web.core.text.typed_text import clean_text
 from web.plans.working_copy import load_workspace, plan_url_arguments, reads_working_copy
 from web.processes.text.expressions.known_values import contract_values
 from web.processes.text.tables.cells import describe_cells
 from workflows.budget.action_plans.rules import overrides, table_upgrade
 from workflows.budget.action_plans.rules.checks import edition_checks
 from workflows.budget.action_plans.rules.envelope import range_from_table
-from workflows.budget.action_plans.rules.overrides import MAX_REASON_LENGTH
 from workflows.budget.action_plans.rules.versions import current_pin, load_rule_tables, pinned_version, tables_version
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.objects.rule_facts import FLAGS
 from workflows.plans.content.objects.values import Answer
 from workflows.plans.content.queries import load_working_copy
+from workflows.plans.content.storage.working_copy import get_writable_plan
 from workflows.plans.editions.lifecycle import find_document
 from workflows.processes.decision_tables.contracts import ACTION_PLAN, PROJECT_INPUTS
 from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
@@ -49,6 +49,19 @@ from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
 STATUSES: Final = ("blocked", "unanswered", "overridden", "warning", "passed")
 _PROVISIONAL: Final = ("ชั่วคราว", "provisional")
 _TASKS: Final = frozenset({"rank", "correct", "committee_resolution", "sign_submission"})
+
+
+class RulesQuery(Query):
+    """The status whose projects are listed, and the version of the criteria to show."""
+
+    status = Code()
+    version = Code()
+
+
+class AdoptionAction(Action):
+    """The version of the criteria that was previewed."""
+
+    version = Parameter(int, default=0)
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,9 +108,9 @@ def author_of(override: Answer) -> str:
 
 
 def rule_form() -> dict[str, object]:
-    """Return the questions and limits of the forms in the macros."""
+    """Return the questions of the forms in the macros."""
     flags = {name: PROJECT_INPUTS[name].label for name in FLAGS}
-    return {"works": PROJECT_INPUTS["works"], "flags": flags, "max_reason": MAX_REASON_LENGTH}
+    return {"works": PROJECT_INPUTS["works"], "flags": flags}
 
 
 def task_slots(read: Reading, task: Task) -> Contribution | None:
@@ -116,6 +129,7 @@ blueprint = Blueprint("action_rules", __name__, url_prefix="/action-plans/<int:d
 set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(author_of, "override_author")
 blueprint.add_app_template_global(rule_form)
+blueprint.add_app_template_global(OverrideForm, "rule_override_form")
 
 
 def install_panels(panels: Panels) -> None:
@@ -128,18 +142,23 @@ def install_panels(panels: Panels) -> None:
 @describe_route(_l("Criteria check"), expect.ACTION_PLAN_STAFF)
 def checks(document_id: int) -> str:
     """List the projects of one status, by default the most urgent one."""
+    return _render_checks(document_id, RulesQuery().status, AnswersForm())
+
+
+def _render_checks(document_id: int, requested_status: str, form: AnswersForm) -> str:
     with reading() as read:
         document = visible_action_plan(read, document_id)
         content = load_workspace(read, **plan_url_arguments(document.plan_key)).content
         project_checks = edition_checks(read.session, document, content)
         counts = Counter(check.status for check in project_checks.values())
-        status = next((candidate for candidate in (request.args.get("status", ""), *STATUSES) if counts[candidate]), "")
+        status = next((candidate for candidate in (requested_status, *STATUSES) if counts[candidate]), "")
         pagination = offset_page("page", counts[status], size=100)
         return render_template(
             "action_plans/rules/checks.html",
             document=document,
             counts={code: counts[code] for code in STATUSES if counts[code]},
             status=status,
+            form=form,
             pagination=pagination,
             rows=pagination.slice(
                 [(content.items[uid], check) for uid, check in project_checks.items() if check.status == status]
@@ -152,14 +171,14 @@ def checks(document_id: int) -> str:
 @blueprint.post("/checks")
 @signed_in
 @describe_route(_l("Save and check"), expect.ACTION_PLAN_DRAFTERS.checked)
-def answer(document_id: int) -> Response:
+def answer(document_id: int) -> Response | tuple[str, int]:
     """Give several projects the same answers."""
-    plan = _plan_key(document_id)
-    uids = request.form.getlist("projects")
-    facts = facts_from(request.form)
-    saved = transact(lambda uow: overrides.declare_project_facts(uow, plan, uids, facts))
-    flash(_("Projects answered and checked: %(count)s.", count=saved), "done")
-    if saved < len(set(uids)):
+    plan = _writable_plan_key(document_id)
+    form = AnswersForm()
+    if not (saved := form.submit(lambda uow: overrides.declare_project_facts(uow, plan, form.projects, form.facts))):
+        return _render_checks(document_id, "unanswered", form), form.status
+    flash(_("Projects answered and checked: %(count)s.", count=saved.result), "done")
+    if saved.result < len(set(form.projects)):
         # "due" is the style of a warning.
         flash(_("Projects that were answered or removed in the meantime were not changed."), "due")
     return redirect(url_for(".checks", document_id=document_id, status="unanswered"), code=303)
@@ -168,21 +187,23 @@ def answer(document_id: int) -> Response:
 @blueprint.post("/checks/overrides")
 @signed_in
 @describe_route(_l("Record the override"), expect.ACTION_PLAN_DRAFTERS.checked)
-def override(document_id: int) -> Response:
+def override(document_id: int) -> Response | tuple[str, int]:
     """Record or withdraw an override, and return to the page of its form."""
-    form = request.form
-    plan = _plan_key(document_id)
-    uid = form.get("project", "")
-    key = form.get("result", "")
-    if "withdraw" in form:
+    form = OverrideForm()
+    plan = _writable_plan_key(document_id)
+    uid = form.project or ""
+    key = form.result or ""
+    back = form_source_url() or url_for(".checks", document_id=document_id)
+    if form.withdraw:
         transact(lambda uow: overrides.withdraw_override(uow, plan, uid, key))
         flash(_("The override is withdrawn."), "done")
-    else:
-        reason = clean_text(form.get("reason", ""))
-        amount = form.get("amount", 0, type=int)
-        transact(lambda uow: overrides.override_rule(uow, plan, uid, key, amount=amount, reason=reason))
+    elif form.submit(
+        lambda uow: overrides.override_rule(uow, plan, uid, key, amount=form.amount or 0, reason=form.reason)
+    ):
         flash(_("The override is recorded under your name."), "done")
-    return redirect(form_source_url() or url_for(".checks", document_id=document_id), code=303)
+    else:
+        return form.render("action_plans/rules/override.html", document_id=document_id, back=back)
+    return redirect(back, code=303)
 
 
 @blueprint.get("/criteria")
@@ -196,7 +217,7 @@ def tables(document_id: int) -> str:
         current = load_rule_tables(session, pinned_version(session, document.cycle_id))
         newer = table_upgrade.newer_tables(session, document.cycle_id)
         may_adopt = table_upgrade.may_adopt_tables(read, document.cycle_id, current_user.actor)
-        displayed_tables = newer if newer and may_adopt and request.args.get("version") == "newer" else current
+        displayed_tables = newer if newer and may_adopt and RulesQuery().version == "newer" else current
         changes = (
             table_upgrade.preview_table_upgrade(session, document.cycle_id, displayed_tables)
             if displayed_tables is newer
@@ -231,11 +252,13 @@ def adopt(document_id: int) -> Response:
     """Move the plan's cycle to the version that was previewed."""
     with reading() as read:
         cycle_id = visible_action_plan(read, document_id).cycle_id
-    transact(lambda uow: table_upgrade.adopt_tables(uow, cycle_id, request.form.get("version", 0, type=int)))
+    transact(lambda uow: table_upgrade.adopt_tables(uow, cycle_id, AdoptionAction().version))
     flash(_("The new criteria now apply to this year's drafts."), "done")
     return redirect(url_for(".tables", document_id=document_id), code=303)
 
 
-def _plan_key(document_id: int) -> str:
+def _writable_plan_key(document_id: int) -> str:
     with reading() as read:
-        return visible_action_plan(read, document_id).plan_key
+        return get_writable_plan(
+            read, visible_action_plan(read, document_id).plan_key, actor=current_user.actor
+        ).plan_key

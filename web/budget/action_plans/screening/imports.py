@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Self
 
-from flask import abort, request, url_for
+from flask import abort, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from typing_extensions import override
@@ -14,6 +14,7 @@ from engine import UnitOfWork
 from web.budget.action_plans.overview.page import visible_action_plan
 from web.budget.action_plans.screening import labels
 from web.core.composition import Reading
+from web.core.inputs import Action, Parameter
 from web.core.pagination import offset_page
 from web.core.text.imports.causes import file_notices
 from web.core.text.imports.spreadsheets import describe_row_location
@@ -27,6 +28,12 @@ from workflows.budget.action_plans.screening.submission import get_submission
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import outcome_of
 from workflows.plans.models import Document
+
+
+class ApplyAction(Action):
+    """The revision of the results that the preview showed."""
+
+    seen = Parameter(int)
 
 
 def may_record(read: Reading, document: Document) -> bool:
@@ -101,7 +108,7 @@ class ScreeningImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        apply_results(uow, stored, request.form.get("seen", type=int))
+        apply_results(uow, stored, ApplyAction().seen)
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:

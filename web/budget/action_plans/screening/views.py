@@ -22,10 +22,13 @@ from web.budget.action_plans.screening import labels
 from web.budget.action_plans.screening.imports import ScreeningImporter, may_record, plan_to_screen
 from web.budget.action_plans.screening.labels import PROBLEMS
 from web.core.composition import Reading, directory, reading, transact
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.error_pages.user_messages import user_message
 from web.core.http.downloads import download
 from web.core.http.request_limits import takes_files, takes_long_form
-from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.inputs import Action, Button, Parameter
+from web.core.pagination import PAGE_SIZE, int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
@@ -59,6 +62,7 @@ from workflows.budget.action_plans.screening.submission import (
     get_submission,
 )
 from workflows.core.charts import Bar, BarChart
+from workflows.core.errors import DomainError
 from workflows.core.files.kinds import XLSX
 from workflows.core.form_values import mapping, text
 from workflows.core.money import format_baht, to_baht
@@ -82,6 +86,14 @@ blueprint = Blueprint("screening", __name__, url_prefix="/action-plans/<int:docu
 set_access_heading(blueprint, "plans")
 _PROJECTS_PER_PAGE: Final = 150
 _MAX_REVISION: Final = 2**31
+
+
+class GridAction(Action):
+    """The edition and revision that the grid showed, and whether to reuse an earlier edition's results."""
+
+    edition = Parameter(int)
+    revision = Parameter(int, default=0)
+    reuse = Button()
 
 
 class ActivityInputs(NamedTuple):
@@ -180,21 +192,22 @@ def page(document_id: int) -> str:
 @describe_route(_l("Enter screening results"), expect.SCREENERS)
 def save(document_id: int) -> Response | tuple[str, int]:
     """Record the edited rows, or show the errors at their cells."""
-    edition = request.form.get("edition", type=int)
-    revision = request.form.get("revision", 0, type=int)
-    revision = min(max(revision, 0), _MAX_REVISION)
+    action = GridAction()
+    revision = min(max(action.revision, 0), _MAX_REVISION)
     source = clean_text(request.form.get("source", ""))
     with reading() as read:
         document = plan_to_screen(read, document_id)
-        submission = get_submission(read.session, document, edition)
+        submission = get_submission(read.session, document, action.edition)
         form = GridForm(submission, edition_results(read.session, submission.edition, revision), request.form)
-        reused = reusable_results(read.session, document, submission) if "reuse" in request.form else {}
+        reused = reusable_results(read.session, document, submission) if action.reuse else {}
         results = reused | form.results
     if form.errors:
         return _render_screening(document_id, form, revision), 422
     try:
         count = transact(
-            lambda uow: record_results(uow, document_id, results, source=source, edition=edition, revision=revision)
+            lambda uow: record_results(
+                uow, document_id, results, source=source, edition=action.edition, revision=revision
+            )
         )
     except InvalidResults as error:
         form.add_problem_errors(error.problems)
@@ -202,8 +215,12 @@ def save(document_id: int) -> Response | tuple[str, int]:
     except SourceMissing as error:
         form.errors["source"] = user_message(error)
         return _render_screening(document_id, form, revision), 422
+    except DomainError as error:
+        status = http_status_for_error(error)
+        flash(describe_form_refusal(error, status).message, "due")
+        return _render_screening(document_id, form, revision), status
     flash(_("Screening results saved: %(count)s.", count=f"{count:,}"), "done")
-    return redirect(url_for(".page", document_id=document_id, page=request.args.get("page", type=int)), code=303)
+    return redirect(url_for(".page", document_id=document_id, page=int_cursor("page")), code=303)
 
 
 @blueprint.get("/history")
@@ -343,6 +360,8 @@ def _render_screening(document_id: int, form: GridForm | None = None, revision: 
             errors=form.errors if form else {},
             pagination=offset_page("page", len(submission.projects), size=_PROJECTS_PER_PAGE),
             source=source,
+            sent=request.form,
+            page_number=int_cursor("page"),
             may_record=may_record(read, document),
             requires_letter=recording_position(read, document) != SCREENERS,
             reusable_count=0 if revision else len(reusable_results(session, document, submission)),

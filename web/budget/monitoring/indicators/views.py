@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -13,6 +13,7 @@ from web.budget.layout import YearFrame, load_readable_year, load_writable_year
 from web.budget.monitoring.indicators import labels
 from web.budget.monitoring.indicators.forms import ActualForm
 from web.core.composition import Reading, reading
+from web.core.inputs import Code, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -25,6 +26,13 @@ blueprint: Final = Blueprint("plan_indicators", __name__, url_prefix="/budget/<i
 set_access_heading(blueprint, "budget")
 
 
+class IndicatorQuery(Query):
+    """The filter of the list, and the indicator to show."""
+
+    show = Code()
+    uid = Code()
+
+
 @blueprint.get("")
 @signed_in
 @describe_route(_l("Indicators"), expect.UNIT_READERS)
@@ -34,7 +42,7 @@ def index(year_id: int) -> str:
         frame = load_readable_year(read, year_id)
         plan = indicators_for(read.session, [frame.year.unit], frame.year.fiscal_year).get(frame.year.unit)
         all_rows = plan.rows if plan else []
-        show = request.args.get("show", "")
+        show = IndicatorQuery().show
         groups = {
             name: [row for row in all_rows if row.state in states] for name, (_label, states) in labels.FILTERS.items()
         }
@@ -85,7 +93,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
 
 
 def _indicator(read: Reading, frame: YearFrame) -> IndicatorStatus | None:
-    return find_indicator(read.session, frame.year.unit, frame.year.fiscal_year, request.args.get("uid", ""))
+    return find_indicator(read.session, frame.year.unit, frame.year.fiscal_year, IndicatorQuery().uid)
 
 
 def _render_indicator(read: Reading, frame: YearFrame, row: IndicatorStatus, form: ActualForm | None) -> str:

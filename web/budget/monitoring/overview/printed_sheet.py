@@ -11,7 +11,7 @@ import datetime as dt
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
-from flask import Response, request
+from flask import Response
 from flask_babel import gettext as _
 
 from web.budget.labels import PARTS, STATUS_TONES, STATUSES
@@ -19,6 +19,7 @@ from web.budget.monitoring.overview.labels import millions, percent
 from web.budget.monitoring.overview.money import MoneySection
 from web.budget.monitoring.overview.sections import MonitoringSection, SummaryLine, delay, report_date
 from web.core.http.downloads import download
+from web.core.inputs import Code, Query
 from web.core.text.formatting import long_date, short_date
 from web.data.labels import area_label
 from web.plans.documents.reports import RENDERING_LOCK, download_report
@@ -35,6 +36,12 @@ _MAX_PROJECTS: Final = 20
 _LINE_LENGTH: Final = 78  # characters
 _HALF_LINE_LENGTH: Final = 44
 _MEDIA_TYPES: Final = {"pdf": "application/pdf", "png": "image/png"}
+
+
+class BriefingQuery(Query):
+    """The file format of the briefing."""
+
+    suffix = Code(name="format")
 
 
 def build_briefing(
@@ -72,7 +79,7 @@ def build_briefing(
 
 def download_briefing(briefing: Briefing) -> Response:
     """Send the format that the request names. Call this after the database session has closed."""
-    suffix = request.args.get("format") or "pdf"
+    suffix = BriefingQuery().suffix or "pdf"
     if suffix not in _MEDIA_TYPES:
         return download_report(_editable_report(briefing))
     with RENDERING_LOCK:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from flask import Blueprint, abort, redirect, render_template, request, url_for
+from flask import Blueprint, abort, redirect, render_template, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -24,6 +24,7 @@ from web.budget.monitoring.overview.printed_sheet import build_briefing, downloa
 from web.budget.monitoring.overview.sections import SummaryLine
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
+from web.core.inputs import OneOf, Query
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -51,6 +52,12 @@ blueprint.record_once(lambda state: state.app.jinja_env.globals.update(summary_w
 _YEARS: Final = range(2500, 2700)
 
 
+class ComparisonQuery(Query):
+    """The column that orders the units. A minus sign reverses the order."""
+
+    sort = OneOf([sign + key for key in ("name", *comparison.SORT_KEYS) for sign in ("", "-")], default="-used")
+
+
 @blueprint.get("/monitoring")
 @requires_role(*READER_ROLES)
 @describe_route(_l("Fiscal year"), expect.STAFF_AND_PROJECT_OWNERS)
@@ -72,7 +79,7 @@ def index() -> Response | str:
             rows=[(row, row.money) for row in rows],
             year=year,
             years=_year_choices(read, units, year),
-            order=_order(),
+            order=ComparisonQuery().sort,
             target=load_spending_targets(read.session, _scope(), year).at(day) if day else None,
             rows_url=rows_url,
             main_parts={name: labels.AMOUNTS[name] for name in MAIN_PARTS},
@@ -193,16 +200,11 @@ def _scope() -> str:
     return min(current_access(BudgetAccess).homes & clusters().keys(), default=NATION)
 
 
-def _order() -> str:
-    order = request.args.get("sort", "")
-    return order if order.removeprefix("-") in {"name", *comparison.SORT_KEYS} else "-used"
-
-
 def _compared_units(read: Reading, units: Sequence[str], year: int) -> list[MonitoringOverview]:
     rows = load_monitoring_overviews(
         read.session, current_access(BudgetAccess), units, year, calendar.day_of(read.now), scope=_scope()
     )
-    return comparison.sorted_units(rows, _order())
+    return comparison.sorted_units(rows, ComparisonQuery().sort)
 
 
 def partner_lines(read: Reading, overview: MonitoringOverview) -> list[SummaryLine]:

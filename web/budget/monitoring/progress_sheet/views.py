@@ -10,7 +10,7 @@ import datetime as dt
 from collections.abc import Mapping
 from typing import Any, ClassVar, Final, Self
 
-from flask import Blueprint, abort, request, url_for
+from flask import Blueprint, abort, flash, request, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -20,15 +20,17 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.budget.layout import load_readable_year, load_writable_year
 from web.core.composition import Reading, current_access, reading
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.forms.date_ranges import UNTIL_TODAY
-from web.core.forms.page_forms import add_error, date_field, page_form, schema
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_files
-from web.core.pagination import int_cursor, offset_page
+from web.core.inputs import Action, ByKey, Parameter, Query
+from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
-from web.core.task_forms import BoundForm
+from web.core.record_forms import Day, Form
 from web.core.text.imports.causes import notices
 from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from web.core.text.years import format_year
@@ -48,6 +50,7 @@ from workflows.budget.monitoring.progress_sheet.preview import (
 from workflows.budget.monitoring.progress_sheet.projects import SHEET_UID_PREFIX
 from workflows.budget.readers.progress.records import sum_known_amounts
 from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
 from workflows.core.fiscal_years import fiscal_year
 from workflows.imports.drafts import draft_of, update_draft
 from workflows.imports.models import ImportKind, StoredImport
@@ -61,6 +64,35 @@ _ROW_PREFIX: Final = "row:"
 blueprint: Final = Blueprint("progress_sheet", __name__, url_prefix="/budget")
 set_access_heading(blueprint, "budget")
 _PLANNING_ROLES = ("province_strategy", "cluster_office")
+
+
+class YearQuery(Query):
+    """The fiscal year that a link suggests."""
+
+    year = Parameter(int)
+
+
+class YearChoice(Action):
+    """The fiscal year that the upload form sends."""
+
+    year = Parameter(int)
+
+
+class SheetForm(Form):
+    """The date of a sheet's figures, and the planner's answers on its preview."""
+
+    name_prefix = "v:"
+
+    as_of = Day(_l("Date of the figures"), within=UNTIL_TODAY)
+    budgets = Parameter(str, default="")
+    confirmed = Parameter(str, default="")
+    rows = ByKey(_ROW_PREFIX)
+
+    def answers(self) -> dict[str, str]:
+        """Return the answers that a draft keeps, by the names of their inputs."""
+        answers = [("budgets", self.budgets), ("confirmed", self.confirmed)]
+        answers += [(_ROW_PREFIX + key, choice) for key, choice in self.rows.items()]
+        return {name[:40]: answer[:40] for name, answer in answers[:100]}
 
 
 class SheetImporter(TableImporter):
@@ -82,7 +114,7 @@ class SheetImporter(TableImporter):
         self.fiscal_year = year
         self.scope = f"{unit}/{year}"
         self.year_id = budget_year.id if budget_year else None
-        self._is_submitted = False
+        self._submitted: SheetForm | None = None
 
     @classmethod
     @override
@@ -99,7 +131,7 @@ class SheetImporter(TableImporter):
     def form(self, read: Reading, /) -> ImportPage:
         current_year = fiscal_year(day_of(read.now))
         years = sorted({*range(current_year - 4, current_year + 2), self.fiscal_year}, reverse=True)
-        is_open = self.year_id and (request.view_args or "year" in request.args)
+        is_open = self.year_id and (request.view_args or YearQuery().year)
         return ImportPage("monitoring/progress_sheet/upload.html", {"years": years, "is_open": is_open})
 
     @override
@@ -109,14 +141,12 @@ class SheetImporter(TableImporter):
 
     @override
     def save_draft(self, _uow: UnitOfWork, stored: StoredImport, /) -> None:
-        update_draft(stored, **_submitted_answers())
+        update_draft(stored, **SheetForm().answers())
 
-    def _read_answers(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, PreviewAnswers]:
+    def _read_answers(self, read: Reading, stored: StoredImport) -> tuple[SheetForm, PreviewAnswers]:
         """Return the date field and the answers. A file that was imported before keeps its date."""
-        inputs = draft_of(stored) | (_submitted_answers() if self._is_submitted else {})
+        inputs = draft_of(stored) | (self._submitted.answers() if self._submitted else {})
         today = day_of(read.now)
-        field = date_field("as_of", _("Date of the figures"), within=UNTIL_TODAY)
-        form = page_form(read, schema("sheet", field))
         earlier_import = identical_import(read.session, stored)
         stated = stated_date(imports.load_sheet_file(stored).lines, self.fiscal_year)
         day = (
@@ -125,36 +155,35 @@ class SheetImporter(TableImporter):
             else min(stated or today, today)
         )
         # A draft does not keep the date, because a correction can change the period of the sheet.
-        bound = form.submit({}, request.form.to_dict(flat=False)) if self._is_submitted else form.open({"as_of": day})
-        if self._is_submitted and not bound.errors:
-            day = dt.date.fromisoformat(str(bound.values["as_of"]))
+        form = self._submitted or SheetForm({"as_of": day})
+        day = form.values.get("as_of", day)
         rows = {key.removeprefix(_ROW_PREFIX): value for key, value in inputs.items() if key.startswith(_ROW_PREFIX)}
-        return bound, PreviewAnswers(day, rows, bool(inputs.get("budgets")), inputs.get("confirmed", ""))
+        return form, PreviewAnswers(day, rows, bool(inputs.get("budgets")), inputs.get("confirmed", ""))
 
-    def _review(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, SheetPreview, bool]:
+    def _review(self, read: Reading, stored: StoredImport) -> tuple[SheetForm, SheetPreview, bool]:
         """Return the date field, the review, and whether a confirmation is missing."""
-        bound, answers = self._read_answers(read, stored)
+        form, answers = self._read_answers(read, stored)
         review = imports.build_sheet_preview(read.session, stored, answers)
-        if self._is_submitted and review.has_figures and fiscal_year(answers.as_of) < self.fiscal_year:
-            add_error(
-                bound,
+        if form.is_submitted and review.has_figures and fiscal_year(answers.as_of) < self.fiscal_year:
+            form.add_error(
                 "as_of",
                 _("This date is before fiscal year %(year)s begins.", year=format_year(self.fiscal_year)),
             )
-        return bound, review, self._is_submitted and bool(review.doubts) and answers.confirmed != review.fingerprint
+        return form, review, form.is_submitted and bool(review.doubts) and answers.confirmed != review.fingerprint
 
     def accepts(self, read: Reading, stored: StoredImport) -> bool:
         """Validate the preview's form, which `apply` or the next `preview` then uses."""
-        self._is_submitted = True
-        bound, _review, is_unconfirmed = self._review(read, stored)
-        return not bound.errors and not is_unconfirmed
+        self._submitted = SheetForm()
+        self._submitted.validate()
+        form, _review, is_unconfirmed = self._review(read, stored)
+        return not form.errors and not is_unconfirmed
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
-        bound, review, is_unconfirmed = self._review(read, stored)
+        form, review, is_unconfirmed = self._review(read, stored)
         lines = [(received_budget(line), line.unpaid, line.paid) for line in review.lines.values()]
         context = {
-            "date_form": bound,
+            "date_form": form,
             "review": review,
             "is_unconfirmed": is_unconfirmed,
             "describe_row_location": describe_row_location,
@@ -188,11 +217,6 @@ class SheetImporter(TableImporter):
         return reasons_workbook(
             (finding.at, finding.text, describe_import_finding(finding)) for finding in findings if finding.at
         )
-
-
-def _submitted_answers() -> dict[str, str]:
-    names = ["budgets", "confirmed", *(key for key in request.form if key.startswith(_ROW_PREFIX))]
-    return {name[:40]: request.form.get(name, "")[:40] for name in names[:100]}
 
 
 def _findings_context(stored: StoredImport) -> dict[str, Any]:
@@ -245,7 +269,14 @@ def apply(import_id: int) -> Response | tuple[str, int]:
         if not isinstance(importer, SheetImporter):
             abort(404)
         is_valid = not (stored.is_preview and stored.content) or importer.accepts(read, stored)
-    return flow.apply(importer, import_id) if is_valid else (pages.import_page(importer, import_id), 422)
+    if not is_valid:
+        return pages.import_page(importer, import_id), 422
+    try:
+        return flow.apply(importer, import_id)
+    except DomainError as error:
+        status = http_status_for_error(error)
+        flash(describe_form_refusal(error, status).message, "due")
+        return pages.import_page(importer, import_id), status
 
 
 @blueprint.get("/<int:year_id>/sheet.xlsx")
@@ -261,7 +292,7 @@ def download(year_id: int) -> Response:
 
 def _own_importer() -> SheetImporter:
     access = current_access(BudgetAccess)
-    year = int_cursor("year", request.form) or int_cursor("year") or 0
+    year = YearChoice().year or YearQuery().year or 0
     unit = min(filter(access.may_write, access.homes), default="")
     with reading(hand_on=True) as read:
         return SheetImporter(read, unit, year if year in FISCAL_YEARS else fiscal_year(day_of(read.now)))

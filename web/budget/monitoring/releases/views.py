@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -15,6 +15,7 @@ from werkzeug.wrappers import Response
 from web.budget.layout import load_readable_year, load_writable_year
 from web.budget.monitoring.releases import labels
 from web.core.composition import reading, transact
+from web.core.inputs import Action, Code
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -29,6 +30,12 @@ from workflows.core.calendar import day_of
 blueprint: Final = Blueprint("delivery_releases", __name__, url_prefix="/budget/<int:year_id>/public")
 set_access_heading(blueprint, "monitoring")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(delivery_words=labels))
+
+
+class ReleaseAction(Action):
+    """The digest of the figures that the preview showed."""
+
+    previewed = Code()
 
 
 @blueprint.get("")
@@ -47,7 +54,7 @@ def release(year_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         load_writable_year(read, year_id)
     try:
-        transact(lambda uow: publish_year_progress(uow, year_id, request.form.get("previewed", "")))
+        transact(lambda uow: publish_year_progress(uow, year_id, ReleaseAction().previewed))
     except BudgetChanged:
         return _render_preview(year_id, outdated=True), 409
     flash(_("The figures were released."), "done")

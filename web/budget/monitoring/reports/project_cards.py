@@ -41,5 +41,6 @@ def load_cards(read: Reading, frame: YearFrame, project: YearProject) -> dict[st
         "status": frame.progress(read).get(project.id),
         "reports": reports,
         "page": page,
+        "shows_older_reports": before is not None,
         "names": directory().names_of(read.session, {report.recorded_by for report in reports}),
     }

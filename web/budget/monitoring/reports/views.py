@@ -24,12 +24,16 @@ from web.budget.monitoring.reports import labels
 from web.budget.monitoring.reports.project_cards import load_cards
 from web.budget.monitoring.reports.widget import ReportWidget, build_report_widget, report_widget_for_task
 from web.core.composition import Reading, current_access, reading, unit_of_work
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_long_form
+from web.core.inputs import Action, Code, Query
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
+from web.core.task_forms import FormError
 from web.core.task_forms.checks import marks_to_confirm, read_confirmed_marks
 from web.core.task_forms.widgets import WidgetState
 from web.core.task_panels.registry import Panels
@@ -56,6 +60,7 @@ from workflows.budget.monitoring.reports.recording import (
 from workflows.budget.monitoring.reports.status import accepts_reports, is_progress_monitored
 from workflows.budget.monitoring.reports.tasks import RECORD, REPORT
 from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
 from workflows.core.money import to_baht
 from workflows.core.short_names import short_names
 from workflows.core.spreadsheets import ExportSheet, Value
@@ -75,6 +80,18 @@ _FILTERS: Final[dict[str, Callable[[ProjectProgress], object]]] = {
     "obstacles": lambda row: row.status and (row.status.obstacles or row.status.risks),
     "finished": lambda row: labels.project_status(row) == "finished",
 }
+
+
+class ProgressQuery(Query):
+    """The filter of the progress list."""
+
+    show = Code()
+
+
+class FrequencyAction(Action):
+    """The period after which offices report."""
+
+    every = Code()
 
 
 def install_panels(panels: Panels) -> None:
@@ -116,7 +133,7 @@ def index(year_id: int) -> str | Response:
     """Show who still owes a report, and the obstacles. The project table has the filters by status."""
     with reading() as read:
         frame = load_readable_year(read, year_id, require_full_access=False)
-        if (status := request.args.get("show")) in _STATUS_FILTERS:
+        if (status := ProgressQuery().show) in _STATUS_FILTERS:
             return redirect(url_for("budget.projects", year_id=year_id, status=status))
         rows = _readable_projects(read, frame)
         offices = defaultdict(list)
@@ -171,7 +188,7 @@ def form(year_id: int) -> str:
         state = WidgetState(widget, widget.defaults())
         if project_id := int_cursor("project"):
             state.inputs[widget.name(project_id, "answer")] = [CHANGED]
-        return render_template("monitoring/reports/form.html", frame=frame, widget=widget, state=state, errors=[])
+        return _render_report_form(frame, widget, state, [])
 
 
 @blueprint.post("/progress/reports")
@@ -193,11 +210,17 @@ def record(year_id: int) -> Response | tuple[str, int]:
                 {"html_id": html_id, "message": message, "asked": bool(unconfirmed), "sure_id": "sure"}
                 for html_id, message in entries
             ]
-            context = {"frame": frame, "widget": widget, "state": state, "errors": errors, "unconfirmed": unconfirmed}
-            return render_template("monitoring/reports/form.html", **context), 422
-    with unit_of_work() as uow:
-        require_same_money(uow, year_id, reply.reports, widget.rows[0].ledger)
-        record_reports(uow, year_id, reply.reports)
+            return _render_report_form(frame, widget, state, errors, unconfirmed), 422
+    try:
+        with unit_of_work() as uow:
+            require_same_money(uow, year_id, reply.reports, widget.rows[0].ledger)
+            record_reports(uow, year_id, reply.reports)
+    except DomainError as error:
+        status = http_status_for_error(error)
+        refusal = FormError("report-form", describe_form_refusal(error, status).message)
+        with reading() as read:
+            frame, widget = _load_report_form(read, year_id)
+            return _render_report_form(frame, widget, WidgetState(widget, state.inputs), [refusal]), status
     flash(_("The progress is recorded."), "done")
     if project_id := int_cursor("project"):
         return redirect(url_for("budget.project", year_id=year_id, project_id=project_id), 303)
@@ -212,7 +235,7 @@ def frequency(year_id: int) -> Response:
     with reading() as read:
         load_writable_year(read, year_id)
     with unit_of_work() as uow:
-        set_monthly(uow, year_id, monthly=request.form.get("every") == "month")
+        set_monthly(uow, year_id, monthly=FrequencyAction().every == "month")
     flash(_("The new frequency applies from next month."), "done")
     return redirect(url_for(".index", year_id=year_id), 303)
 
@@ -232,6 +255,13 @@ def withdraw(year_id: int) -> Response:
         withdraw_reports(uow, year_id, [report_id])
     flash(_("The report is withdrawn."), "done")
     return redirect(url_for("budget.project", year_id=year_id, project_id=project_id), 303)
+
+
+def _render_report_form(
+    frame: YearFrame, widget: ReportWidget, state: WidgetState, errors: Sequence[object], unconfirmed: str = ""
+) -> str:
+    context = {"frame": frame, "widget": widget, "state": state, "errors": errors, "unconfirmed": unconfirmed}
+    return render_template("monitoring/reports/form.html", project_id=int_cursor("project"), **context)
 
 
 def _blocks_by_office(read: Reading, year_id: int) -> dict[str, list[WaitingBlock]]:
@@ -254,7 +284,7 @@ def _readable_projects(read: Reading, frame: YearFrame) -> list[ProjectProgress]
 
 
 def _filtered(rows: Sequence[ProjectProgress]) -> list[ProjectProgress]:
-    return list(filter(_FILTERS.get(request.args.get("show", ""), _FILTERS[""]), rows))
+    return list(filter(_FILTERS.get(ProgressQuery().show, _FILTERS[""]), rows))
 
 
 def _export_cells(row: ProjectProgress) -> list[Value]:

@@ -12,7 +12,7 @@ from flask_babel import lazy_gettext as _l
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Parameter
+from web.core.inputs import Code, OneOf, Parameter, Query
 from web.core.record_forms import Choice, Day, Form, LongText, Text
 from web.core.task_forms.date_limits import TODAY
 from workflows.budget.ledger.models import BudgetYear
@@ -32,6 +32,13 @@ _FIELDS_BY_ACTION: Final = {
 }
 
 
+class SignalQuery(Query):
+    """The filter of the list, and the decision whose form a signal's page opens."""
+
+    show = Code()
+    action = OneOf(_FIELDS_BY_ACTION, name="do")
+
+
 class DecisionForm(Form):
     """The form for the action that the URL's `do` parameter names."""
 
@@ -49,8 +56,7 @@ class DecisionForm(Form):
     seen = Parameter(int)
 
     def __init__(self, read: Reading, signal: Signal) -> None:
-        action = request.args.get("do", "")
-        self.action = action if action in _FIELDS_BY_ACTION else "assign"
+        self.action = SignalQuery().action or "assign"
         recipients = {"planners": _("The planning office")}
         if request.method == "POST" or _has_owners(read, signal):
             owners = _("Each project's owner, or the planning office if it has no account")

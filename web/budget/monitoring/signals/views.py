@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
@@ -17,7 +17,7 @@ from werkzeug.wrappers import Response
 from engine import Task, TaskFilter
 from web.budget.layout import load_readable_year
 from web.budget.monitoring.signals import labels
-from web.budget.monitoring.signals.forms import DecisionForm
+from web.budget.monitoring.signals.forms import DecisionForm, SignalQuery
 from web.core.composition import Reading, current_access, directory, reading, trying
 from web.core.http.preferences import select_locale
 from web.core.pagination import offset_page
@@ -59,7 +59,7 @@ def index(year_id: int) -> str:
         session = read.session
         frame = load_readable_year(read, year_id)
         all_signals = queries.open_signals(session, [year_id], list(SignalState), with_decisions=True)[year_id]
-        signals = [signal for signal in all_signals if request.args.get("show") != "active" or signal.state in ACTIVE]
+        signals = [signal for signal in all_signals if SignalQuery().show != "active" or signal.state in ACTIVE]
         return render_template(
             "monitoring/signals/index.html",
             frame=frame,
@@ -105,6 +105,7 @@ def _render_signal(year_id: int, signal_id: int, form: DecisionForm | None = Non
             items=page.slice(items),
             page=page,
             states=states,
+            query=SignalQuery(),
             uids=_fundable_uids(read, signal, frame.year),
             may_decide=commands.is_planner_or_leader(frame.access, frame.year.unit),
             actions={key: _ACTIONS[key] for key in offered},

@@ -12,7 +12,6 @@ from decimal import Decimal
 from itertools import product
 from typing import Final
 
-from flask import request
 from flask_babel import gettext as _
 from typing_extensions import override
 
@@ -73,17 +72,17 @@ class TargetsForm(EditForm[SpendingTargets]):
     def changed(self, uow: UnitOfWork) -> dict[TargetSlot, Decimal | None]:
         """Return the targets that differ from the stored ones."""
         stored = self.values_of(self.lock(uow))
-        percents = {slot: self.values[slot.name] for slot in SLOTS if _may_be_edited(slot.name)}
+        sent = {name: texts[0] for name, texts in self.submission().items()}
+        percents = {slot: self.values[slot.name] for slot in SLOTS if _may_be_edited(slot.name, sent)}
         return {slot: percent for slot, percent in percents.items() if percent != stored[slot.name]}
 
 
-def _may_be_edited(name: str) -> bool:
+def _may_be_edited(name: str, sent: Mapping[str, str]) -> bool:
     """Return whether the user may have edited a cell.
 
     An older client sends the text that each cell showed instead of a version.
     """
-    form_data = request.form
-    return f"{VERSION_PREFIX}{name}" in form_data or form_data.get(name, "") != form_data.get(f"was_{name}", "")
+    return f"{VERSION_PREFIX}{name}" in sent or sent.get(name, "") != sent.get(f"was_{name}", "")
 
 
 def _read_percent(text: str) -> Decimal:

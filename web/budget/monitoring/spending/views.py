@@ -6,10 +6,9 @@ That report is the control total with which a unit's own ledger is compared. Rou
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from typing import Any, Final, Self
 
-from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask import Blueprint, abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
@@ -23,6 +22,7 @@ from web.budget.monitoring.spending.forms import SLOTS, TargetsForm
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Code, OneOf, Query
 from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -54,6 +54,14 @@ _RECORDING_ROLES = ("province_strategy", "cluster_office", *NATIONAL_ROLES)
 
 # The accepted fiscal years, in the Buddhist era.
 _YEARS: Final = range(2500, 2700)
+
+
+class SpendingQuery(Query):
+    """The unit whose figures are shown, and the figure that ranks the units."""
+
+    scope = Code()
+    measure = OneOf(page.MEASURES, default=next(iter(page.MEASURES)))
+    expense = OneOf(page.EXPENSES, default=next(iter(page.EXPENSES)))
 
 
 class SpendingImporter(Importer):
@@ -142,13 +150,14 @@ def year(year_id: int) -> str:
 @describe_route(_l("Spending of all provinces and clusters"), expect.STAFF)
 def units() -> str:
     """Rank all provinces and clusters."""
+    query = SpendingQuery()
     with reading() as read:
         scope, year_number = _scope_and_year(read)
         return render_template(
             "monitoring/spending/units.html",
             report=latest_report(read.session, scope, year_number),
-            measure=_query_option("measure", page.MEASURES),
-            expense=_query_option("expense", page.EXPENSES),
+            measure=query.measure,
+            expense=query.expense,
             **_context(read, scope, year_number),
         )
 
@@ -158,9 +167,10 @@ def units() -> str:
 @describe_route(_l("Spending of all provinces and clusters"), expect.STAFF)
 def export(kind: str) -> Response:
     """Download the ranking of all provinces and clusters."""
+    query = SpendingQuery()
     with reading() as read:
         report = latest_report(read.session, *_scope_and_year(read)) or NationalReport(0, "", day_of(read.now), "", {})
-        sheet = page.sheet(report, _query_option("measure", page.MEASURES), _query_option("expense", page.EXPENSES))
+        sheet = page.sheet(report, query.measure, query.expense)
         return download_sheet(sheet, kind)
 
 
@@ -224,7 +234,7 @@ def apply(import_id: int) -> Response:
 def _scope_and_year(read: Reading) -> tuple[str, int]:
     access = current_access(BudgetAccess)
     known_units = {*provinces(), *clusters()}
-    scope = request.args.get("scope") or min(access.homes & known_units, default=NATION)
+    scope = SpendingQuery().scope or min(access.homes & known_units, default=NATION)
     if scope != NATION and not (scope in known_units and access.may_read(scope)):
         abort(404)
     year_number = int_cursor("fiscal_year") or 0
@@ -241,12 +251,6 @@ def _context(read: Reading, scope: str, year_number: int) -> dict[str, Any]:
         "year": find_year(read.session, scope, year_number),
         "targets": load_spending_targets(read.session, scope, year_number),
     }
-
-
-def _query_option(name: str, options: Collection[str]) -> str:
-    """Return a query parameter if it is one of the options, or else the first option."""
-    value = request.args.get(name, "")
-    return value if value in options else next(iter(options))
 
 
 def _targets_page(read: Reading, form: TargetsForm | None = None) -> str:

@@ -18,6 +18,7 @@ from web.budget.monitoring.visits.labels import VERDICTS
 from web.core.composition import Reading, directory, present_user
 from web.core.error_pages.user_messages import user_message
 from web.core.forms.date_ranges import ISSUED_DATE_LIMITS, limit_years_from_today
+from web.core.inputs import Button, Code, Parameter
 from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text
 from web.core.task_forms.date_limits import TODAY
 from workflows.budget.ledger.command_support import MAX_TEXT
@@ -26,6 +27,7 @@ from workflows.budget.monitoring.visits.checks import project_checks
 from workflows.budget.monitoring.visits.commands import NewVisit, editable_visit
 from workflows.budget.monitoring.visits.errors import CheckNotOpen
 from workflows.budget.monitoring.visits.models import Visit
+from workflows.budget.monitoring.visits.photos import MAX_CAPTION
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 
@@ -45,11 +47,12 @@ class VisitFields(Form):
         empty="",
         hint=_l("Choose a result to count this visit as the check after completion."),
     )
+    has_sent_verdict = Button(name="v:verdict")
 
     def omit_verdict_unless_due(self, read: Reading, project: YearProject, *, has_verdict: bool = False) -> None:
         """Offer a verdict once a check is open. A submitted form has the field only if its page had it."""
         if request.method == "POST":
-            is_offered = "v:verdict" in request.form
+            is_offered = self.has_sent_verdict
         else:
             today = day_of(read.now)
             checks = (check for check in project_checks(read.session, project, today) if check.visit is None)
@@ -105,3 +108,11 @@ class FollowUpForm(Form):
 
     def __init__(self, read: Reading) -> None:
         super().__init__({"due_on": day_of(read.now) + dt.timedelta(weeks=2)})
+
+
+class PhotoForm(Form):
+    """Approves a photograph with its caption, withdraws the approval, or deletes the photograph."""
+
+    action = Code(name="do")
+    seen_caption = Parameter(str, name="seen")
+    caption = Text(_l("Public caption"), limit=MAX_CAPTION, required=False)

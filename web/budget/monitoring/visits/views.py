@@ -19,10 +19,11 @@ from werkzeug.wrappers import Response
 from engine import TaskFilter, UnitOfWork
 from web.budget.layout import YearFrame, add_project_section
 from web.budget.monitoring.visits import labels, task_page
-from web.budget.monitoring.visits.forms import CorrectVisitForm, FollowUpForm, NewVisitForm
-from web.core.composition import Reading, composition, current_access, directory, reading, unit_of_work
+from web.budget.monitoring.visits.forms import CorrectVisitForm, FollowUpForm, NewVisitForm, PhotoForm
+from web.core.composition import Reading, composition, current_access, directory, reading, transact, unit_of_work
 from web.core.http.request_limits import takes_files
 from web.core.http.uploads import describe_file_refusal
+from web.core.inputs import Button, Query
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -47,6 +48,13 @@ _PAGE_SIZE: Final = 5
 _MAX_EXIF: Final = 2**16
 
 
+class VisitQuery(Query):
+    """Whether a link asks for the correction form, or for the thumbnail of a photograph."""
+
+    edit = Button()
+    small = Button()
+
+
 def install_panels(panels: Panels) -> None:
     """Supply the form of the check task and the facts of the follow-up task."""
     panels.add_widget("completion_checks", task_page.check_widget_for_task)
@@ -60,8 +68,7 @@ def install_panels(panels: Panels) -> None:
 def new(year_id: int, project_id: int) -> str:
     """Show the form for a visit."""
     with reading() as read:
-        site = commands.load_project_site(read.session, year_id, project_id, current_access(BudgetAccess))
-        site.require_edit()
+        site = _load_editable_site(read, year_id, project_id)
         return _render("form", site, form=NewVisitForm(read, site.project))
 
 
@@ -71,15 +78,12 @@ def new(year_id: int, project_id: int) -> str:
 def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
     """Save a visit's text. Photographs are uploaded later, so the text arrives even on a weak connection."""
     with reading() as read:
-        site = commands.load_project_site(read.session, year_id, project_id, current_access(BudgetAccess))
-        site.require_edit()
+        site = _load_editable_site(read, year_id, project_id)
         form = NewVisitForm(read, site.project)
     if saved := form.submit(lambda uow: commands.record_visit(uow, year_id, project_id, form.visit())):
         return _redirect_to_visit(year_id, saved.result, _("The visit is saved."))
     with reading() as read:
-        return _render(
-            "form", commands.load_project_site(read.session, year_id, project_id, site.access), form=form
-        ), form.status
+        return _render("form", _load_editable_site(read, year_id, project_id), form=form), form.status
 
 
 @blueprint.get("/visits/<int:visit_id>")
@@ -87,7 +91,7 @@ def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
 @describe_route(_l("Site visits"), expect.UNIT_READERS)
 def show(year_id: int, visit_id: int) -> str:
     """Show a visit with its photographs and its follow-up, or the form that corrects it."""
-    return _render_correction(year_id, visit_id) if "edit" in request.args else _render_visit(year_id, visit_id)
+    return _render_correction(year_id, visit_id) if VisitQuery().edit else _render_visit(year_id, visit_id)
 
 
 @blueprint.post("/visits/<int:visit_id>/correct")
@@ -153,7 +157,7 @@ def upload(year_id: int, visit_id: int) -> Response | tuple[Response | str, int]
 def report_photo(year_id: int, project_id: int) -> tuple[Response, int]:
     """Store a photograph from the report form, and respond with its links or the reason for rejecting it."""
     with reading() as read:
-        commands.load_project_site(read.session, year_id, project_id, current_access(BudgetAccess)).require_edit()
+        _load_editable_site(read, year_id, project_id)
     links = {}
 
     def store(uow: UnitOfWork, picture: Photograph) -> None:
@@ -175,22 +179,28 @@ def photo(year_id: int, visit_id: int, site_photo_id: int) -> Response:
     with reading() as read:
         _site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
         site_photo = photos.get_visit_photo(visit, site_photo_id)
-        return send_image(site_photo.small_sha256 if "small" in request.args else site_photo.sha256, "no-store")
+        return send_image(site_photo.small_sha256 if VisitQuery().small else site_photo.sha256, "no-store")
 
 
 @blueprint.post("/visits/<int:visit_id>/photos/<int:site_photo_id>")
 @signed_in
 @describe_route(_l("Approve for the public"), expect.UNIT_PLANNERS)
-def review(year_id: int, visit_id: int, site_photo_id: int) -> Response:
+def review(year_id: int, visit_id: int, site_photo_id: int) -> Response | tuple[str, int]:
     """Approve a photograph, withdraw its approval, or delete it."""
-    action = request.form.get("do")
-    with unit_of_work() as uow:
-        if action == "approve":
-            caption = request.form.get("caption", "")
-            photos.approve_photo(uow, year_id, visit_id, site_photo_id, caption, seen_caption=request.form.get("seen"))
-        else:
-            command = photos.delete_photo if action == "delete" else photos.withdraw_approval
-            command(uow, year_id, visit_id, site_photo_id)
+    form = PhotoForm(instance=site_photo_id)
+    if form.action == "approve":
+        with reading() as read:
+            site, _visit = _load_editable_visit(read, year_id, visit_id)
+            site.access.require_write(site.year.unit)
+        if not form.submit(
+            lambda uow: photos.approve_photo(
+                uow, year_id, visit_id, site_photo_id, form.caption, seen_caption=form.seen_caption
+            )
+        ):
+            return _render_visit(year_id, visit_id, refused_photos={site_photo_id: form}), form.status
+    else:
+        command = photos.delete_photo if form.action == "delete" else photos.withdraw_approval
+        transact(lambda uow: command(uow, year_id, visit_id, site_photo_id))
     return redirect(url_for(".show", year_id=year_id, visit_id=visit_id, _anchor=f"photo-{site_photo_id}"), 303)
 
 
@@ -224,6 +234,12 @@ def _render(name: str, site: commands.Site, **context: object) -> str:
     return render_template(f"monitoring/visits/{name}.html", frame=frame, project=site.project, **context)
 
 
+def _load_editable_site(read: Reading, year_id: int, project_id: int) -> commands.Site:
+    site = commands.load_project_site(read.session, year_id, project_id, current_access(BudgetAccess))
+    site.require_edit()
+    return site
+
+
 def _load_editable_visit(read: Reading, year_id: int, visit_id: int) -> tuple[commands.Site, Visit]:
     site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
     site.require_edit(visit)
@@ -236,9 +252,19 @@ def _render_correction(year_id: int, visit_id: int, form: CorrectVisitForm | Non
         return _render("form", site, visit=visit, form=form or CorrectVisitForm(read, site.project, visit))
 
 
-def _render_visit(year_id: int, visit_id: int, form: FollowUpForm | None = None, refusals: Sequence[str] = ()) -> str:
+def _render_visit(
+    year_id: int,
+    visit_id: int,
+    form: FollowUpForm | None = None,
+    refusals: Sequence[str] = (),
+    refused_photos: dict[int, PhotoForm] | None = None,
+) -> str:
     with reading() as read:
         site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
+        photo_forms = {
+            site_photo.id: PhotoForm({"caption": site_photo.caption}, instance=site_photo.id)
+            for site_photo in visit.photos
+        }
         people = {visit.recorded_by, visit.changed_by, *(site_photo.approved_by for site_photo in visit.photos)}
         return _render(
             "show",
@@ -246,6 +272,7 @@ def _render_visit(year_id: int, visit_id: int, form: FollowUpForm | None = None,
             visit=visit,
             may_edit=site.may_edit(visit),
             form=form or FollowUpForm(read),
+            photo_forms=photo_forms | (refused_photos or {}),
             refusals=[{"html_id": "photos", "message": message} for message in refusals],
             names=directory().names_of(read.session, {person for person in people if person}),
             tasks=read.tasks.find(TaskFilter(instance_id=str(visit.process_instance_id))) if visit.follow_up else [],

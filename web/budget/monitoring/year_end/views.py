@@ -20,6 +20,7 @@ from web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm, Re
 from web.core.composition import Reading, current_access, reading, transact
 from web.core.error_pages.user_messages import user_message
 from web.core.http.request_limits import takes_long_form
+from web.core.inputs import Action, Button, Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
@@ -49,19 +50,22 @@ blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
 set_access_heading(blueprint, "budget")
 
 
-class YearEndForm:
+class YearEndForm(Action):
     """The year-end list, with the amounts to carry over and to return for each activity.
 
     Inputs are named after the activity's id, as in `carry-7`, `returned-7` and `reason-7`. The id 0 is used for the
     money outside activities.
     """
 
+    seen = Code()
+    unknown_is_zero = Button()
+
     def __init__(self, settlement: Settlement) -> None:
         self.settlement = settlement
         self.values: dict[str, str] = {}
         self.problems: dict[str, str] = {}
         self.decisions: dict[int | None, SettlementDecision] = {}
-        is_current = request.form.get("seen") == settlement.digest
+        is_current = self.seen == settlement.digest
         for row in settlement.rows:
             key = row.key or 0
             suggestion = row.suggestion
@@ -132,12 +136,10 @@ def settle(year_id: int) -> ResponseReturnValue:
         frame = load_writable_year(read, year_id)
         form = YearEndForm(Settlement(read.session, frame.year, day_of(read.now)))
     if not form.problems:
-        seen = form.settlement.digest
-        is_zero = "unknown_is_zero" in request.form
         try:
             transact(
                 lambda uow: commands.settle_year(
-                    uow, year_id, form.decisions, seen_digest=seen, unknown_is_zero=is_zero
+                    uow, year_id, form.decisions, seen_digest=form.seen, unknown_is_zero=form.unknown_is_zero
                 )
             )
             flash(_("The record is saved."), "done")

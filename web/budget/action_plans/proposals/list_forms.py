@@ -1,0 +1,105 @@
+"""The filters and forms of the lists in which projects are ticked."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.core.composition import Reading
+from web.core.inputs import ByKey, Code, Many, Parameter, Query, SearchText
+from web.core.record_forms import Form, Text
+from workflows.budget.action_plans.proposals.editing import (
+    MAX_MINISTRY_LENGTH,
+    MAX_NOTE_LENGTH,
+    RequestEdit,
+    edit_requests,
+    withdraw_proposals,
+)
+from workflows.plans.content.objects.annual_values import Evidence, Request
+
+_BULK_CHANGES: Final[Mapping[str, Mapping[str, object]]] = {
+    "part_1": {"part": 1},
+    "part_2": {"part": 2},
+    "flagship": {"flagship": True},
+    "no_flagship": {"flagship": False},
+    "own_budget": {"ministry": ""},
+}
+_EVIDENCE_PREFIX: Final = "evidence."
+
+
+class ProposalsQuery(Query):
+    """The filters of the proposals, and of the projects that can be picked."""
+
+    search = SearchText(name="q")
+    scope = Code()
+    page = Parameter(int)
+
+
+class TickedProjectsForm(Form):
+    """At least one ticked project."""
+
+    uids = Many(str, name="uid")
+
+    @property
+    @override
+    def html_id(self) -> str:
+        return "candidates"
+
+    @override
+    def check(self, _read: Reading, /) -> None:
+        if not self.uids:
+            self.add_error("uids", _("Tick at least one project."))
+
+
+class BulkChangeForm(TickedProjectsForm):
+    """Applies one change to the ticked proposals, or withdraws them."""
+
+    action = Code(name="change")
+    shown_ministries = ByKey("was:")  # They reveal a colleague's change.
+    text = Text(
+        _l("Ministry or evidence note, if needed"),
+        limit=MAX_NOTE_LENGTH,
+        required=False,
+        one_of=True,
+        attributes={"list": "ministries"},
+    )
+
+    def __init__(self) -> None:
+        super().__init__()
+        if self.action == "ministry":
+            self.change("text", limit=MAX_MINISTRY_LENGTH)
+
+    @property
+    @override
+    def html_id(self) -> str:
+        return "proposals"
+
+    @override
+    def check(self, read: Reading, /) -> None:
+        super().check(read)
+        needs_text = self.action == "ministry" or self.action.startswith(_EVIDENCE_PREFIX)
+        if needs_text and not self.text:
+            self.add_error("text", _("Enter the ministry's name or the note."))
+        if not needs_text and self.action not in {*_BULK_CHANGES, "withdraw"}:
+            self.add_error("action", _("Choose what to do with the ticked projects."))
+
+    def apply(self, uow: UnitOfWork, plan_key: str) -> None:
+        """Call the command of the chosen action."""
+        if self.action == "withdraw":
+            withdraw_proposals(uow, plan_key, self.uids)
+            return
+        shown = {uid: Request(ministry=name) for uid, name in self.shown_ministries.items() if uid in self.uids}
+        edit_requests(uow, plan_key, self.uids, replace(self._edit(), shown_requests=shown))
+
+    def _edit(self) -> RequestEdit:
+        if self.action in _BULK_CHANGES:
+            return RequestEdit(_BULK_CHANGES[self.action])
+        if self.action == "ministry":
+            return RequestEdit({"ministry": " ".join(self.text.split())})
+        return RequestEdit(added_evidence=[Evidence(topic=self.action.removeprefix(_EVIDENCE_PREFIX), note=self.text)])
