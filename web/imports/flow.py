@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 import re
 from dataclasses import replace
+from http import HTTPStatus
 from typing import IO, Any, Final
 
 from flask import abort, flash, redirect, request
@@ -17,9 +18,12 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
-from web.core.error_pages.field_errors import specific_error_message
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.error_pages.field_errors import describe_form_refusal, specific_error_message
+from web.core.inputs import Action, Parameter
 from web.imports.importer import IMPORTERS, Importer, TableImporter, current_user_office
-from web.imports.pages import upload_page
+from web.imports.pages import import_page, upload_page
+from workflows.core.errors import DomainError
 from workflows.imports.drafts import draft_of, with_draft
 from workflows.imports.errors import PreviewOutdated, QuestionsOpen
 from workflows.imports.models import StoredImport
@@ -47,6 +51,12 @@ from workflows.organization.approvals.commands import ChangeCommand
 from workflows.plans.content.objects.codec import clean_content_text
 
 _JSON: Final = re.compile(rb'[\s\[]*\{\s*"')
+
+
+class PreviewAction(Action):
+    """The revision of the preview that the user saw."""
+
+    revision = Parameter(int)
 
 
 class ReadingRefused(Exception):
@@ -145,6 +155,17 @@ def apply(importer: Importer, import_id: int, return_url: str = "") -> Response:
     return redirect(return_url or importer.url(import_id), code=303)
 
 
+def apply_or_show_error(importer: Importer, import_id: int) -> Response | tuple[str, int]:
+    """Like `apply`, for a preview with entries of its own. It is shown again if the domain refuses them."""
+    try:
+        return apply(importer, import_id)
+    except DomainError as error:
+        status = http_status_for_error(error)
+        if status not in {HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY}:
+            raise
+        return import_page(importer, import_id, errors=[describe_form_refusal(error, status).message]), status
+
+
 def apply_once(importer: Importer, import_id: int, revision: int | None = None) -> None:
     """Apply an import, unless that has been done. Raises `PreviewOutdated` or `QuestionsOpen`."""
 
@@ -152,7 +173,7 @@ def apply_once(importer: Importer, import_id: int, revision: int | None = None) 
         stored = importer.find(uow, import_id, lock=True)
         if not stored.is_preview:
             return None
-        require_ready(stored, request.form.get("revision", type=int) if revision is None else revision)
+        require_ready(stored, PreviewAction().revision if revision is None else revision)
         source = stored_cells_of(stored) if choices_of(stored) else None
         interpretation = interpretation_of(stored)
         command = importer.apply(uow, stored)

@@ -16,12 +16,13 @@ from urllib.parse import urlencode
 from flask import request
 from flask_babel import gettext as _
 
+from web.core import inputs
 from web.core.text.imports.interpretation import question_text, value_label
 from web.core.text.template_texts import language
 from web.imports.sheet_fields import ChoiceField, ChoiceFields, SubmittedChoices
 from web.imports.sheet_grid import SheetGridCell, contains, lay_out_grid
 from web.imports.sheet_summary import SheetSummary, describe_figures
-from web.imports.sheet_window import Query, Window
+from web.imports.sheet_window import WINDOW_PARAMETERS, Query, Window
 from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, Choices
 from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion, RowRole
@@ -44,6 +45,21 @@ _ALWAYS_SHOWN: Final = (
 # Choice values that are not worth showing: no value, or the usual decimal point.
 _DEFAULT_VALUES: Final = ("", "none", "point")
 _SHOWN_IN_GRID: Final = (Aspect.SHEET, Aspect.HEADER_ROWS, Aspect.RECORD_START)
+
+
+class SheetQuery(inputs.Query):
+    """The part of the sheet to show, and whether to show its controls."""
+
+    sheet = inputs.Parameter(str)
+    sheet_role = inputs.Parameter(str)
+    sheet_rows = inputs.Parameter(str)
+    sheet_columns = inputs.Parameter(str)
+    sheet_cell = inputs.Parameter(str)
+    sheet_edit = inputs.Button()
+
+    def window(self) -> dict[str, str]:
+        """Return the arguments that select the window."""
+        return {name: value for name in WINDOW_PARAMETERS if (value := getattr(self, name)) is not None}
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,7 +100,7 @@ class SheetPreview:
     @cached_property
     def window(self) -> Window:
         """The part of the file to show."""
-        query = self.submitted.window if self.submitted else request.args.to_dict()
+        query = self.submitted.window if self.submitted else SheetQuery().window()
         return Window(self.opened, self.interpretation, query)
 
     @cached_property
@@ -97,7 +113,12 @@ class SheetPreview:
         """Whether the sheet shows its controls."""
         if self.submitted:
             return "question" not in self.entries
-        return "sheet_edit" in request.args or self.is_unrecognised
+        return SheetQuery().sheet_edit or self.is_unrecognised
+
+    @property
+    def shows_rows(self) -> bool:
+        """Whether the user has followed a link in the importer's own list of rows, which then stays open."""
+        return bool(request.query_string) and SheetQuery().sheet is None
 
     @property
     def is_unrecognised(self) -> bool:

@@ -12,10 +12,11 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import reading, transact
 from web.core.error_pages.field_errors import specific_error_message
+from web.core.inputs import Action, Button, Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
-from web.imports.flow import ReadingRefused, open_import, read_again, save_draft, save_reading
+from web.imports.flow import PreviewAction, ReadingRefused, open_import, read_again, save_draft, save_reading
 from web.imports.importer import Importer, TableImporter, current_user_office
 from web.imports.pages import build_sheet_preview, import_page, rejected_rows
 from web.imports.sheet_form import parse_submitted_choices
@@ -29,6 +30,20 @@ from workflows.organization.approvals.undo import undo_command
 
 blueprint = Blueprint("imports", __name__, url_prefix="/imports")
 set_access_heading(blueprint, "plans")
+
+
+class CorrectionAction(PreviewAction):
+    """The buttons that save a draft or read the file as another kind of table."""
+
+    draft = Button()
+    kind = Code()
+    restarts = Button(name="kind")
+
+
+class UndoAction(Action):
+    """Whether to withdraw what depends on the import too."""
+
+    withdraw = Button()
 
 
 @blueprint.get("/<int:import_id>")
@@ -58,11 +73,12 @@ def correct(import_id: int) -> Response | tuple[str, int]:
     importer = _importer(import_id)
     if not isinstance(importer, TableImporter):
         abort(404)
+    action = CorrectionAction()
     try:
-        if "draft" in request.form:
-            save_draft(importer, import_id, request.form.get("revision", type=int))
+        if action.draft:
+            save_draft(importer, import_id, action.revision)
             return Response(status=204)
-        return _restart(importer, import_id) if "kind" in request.form else _correct(importer, import_id)
+        return _restart(importer, import_id, action) if action.restarts else _correct(importer, import_id, action)
     except ReadingRefused as refused:
         return import_page(importer, import_id, errors=refused.args), 422
     except PreviewOutdated as error:
@@ -89,16 +105,16 @@ def undo(import_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         importer, stored = open_import(read, import_id)
         command = undo_command(stored)
-        if "withdraw" in request.form:
+        if UndoAction().withdraw:
             with suppress(DomainError):  # The undo itself reports why it is not possible.
                 command = command.with_withdrawal(read) or command
     return submit_undo(importer, command)
 
 
-def _correct(importer: TableImporter, import_id: int) -> Response | tuple[str, int]:
+def _correct(importer: TableImporter, import_id: int, action: CorrectionAction) -> Response | tuple[str, int]:
     with reading() as read:
         stored = importer.find(read, import_id)
-        require_preview(stored, request.form.get("revision", type=int))
+        require_preview(stored, action.revision)
         sheet = build_sheet_preview(read, importer, stored) or abort(404)
         revision = stored.revision
         submitted = parse_submitted_choices(sheet, request.form)
@@ -116,11 +132,11 @@ def _correct(importer: TableImporter, import_id: int) -> Response | tuple[str, i
     return redirect(submitted.next_url, code=303)
 
 
-def _restart(importer: TableImporter, import_id: int) -> Response:
+def _restart(importer: TableImporter, import_id: int, action: CorrectionAction) -> Response:
     with reading() as read:
         stored = importer.find(read, import_id)
-        require_preview(stored, request.form.get("revision", type=int))
-        parsed = read_again(read, importer, stored, None, kind=request.form["kind"])
+        require_preview(stored, action.revision)
+        parsed = read_again(read, importer, stored, None, kind=action.kind)
         revision = stored.revision
     transact(lambda uow: save_reading(uow, importer, import_id, parsed, revision))
     return redirect(importer.url(import_id), code=303)

@@ -21,7 +21,7 @@ from web.public.blueprint import CACHE_SECONDS, PLAN_PATH, blueprint, cacheable_
 from web.public.outline import PublicPlanOutline, outline_of
 from web.public.output_masking import masked
 from web.public.paging import paginate_by_length
-from web.public.topics import chosen_topic
+from web.public.topics import TopicQuery, chosen_topic
 from workflows.participation.documents.public_books import public_book
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.public_queries import PublicPlan
@@ -67,7 +67,9 @@ def read_plan(unit: str, cycle: str) -> Response:
         page = paginate_by_length(topic.entries, lambda entry: len(entry.all_text))
         # The template is shared with drafts, for which `heard` is the consultation round.
         return cacheable_response(
-            render_template("public/topic.html", heard=None, topic=topic, page=page, kinds=KINDS, **frame)
+            render_template(
+                "public/topic.html", heard=None, topic=topic, filters=TopicQuery(), page=page, kinds=KINDS, **frame
+            )
         )
 
 

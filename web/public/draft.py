@@ -6,7 +6,7 @@ plan that was uploaded as a file. Templates get the consultation round as `heard
 
 from __future__ import annotations
 
-from flask import Response, abort, render_template, request
+from flask import Response, abort, render_template
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response as AnyResponse
 
@@ -18,8 +18,8 @@ from web.core.text.plan_content import KINDS
 from web.plans.attachments.images import send_image
 from web.public.blueprint import CACHE_SECONDS, ROUND_PATH, blueprint, cacheable_response
 from web.public.outline import outline_of
-from web.public.paging import paginate_by_length
-from web.public.topics import chosen_topic
+from web.public.paging import ListQuery, paginate_by_length
+from web.public.topics import TopicQuery, chosen_topic
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.plans.content.objects.issue_numbers import item_label
@@ -42,7 +42,13 @@ def draft(unit: str, cycle: str, number: int) -> Response:
         commented_uids = public_queries.uids_with_opinions(read.session, round_, {entry.uid for entry in page.rows})
         return cacheable_response(
             render_template(
-                "public/topic.html", heard=round_, topic=topic, page=page, commented_uids=commented_uids, kinds=KINDS
+                "public/topic.html",
+                heard=round_,
+                topic=topic,
+                filters=TopicQuery(),
+                page=page,
+                commented_uids=commented_uids,
+                kinds=KINDS,
             )
         )
 
@@ -67,7 +73,7 @@ def opinions(unit: str, cycle: str, number: int) -> Response:
     with reading() as read:
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
         content = public_queries.find_draft(read.session, round_)
-        about = request.args.get("about")
+        about = ListQuery().about or None
         names = {uid: item_label(content, item) for uid, item in content.items.items()} if content else {}
         if about and about not in names:
             abort(404)

@@ -1,14 +1,13 @@
-"""Reads and validates the fields of public forms."""
+"""Declares and validates the forms of the public site, which have their own markup and need no session."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Final
 
-from flask import request
 from flask_babel import gettext as _
 
+from web.core.inputs import Action, Button, Code, Parameter
 from web.core.text.formatting import number
 from web.core.text.labels import SECTORS
 from web.core.text.typed_text import normalize_line_endings
@@ -20,15 +19,18 @@ _MAX_TEXT_LENGTH = 4_000
 _MAX_LINE_LENGTH: Final = 254
 
 
-@dataclass(slots=True)
-class Form:
-    """A reader of the request's fields, which collects an error message for each invalid field."""
+class PublicForm(Action):
+    """A form with a free text. Its inputs hold what was typed, and its methods collect errors by field."""
 
-    errors: dict[str, str] = field(default_factory=dict)
+    text = Parameter(str)
+    form_token = Code()  # the signed ticket
 
-    def text(self) -> str:
+    def __init__(self) -> None:
+        self.errors: dict[str, str] = {}
+
+    def valid_text(self) -> str:
         """Return the opinion as it was written."""
-        text = normalize_line_endings(request.form.get("text", "")).strip()
+        text = normalize_line_endings(self.text or "").strip()
         if len(text) > _MAX_TEXT_LENGTH:
             self.errors["text"] = _(
                 "This has %(length)s characters, but the limit is %(most)s. Shorten it, or send it in parts.",
@@ -40,23 +42,32 @@ class Form:
             self.errors["text"] = short if text else _("Write your opinion before you send it.")
         return text
 
-    def sector(self) -> str:
-        """Return the sector that was chosen, if any."""
-        chosen = request.form.get("sector", "")
-        return chosen if chosen in SECTORS else ""
 
-    def area(self, provinces: tuple[str, ...]) -> str:
+class OpinionForm(PublicForm):
+    """An opinion with its sender's optional details."""
+
+    sector = Code()
+    area = Code()
+    email = Code()
+    work_token = Code()  # the proof of work
+    may_wait = Button(name="next")  # A late opinion may go to the next round.
+
+    def valid_sector(self) -> str:
+        """Return the sector that was chosen, if any."""
+        return self.sector if self.sector in SECTORS else ""
+
+    def valid_area(self, provinces: tuple[str, ...]) -> str:
         """Return the code of the sub-district or district that was entered."""
-        text = request.form["area"]
+        text = self.area
         code = _areas(provinces).in_text(text).area if len(text) <= _MAX_LINE_LENGTH else None
         if code and code.isdecimal():
             return code
         self.errors["area"] = _("We cannot tell which sub-district this is. Add its district, or leave it empty.")
         return ""
 
-    def email(self, *, is_needed: bool = False) -> str:
+    def valid_email(self, *, is_needed: bool = False) -> str:
         """Return the email address that was entered, if there is exactly one."""
-        text = request.form.get("email", "").strip()
+        text = self.email.strip()
         addresses = find_addresses(text) if 0 < len(text) <= _MAX_LINE_LENGTH else []
         if len(addresses) == 1:
             return addresses[0]

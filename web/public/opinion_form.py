@@ -21,6 +21,7 @@ from werkzeug import Response
 from engine import SYSTEM
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.extensions import csrf
+from web.core.inputs import Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
@@ -28,7 +29,7 @@ from web.organization.accounts.credentials.lockout import network_of
 from web.organization.accounts.invites.link_emails import has_mail
 from web.public.blueprint import ROUND_PATH, blueprint, cacheable_response, private_response
 from web.public.form_tokens import TicketCheck, TicketIssuer
-from web.public.forms import Form, places_in
+from web.public.forms import OpinionForm, places_in
 from web.public.outline import OutlineEntry, outline_of
 from web.public.worker import encrypt_contact
 from workflows.core.calendar import day_of
@@ -51,6 +52,13 @@ if TYPE_CHECKING:
 _MAX_SUBJECT_LENGTH: Final = 200
 
 
+class SubjectQuery(Query):
+    """The part of the draft and the paragraph on which the sender comments."""
+
+    about = Parameter(str)
+    passage = Parameter(int)
+
+
 @blueprint.get(f"{ROUND_PATH}/say")
 @public
 @describe_route(_l("Have your say on the draft"), expect.PUBLIC_PLAN)
@@ -61,9 +69,9 @@ def say(unit: str, cycle: str, number: int) -> Response:
         if request.accept_mimetypes.best == "application/json":  # The page's script asks for a new ticket.
             return jsonify(_check_ticket(round_, read.now)[0].new(read.now, is_open=round_.is_open))
         entry = _requested_entry(read.session, round_)[1]
-        if request.args.get("about") and entry is None:
+        if SubjectQuery().about and entry is None:
             abort(404)
-        return private_response(form_page(read, round_, Form(), entry))
+        return private_response(form_page(read, round_, OpinionForm(), entry))
 
 
 @blueprint.post(f"{ROUND_PATH}/say")
@@ -72,7 +80,7 @@ def say(unit: str, cycle: str, number: int) -> Response:
 @describe_route(_l("Send my opinion"), expect.PUBLIC_PLAN)
 def send(unit: str, cycle: str, number: int) -> Response:
     """Store an opinion and redirect to its receipt, or show the form again if it is invalid or late."""
-    form = Form()
+    form = OpinionForm()
 
     def store(uow: UnitOfWork) -> str | None:
         return _store_opinion(uow, public_queries.public_round(uow.session, unit, cycle, number, now=uow.now), form)
@@ -103,7 +111,7 @@ def privacy() -> Response:
     )
 
 
-def form_page(read: Reading, round_: public_queries.PublicRound, form: Form, entry: OutlineEntry | None) -> str:
+def form_page(read: Reading, round_: public_queries.PublicRound, form: OpinionForm, entry: OutlineEntry | None) -> str:
     """Render the form with the submitted values, and with its ticket if that is still valid."""
     settings = composition().settings
     tickets, ticket_check = _check_ticket(round_, read.now)
@@ -113,6 +121,7 @@ def form_page(read: Reading, round_: public_queries.PublicRound, form: Form, ent
         # the consultation round
         heard=round_,
         entry=entry,
+        form=form,
         errors=form.errors,
         is_late=is_late,
         ticket=ticket_check.ticket or tickets.new(read.now, is_open=not is_late),
@@ -137,13 +146,13 @@ def find_entry(
     return shortened(name, _MAX_SUBJECT_LENGTH), replace(entry, text=PUBLIC_OUTPUT.mask(entry.text))
 
 
-def _store_opinion(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
+def _store_opinion(uow: UnitOfWork, round_: Round, form: OpinionForm) -> str | None:
     """Store the submitted opinion and return its receipt code, or return None if the form has errors."""
     settings = composition().settings
     tickets, ticket_check = _check_ticket(round_, uow.now)
-    text = form.text()
-    email = form.email() if has_mail(settings) else ""
-    area = form.area(_provinces(uow, round_)) if request.form.get("area", "").strip() else ""
+    text = form.valid_text()
+    email = form.valid_email() if has_mail(settings) else ""
+    area = form.valid_area(_provinces(uow, round_)) if form.area.strip() else ""
     if form.errors:
         return None
     name, entry = _requested_entry(uow.session, round_)
@@ -154,7 +163,7 @@ def _store_opinion(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
         way=OpinionChannel.PUBLIC,
         channel="site",
         given_at=uow.now,
-        sector=form.sector(),
+        sector=form.valid_sector(),
         area=area,
         # the subject as text
         on_what=name,
@@ -168,8 +177,7 @@ def _store_opinion(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
         source=submission_source(tickets, uow.now),
         doubt=ticket_check.doubt,
         grace=grace_period_of(ticket_check),
-        # the sender agrees that a late opinion goes to the next round
-        may_wait="next" in request.form,
+        may_wait=form.may_wait,
         contact=encrypt_contact(settings, email, code) if email else None,
     )
     public_submission.submit_opinion(uow.session, round_, new_opinion, context)
@@ -177,12 +185,14 @@ def _store_opinion(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
 
 
 def _requested_entry(session: Session, round_: Round) -> tuple[str, OutlineEntry | None]:
-    return find_entry(session, round_, request.args.get("about"), request.args.get("passage", type=int))
+    query = SubjectQuery()
+    return find_entry(session, round_, query.about, query.passage)
 
 
 def _check_ticket(round_: Round, now: dt.datetime) -> tuple[TicketIssuer, TicketCheck]:
     tickets = TicketIssuer(composition().settings.secret_key, round_.id)
-    return tickets, tickets.check(request.form.get("form_token", ""), request.form.get("work_token", ""), now)
+    form = OpinionForm()
+    return tickets, tickets.check(form.form_token, form.work_token, now)
 
 
 def grace_period_of(ticket_check: TicketCheck) -> dt.timedelta:

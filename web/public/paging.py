@@ -7,14 +7,23 @@ from dataclasses import dataclass
 from typing import Final, Generic, TypeVar
 from urllib.parse import urlencode
 
-from flask import request
-
+from web.core.inputs import Code, Parameter, Query
 from web.core.pagination import Page, offset_page
 
 MAX_ROWS: Final = 20
 _MAX_CHARACTERS: Final = 15_000
 _FILTER_PARAMETERS: Final = ("topic", "about", "q", "district", "result")
 T = TypeVar("T")
+
+
+class ListQuery(Query):
+    """The filters of the public lists, which their page links keep."""
+
+    topic = Code()
+    about = Code()  # the UID of a part of the plan
+    q = Parameter(str.strip, default="")
+    district = Code()
+    result = Code()
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,7 +37,8 @@ class TextPage(Generic[T]):
     @property
     def url(self) -> str:
         """The relative URL of the list with its filters, without parameters that other sites add to shared links."""
-        return "?" + urlencode({name: request.args[name] for name in _FILTER_PARAMETERS if name in request.args})
+        query = ListQuery()
+        return "?" + urlencode({name: value for name in _FILTER_PARAMETERS if (value := getattr(query, name))})
 
 
 def paginate_by_length(rows: Sequence[T], length_of: Callable[[T], int]) -> TextPage[T]:

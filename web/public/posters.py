@@ -11,13 +11,14 @@ from collections import deque
 from typing import Final
 
 import structlog
-from flask import Response, abort, current_app, request, url_for
+from flask import Response, abort, current_app, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import Cache
 from web.core.composition import Reading, reading
 from web.core.display.provenance import public_provenance
+from web.core.inputs import Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
@@ -38,6 +39,12 @@ log = structlog.get_logger("web")
 MAX_RENDERS_PER_MINUTE: Final = 20
 _CACHE_SIZE: Final = 300  # three for each province and cluster
 _MAX_TOPICS: Final = 8
+
+
+class NoticeQuery(Query):
+    """The cycle of the plan, if it is not the current one."""
+
+    year = Parameter(str)
 
 
 class _NoticeCache:
@@ -82,7 +89,7 @@ def notice(unit: str, sheet: str) -> Response:
 
 def _build_notice(read: Reading, code: str, kind: NoticeKind) -> Notice:
     unit = public_queries.public_unit(read.session, code)
-    year = request.args.get("year")
+    year = NoticeQuery().year
     plan = public_queries.find_plan(read.session, unit, year, now=read.now)
     is_open = plan and plan.open_round
     call_to_action = (

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from flask import Response, abort, render_template, request
+from flask import Response, abort, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
@@ -18,7 +18,7 @@ from web.core.permissions.route_guards import public
 from web.public.blueprint import PLAN_PATH, blueprint, cacheable_response
 from web.public.labels import format_public_amount
 from web.public.outline import OutlineEntry, outline_of
-from web.public.paging import paginate_by_length
+from web.public.paging import ListQuery, paginate_by_length
 from web.public.support.queries import supported_uids
 from workflows.budget.monitoring.releases.plan_progress import released_progress
 from workflows.imports.readers.values.areas import PROVINCE, thai_area_name
@@ -50,6 +50,7 @@ def projects(unit: str, cycle: str) -> Response:
         page = render_template(
             "public/projects.html",
             unit=owner,
+            query=ListQuery().q,
             plan=plan,
             document=plan.document,
             books=public_queries.approved_books(read.session, plan),
@@ -63,8 +64,9 @@ def projects(unit: str, cycle: str) -> Response:
 
 def _project_list_context(session: Session, content: Content) -> dict[str, object]:
     outline = outline_of(session, content)
-    code = request.args.get("district")
-    search_text = request.args.get("q", "").strip()
+    query = ListQuery()
+    code = query.district
+    search_text = query.q
     districts = _group_by_district(outline.projects, with_province=content.frame.level == PlanLevel.CLUSTER)
     chosen = None
     if code:

@@ -6,7 +6,7 @@ import datetime as dt
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Final
 
-from flask import redirect, render_template, request, url_for
+from flask import redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
@@ -14,12 +14,13 @@ from werkzeug import Response
 from engine import SYSTEM
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.extensions import csrf
+from web.core.inputs import Action, Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.organization.accounts.invites.link_emails import has_mail
 from web.public.blueprint import blueprint, private_response
-from web.public.forms import Form
+from web.public.forms import OpinionForm
 from web.public.opinion_form import find_entry, form_page
 from web.public.worker import encrypt_contact
 from workflows.budget.monitoring.releases.queries import released_promises
@@ -41,12 +42,24 @@ if TYPE_CHECKING:
 _MAX_INPUT_LENGTH: Final = 500
 
 
+class ReceiptSearch(Action):
+    """A receipt's code or link, as it was typed."""
+
+    code = Code()
+
+
+class ReceiptQuery(Query):
+    """The action that the sender has just completed."""
+
+    done = Code()
+
+
 @blueprint.get("/receipt")
 @public
 @describe_route(_l("Look up your answer with your receipt code"), expect.ANYONE)
 def find_receipt() -> Response:
     """Show the form for entering a receipt code."""
-    return private_response(render_template("public/find_receipt.html", errors={}))
+    return private_response(render_template("public/find_receipt.html", form=ReceiptSearch(), errors={}))
 
 
 @blueprint.post("/receipt")
@@ -55,7 +68,7 @@ def find_receipt() -> Response:
 @describe_route(_l("Open the receipt"), expect.ANYONE.checked)
 def open_receipt() -> Response:
     """Redirect to the receipt whose code was typed, or whose link was pasted."""
-    code = format_code(request.form.get("code", "")[-_MAX_INPUT_LENGTH:].rpartition("/receipt/")[2].partition("?")[0])
+    code = format_code(ReceiptSearch().code[-_MAX_INPUT_LENGTH:].rpartition("/receipt/")[2].partition("?")[0])
     with reading() as read:
         if find_opinion(read.session, code) is None:
             return _unknown_code_page(HTTPStatus.UNPROCESSABLE_ENTITY)
@@ -70,7 +83,7 @@ def receipt(code: str) -> Response:
     with reading() as read:
         if find_opinion(read.session, code) is None:
             return _unknown_code_page(HTTPStatus.NOT_FOUND)
-        return private_response(_render_receipt(read, code, Form()))
+        return private_response(_render_receipt(read, code, OpinionForm()))
 
 
 @blueprint.post("/receipt/<code>/<any(correct, withdraw, tell, forget):act>")
@@ -82,7 +95,7 @@ def change(code: str, act: str) -> Response:
 
     If a correction comes too late, the form for a new opinion is shown instead.
     """
-    form = Form()
+    form = OpinionForm()
     try:
         transact(lambda uow: _apply_action(uow, format_code(code), act, form), actor=SYSTEM)
     except RoundNotOpen:
@@ -97,7 +110,7 @@ def change(code: str, act: str) -> Response:
         return private_response(_render_receipt(read, code, form), HTTPStatus.UNPROCESSABLE_ENTITY)
 
 
-def _apply_action(uow: UnitOfWork, code: str, action: str, form: Form) -> None:
+def _apply_action(uow: UnitOfWork, code: str, action: str, form: OpinionForm) -> None:
     session = uow.session
     settings = composition().settings
     round_, opinion = public_submission.get_by_receipt(session, code, locked=True)
@@ -106,14 +119,14 @@ def _apply_action(uow: UnitOfWork, code: str, action: str, form: Form) -> None:
     elif action == "forget":
         contacts.delete_contact(session, opinion)
     elif action == "correct":
-        text = form.text()
+        text = form.valid_text()
         if not form.errors:
             public_submission.correct(session, round_, opinion, text, moment=uow.now - settings.opinion_grace)
-    elif has_mail(settings) and contacts.awaits_answer(round_, opinion) and (email := form.email(is_needed=True)):
+    elif has_mail(settings) and contacts.awaits_answer(round_, opinion) and (email := form.valid_email(is_needed=True)):
         contacts.store_contact(session, opinion, encrypt_contact(settings, email, code), now=uow.now)
 
 
-def _render_receipt(read: Reading, code: str, form: Form) -> str:
+def _render_receipt(read: Reading, code: str, form: OpinionForm) -> str:
     session = read.session
     settings = composition().settings
     round_, opinion = public_submission.get_by_receipt(session, code)
@@ -126,6 +139,7 @@ def _render_receipt(read: Reading, code: str, form: Form) -> str:
         heard=public_queries.as_public(session, round_, now=read.now),
         code=format_code(code),
         opinion=opinion,
+        done=ReceiptQuery().done,
         place=thai_area_name(opinion.area) if opinion.area else "",
         entry=find_entry(session, round_, opinion.about, opinion.passage)[1],
         group=answer_rows(session, round_, OpinionGroup.id == opinion.group_id)[0]
@@ -146,6 +160,7 @@ def _render_receipt(read: Reading, code: str, form: Form) -> str:
         has_mail=awaits_answer and has_mail(settings),
         retention_days=settings.keep_contacts.days,
         names_somebody=opinion.public_text is None and PUBLIC.mask(opinion.text) != opinion.text,
+        form=form,
         errors=form.errors,
     )
 
@@ -158,4 +173,4 @@ def _expected_day(read: Reading, round_: Round) -> dt.date | None:
 
 def _unknown_code_page(status: HTTPStatus) -> Response:
     errors = {"code": _("No receipt has this code. Check its 12 letters and digits.")}
-    return private_response(render_template("public/find_receipt.html", errors=errors), status)
+    return private_response(render_template("public/find_receipt.html", form=ReceiptSearch(), errors=errors), status)

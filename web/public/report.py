@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import Counter
 
-from flask import Response, abort, make_response, render_template, request
+from flask import Response, abort, make_response, render_template
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, reading
@@ -18,7 +18,7 @@ from web.core.permissions.route_guards import public
 from web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
 from web.public.blueprint import ROUND_PATH, blueprint, cacheable_response
 from web.public.output_masking import masked
-from web.public.paging import paginate_by_length
+from web.public.paging import ListQuery, paginate_by_length
 from workflows.budget.monitoring.releases.queries import released_promises
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.answers.groups import get_group
@@ -44,7 +44,7 @@ def report(unit: str, cycle: str, number: int) -> Response:
         # Each entry is a topic's ID, disposition and text length.
         index = answer_row_index(session, round_)
         topics = Counter(entry[1] for entry in index)
-        chosen = requested if (requested := request.args.get("result")) in topics else None
+        chosen = requested if (requested := ListQuery().result) in topics else None
         page = paginate_by_length([entry for entry in index if chosen in {None, entry[1]}], lambda entry: entry[2])
         rows = answer_rows(session, round_, OpinionGroup.id.in_([entry[0] for entry in page.rows]))
         context = {

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 
-from flask import Blueprint, current_app, render_template, request
+from flask import Blueprint, current_app, render_template
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -21,6 +21,7 @@ from web.administration.access_table.labels import (
     describe_user_categories,
     user_category_labels,
 )
+from web.core.inputs import Code, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, expected_routes, set_access_heading
@@ -33,6 +34,12 @@ ROUTES_PER_PAGE = 25
 
 blueprint = Blueprint("rights", __name__)
 set_access_heading(blueprint, "administration")
+
+
+class AccessQuery(Query):
+    """The role for which the table is shown."""
+
+    role = Code(name="who")
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,7 +142,7 @@ def _response_views(rule: AccessLine, role: str) -> list[ResponseView]:
 def index() -> str:
     """Show one page of the table, for all roles or for the one that the query names."""
     categories = user_category_labels()
-    requested_category = request.args.get("who", "")
+    requested_category = AccessQuery().role
     role = requested_category if requested_category in categories else ""
     routes = sorted_by_heading(expected_routes())
     page = offset_page("page", len(routes), size=ROUTES_PER_PAGE)

@@ -3,18 +3,19 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
-from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import QueryableAttribute
+from typing_extensions import override
 
 from web.core.composition import Reading
 from web.core.forms.date_ranges import UNTIL_TODAY, limit_years_from_today
-from web.core.forms.page_forms import choice_field, choices, date_field, page_form, person_field, schema
-from web.core.forms.people_picker import whole_register
-from web.core.task_forms import BoundForm
+from web.core.forms.people_picker import People, whole_register
+from web.core.inputs import Button, Code, QueryOrAction
+from web.core.record_forms import Choice, Day, FilterForm, Search
 from web.core.text.template_texts import language
 from workflows.core.calendar import moment_of
 from workflows.core.form_values import day, text
@@ -59,43 +60,58 @@ class AuditCriteria:
         return conditions
 
 
-def search_form(
-    read: Reading, form_data: Mapping[str, Sequence[str]], actions: Sequence[tuple[str, str]], *, has_plan_filter: bool
-) -> tuple[BoundForm, AuditCriteria]:
-    """Return the submitted form and its search criteria. The criteria apply only if the form has no errors."""
+class AuditSearchForm(QueryOrAction, FilterForm):
+    """The search in a log. It is posted, and then repeated in the URL of the results."""
+
+    name_prefix = "v:"
+
+    unit = Choice[str](_l("Plan of"), required=False)
+    cycle = Choice[str](_l("Planning cycle"), required=False)
+    person = Search(_l("Person"), required=False)
+    act = Choice[str](_l("Action type"), required=False)
+    first = Day(_l("From date"), required=False, within=UNTIL_TODAY)
     # The last day may be in the future, such as the end of this fiscal year.
-    last_day_range = {"earliest": ["=first", limit_years_from_today(-60)], "latest": limit_years_from_today(1)}
-    fields = [
-        *(_plan_fields(read) if has_plan_filter else ()),
-        person_field("person", _("Person"), required=False),
-        choice_field("act", _("Action type"), required=False, values=choices(actions)),
-        date_field("first", _("From date"), required=False, within=UNTIL_TODAY),
-        date_field("last", _("To date"), required=False, within=last_day_range),
-    ]
-    form = page_form(read, schema("audit", *fields), people=whole_register(read)).submit({}, form_data)
-    first = day(form.values, "first")
-    last = day(form.values, "last")
-    return form, AuditCriteria(
-        unit=text(form.values, "unit"),
-        cycle=text(form.values, "cycle"),
-        person=text(form.values, "person"),
-        action=text(form.values, "act"),
-        since=moment_of(first, dt.time()) if first is not None else None,
-        until=moment_of(last + dt.timedelta(days=1), dt.time()) if last is not None else None,
+    last = Day(
+        _l("To date"),
+        required=False,
+        within={"earliest": ["=first", limit_years_from_today(-60)], "latest": limit_years_from_today(1)},
     )
+    before = Code()
+    sheet = Button()
+
+    def __init__(self, read: Reading, actions: Sequence[tuple[str, str]], *, has_plan_filter: bool) -> None:
+        super().__init__()
+        self.change("act", choices=dict(actions))
+        if has_plan_filter and (units := _unit_choices(read)):
+            cycles = read.session.execute(select(Cycle.code, Cycle.name).order_by(Cycle.id.desc()))
+            self.change("unit", choices=units)
+            self.change("cycle", choices={cycle.code: cycle.name for cycle in cycles})
+        else:
+            self.omit("unit", "cycle")
+
+    @override
+    def people(self, read: Reading, /) -> People:
+        return whole_register(read)
+
+    def criteria(self) -> AuditCriteria:
+        """Return the criteria of a validated form. They apply only if it has no errors."""
+        values = self.bound.values
+        first = day(values, "first")
+        last = day(values, "last")
+        return AuditCriteria(
+            unit=text(values, "unit"),
+            cycle=text(values, "cycle"),
+            person=text(values, "person"),
+            action=text(values, "act"),
+            since=moment_of(first, dt.time()) if first is not None else None,
+            until=moment_of(last + dt.timedelta(days=1), dt.time()) if last is not None else None,
+        )
 
 
-def _plan_fields(read: Reading) -> list[dict[str, object]]:
-    """Return the unit and cycle fields. They need no paging, because there are few units and cycles."""
+def _unit_choices(read: Reading) -> dict[str, str]:
+    """Return the names of the units that have plans. They are few, so they need no paging."""
     units = unit_names(read.session, read.session.scalars(select(Document.unit).distinct()).all())
-    unit_choices = sorted(((code, unit_name(unit, language=language())) for code, unit in units.items()), key=_by_name)
-    cycles = [(code, name) for code, name in read.session.execute(select(Cycle.code, Cycle.name).order_by(Cycle.id))]
-    if not unit_choices:
-        return []
-    return [
-        choice_field("unit", _("Plan of"), required=False, values=choices(unit_choices)),
-        choice_field("cycle", _("Planning cycle"), required=False, values=choices(cycles[::-1])),
-    ]
+    return dict(sorted(((code, unit_name(unit, language=language())) for code, unit in units.items()), key=_by_name))
 
 
 def _by_name(unit: tuple[str, str]) -> str:

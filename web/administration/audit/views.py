@@ -18,13 +18,13 @@ from web.administration.audit.authority_changes import AUTHORITY_LOG
 from web.administration.audit.budget_ledger import BUDGET_LEDGER_LOG
 from web.administration.audit.data_changes import DATA_CHANGES
 from web.administration.audit.data_releases import OPEN_DATA_LOG
-from web.administration.audit.forms import AuditCriteria, search_form
+from web.administration.audit.forms import AuditCriteria, AuditSearchForm
 from web.administration.audit.histories import PROCESS_HISTORY_LOG
 from web.administration.audit.search_results import AuditSearchResult, SearchableLog
 from web.administration.audit.verification_status import load_verification_status
 from web.core.composition import Reading, reading
-from web.core.forms.page_forms import add_error
 from web.core.http.downloads import download_sheet
+from web.core.inputs import Action, Code
 from web.core.pagination import cursor_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -37,7 +37,7 @@ from workflows.organization.authority import AUDITOR
 PAGE_SIZE: Final = 50
 MAX_SHEET_ROWS: Final = 10_000
 _BATCH_SIZE: Final = 500
-# The form builder prefixes the name of every input with "v:".
+# The form prefixes the name of every input with "v:".
 _PERSON_FIELD: Final = "v:person"
 _DATE_FIELDS: Final = ("v:first", "v:last")
 SEARCHABLE_LOGS: Final = (
@@ -51,6 +51,12 @@ SEARCHABLE_LOGS: Final = (
 )
 blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 set_access_heading(blueprint, "administration")
+
+
+class SearchAction(Action):
+    """The endpoint of the log to search."""
+
+    register = Code()
 
 
 @blueprint.get("")
@@ -114,26 +120,27 @@ def authority() -> ResponseReturnValue:
 @describe_route(_l("Search by plan, person, action and date"), expect.AUDITORS_ONLY)
 def search() -> ResponseReturnValue:
     """Receive the search form and redirect to the results. It uses POST to keep typed names out of URLs."""
-    matching = (log for log in SEARCHABLE_LOGS if log.endpoint == request.form.get("register"))
+    matching = (log for log in SEARCHABLE_LOGS if log.endpoint == SearchAction().register)
     return _search(next(matching, PROCESS_HISTORY_LOG))
 
 
 def _search(log: SearchableLog) -> ResponseReturnValue:
-    form_data = {name: values for name, values in request.values.to_dict(flat=False).items() if name.startswith("v:")}
-    before = request.args.get("before", "")
     with reading() as read:
-        form, criteria = search_form(read, form_data, log.list_actions(), has_plan_filter=log.has_plan_filter)
+        form = AuditSearchForm(read, log.list_actions(), has_plan_filter=log.has_plan_filter)
+        form.validate()
+        criteria = form.criteria()
+        form_data = {name: values for name, values in form.submission().items() if name.startswith(form.name_prefix)}
         search_url = f"{url_for(log.endpoint)}?{_query_string(form_data, criteria)}"
         if request.method == "POST" and not form.errors:
             return redirect(f"{search_url}#lists", code=303)
-        if "sheet" in request.args and not form.errors:
+        if form.sheet and not form.errors:
             with export_years():
                 all_results = list(islice(_all_results(read, log, criteria), MAX_SHEET_ROWS + 1))
                 if len(all_results) <= MAX_SHEET_ROWS:
                     return download_sheet(_results_sheet(log, all_results), "xlsx")
             message = _("The export is limited to %(num)s rows. Choose a shorter date range.", num=MAX_SHEET_ROWS)
-            add_error(form, "first", message)
-        results = () if form.errors else log.find(read, criteria, before, PAGE_SIZE + 1)
+            form.add_error("first", message)
+        results = () if form.errors else log.find(read, criteria, form.before, PAGE_SIZE + 1)
         page_results, pagination = cursor_page("before", results, PAGE_SIZE, lambda row: row.place)
         page = render_template(
             "audit/index.html",
@@ -148,7 +155,7 @@ def _search(log: SearchableLog) -> ResponseReturnValue:
             other_log_links=_links_to_other_logs(read, log, form_data, criteria),
             pagination=pagination,
         )
-    return page, 422 if form.errors else 200
+    return page, form.status
 
 
 def _query_string(form_data: Mapping[str, list[str]], criteria: AuditCriteria) -> str:

@@ -22,6 +22,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
 from web.core.forms.change_commands import register_change_command, submit_change
+from web.core.inputs import Code, Query
 from web.core.outbound.host_resolution import is_local_only_url
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -59,6 +60,12 @@ from workflows.plans.states import DocumentState
 blueprint = Blueprint("first_steps", __name__)
 set_access_heading(blueprint, "administration")
 _IN_FORCE = (DocumentState.APPROVED, DocumentState.ANNOUNCED)
+
+
+class FirstStepsQuery(Query):
+    """The province whose staff list is to be imported."""
+
+    province = Code()
 
 
 class ColleagueForm(Form):
@@ -164,7 +171,7 @@ class SetupProgress:
 @describe_route(_l("Initial set-up"), expect.ADMINS)
 def index() -> str | Response:
     """Show the set-up steps and their progress. If a province was chosen, redirect to its staff list."""
-    province = request.args.get("province", "")
+    province = FirstStepsQuery().province
     if province in provinces():
         return redirect(url_for("staffing.list_form", province=province), code=303)
     return _unit_page() if own_unit() else _national_page()

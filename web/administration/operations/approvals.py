@@ -15,11 +15,10 @@ from http import HTTPStatus
 from itertools import groupby
 from typing import Any, Final, NamedTuple
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
-from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from engine import ConcurrentUpdate, DatabaseUnavailable, EngineError
@@ -36,12 +35,14 @@ from web.core.forms.change_commands import (
     request_action_label,
     translate_rows,
 )
-from web.core.forms.repair_fields import reason_problem
-from web.core.pagination import Page, cursor_page, int_cursor, offset_page
+from web.core.forms.repair_fields import MAX_REASON_LENGTH, reason_problem
+from web.core.inputs import Code, Flag, Parameter, QueryOrAction, SearchText
+from web.core.pagination import Page, cursor_page, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.approvals import may_approve_repair, waiting_proposals, waiting_repairs
 from web.core.permissions.route_guards import opens, requires_admin_or_auditor, requires_role
+from web.core.record_forms import Form, LongText
 from workflows.core.errors import DomainError
 from workflows.core.thai import tidy
 from workflows.organization.approvals import changes
@@ -62,6 +63,22 @@ MAX_RECHECKED_ROWS: Final = 500
 """A larger request is checked only on approval, because its dry run would block other writers on every page view."""
 
 REQUESTS_PER_PAGE: Final = 25
+
+
+class RequestFilter(QueryOrAction):
+    """Which change requests are listed."""
+
+    show_all = Parameter(lambda text: text == "1", default=False, name="all")
+    before = RecordId()
+    text = SearchText(limit=MAX_QUERY_LENGTH)
+
+
+class AnswerForm(Form):
+    """The answer to a change request. Only a rejection needs a reason."""
+
+    note = LongText(_l("Reason for rejection"), limit=MAX_REASON_LENGTH, required=False, one_of=True, height=2)
+    seen = Code()  # the fingerprint of the differences that the page showed
+    outdated = Flag()
 
 
 class MarkedRow(NamedTuple):
@@ -145,7 +162,7 @@ def why_outdated(command: ChangeCommand[Any] | None, error: DomainError | Engine
 @describe_route(_l("List pending approvals"), expect.ADMINS_AND_AUDITORS)
 def asked_acts() -> str:
     """List the change requests, newest first."""
-    return _render_list(request.args, "")
+    return _render_list("")
 
 
 @blueprint.post("/approvals")
@@ -153,7 +170,7 @@ def asked_acts() -> str:
 @describe_route(_l("Search approval requests"), expect.ADMINS_AND_AUDITORS)
 def found_acts() -> str:
     """Search the change requests by text. This uses POST to keep people's names out of URLs."""
-    return _render_list(request.form, tidy(request.form.get("text", ""))[:MAX_QUERY_LENGTH])
+    return _render_list(tidy(RequestFilter().text))
 
 
 @blueprint.get("/approvals/<int:number>")
@@ -170,30 +187,26 @@ def asked_act(number: int) -> str:
 def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     """Approve a change request, reject it with a reason, or withdraw it."""
     state = RequestState(answer)
-    note = request.form.get("note", "").strip()
+    form = AnswerForm()
     with reading() as read:
         change_request = get_change(read.session, number)
         may_approve = may_approve_repair(read, change_request.asked_by)
-    outdated_reason = (
-        review(change_request).outdated_reason if state is RequestState.REFUSED and request.form.get("outdated") else ""
-    )
-    if (
-        state is RequestState.REFUSED
-        and change_request.is_waiting
-        and not outdated_reason
-        and (problem := reason_problem(note))
-    ):
-        return _render_request(number, note=note, problem=problem), 422
+    outdated_reason = review(change_request).outdated_reason if state is RequestState.REFUSED and form.outdated else ""
+    needs_reason = state is RequestState.REFUSED and change_request.is_waiting and not outdated_reason
+    if form.validate() and needs_reason and (problem := reason_problem(form.note)):
+        form.add_error("note", problem)
+    if form.errors:
+        return _render_request(number, form=form), form.status
     if state is RequestState.APPROVED and not may_approve:
         return _render_request(
             number, problem=_("You cannot approve your own request. Another administrator must approve it.")
         ), 403
     try:
         if state is RequestState.APPROVED:
-            return _approve(change_request)
+            return _approve(change_request, form.seen)
         if outdated_reason:
             return _close_outdated(number, outdated_reason)
-        transact(lambda uow: close(uow, number, state, note=note))
+        transact(lambda uow: close(uow, number, state, note=form.note))
     except RequestAnswered:
         flash(_("Someone else has already acted on this. Check the current status."), "due")
         return redirect(url_for("operations.asked_act", number=number), code=303)
@@ -204,9 +217,10 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     return redirect(url_for("operations.asked_acts"), code=303)
 
 
-def _render_list(parameters: MultiDict[str, str], text: str) -> str:
-    show_all = parameters.get("all") == "1"
-    before = int_cursor("before", parameters)
+def _render_list(text: str) -> str:
+    filters = RequestFilter()
+    show_all = filters.show_all
+    before = filters.before
     with reading() as read:
         change_requests = find_changes(
             read.session, waiting=not show_all, text=text, before=before, limit=REQUESTS_PER_PAGE + 1
@@ -228,7 +242,7 @@ def _render_list(parameters: MultiDict[str, str], text: str) -> str:
         )
 
 
-def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
+def _approve(change_request: ChangeRequest, seen: str) -> str | Response | tuple[str, int]:
     """Apply a request, or close it as outdated.
 
     If the command has a result that is shown only once, such as a printed sign-in link, that page is the response.
@@ -241,7 +255,7 @@ def _approve(change_request: ChangeRequest) -> str | Response | tuple[str, int]:
         flash(_("Nothing has changed yet. Confirm your identity, then approve it again."), "due")
         return redirect(url_for("own_password.confirm", next=page_url), code=303)
     try:
-        outcome = transact(lambda uow: approve(uow, number, seen=request.form.get("seen", "")))
+        outcome = transact(lambda uow: approve(uow, number, seen=seen))
     except RequestAnswered:
         raise
     except DifferencesNotSeen as error:
@@ -266,7 +280,7 @@ def _close_outdated(number: int, reason: str) -> Response:
     return redirect(url_for("operations.asked_act", number=number), code=303)
 
 
-def _render_request(number: int, *, note: str = "", problem: str = "") -> str:
+def _render_request(number: int, *, form: AnswerForm | None = None, problem: str = "") -> str:
     with reading() as read:
         change_request = get_change(read.session, number)
     result = review(change_request)
@@ -293,6 +307,6 @@ def _render_request(number: int, *, note: str = "", problem: str = "") -> str:
             names=directory().names_then(read.session, {change_request.asked_by, change_request.answered_by or ""}),
             may_approve=may_approve_repair(read, change_request.asked_by),
             is_own=change_request.asked_by == current_user.person_id,
-            note=note,
+            form=form or AnswerForm(),
             problem=problem,
         )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from http import HTTPStatus
 from typing import Final
 
-from flask import Blueprint, Response, jsonify, request
+from flask import Blueprint, Response, jsonify
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.exc import DBAPIError
 
@@ -14,6 +14,7 @@ from web.administration.operations.worker_monitor import monitored_workers
 from web.core.composition import reading
 from web.core.config.databases import is_read_only
 from web.core.error_pages.error_handlers import RETRY_AFTER
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import public
@@ -21,6 +22,12 @@ from web.core.permissions.route_guards import public
 blueprint = Blueprint("health", __name__)
 set_access_heading(blueprint, "everybody")
 _SILENT: Final = "worker_silent"
+
+
+class HealthQuery(Query):
+    """Whether the check also requires a worker."""
+
+    worker = Code()
 
 
 @blueprint.get("/healthz")
@@ -54,7 +61,7 @@ def healthz() -> Response:
     }
     if read_only or not alive:
         body |= {"status": "degraded", "reason": "database_read_only" if read_only else _SILENT}
-        if request.args.get("worker") == "required":
+        if HealthQuery().worker == "required":
             body["status"] = "unavailable"
     return _json_response(body)
 

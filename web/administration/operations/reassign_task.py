@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import Instance, UnitOfWork
 from web.administration.operations.views import blueprint
-from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.forms.people_picker import Positions, anybody
-from web.core.forms.repair_fields import reason_problem
+from web.core.composition import Reading, composition, directory, reading
+from web.core.forms.page_forms import POSITIONS
+from web.core.forms.people_picker import People, Positions, anybody
+from web.core.forms.repair_fields import MAX_REASON_LENGTH, reason_problem
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
-from web.core.task_forms.record_search import Lookup, look_up
+from web.core.record_forms import Form, LongText, Search
 from web.organization.accounts.unattended_tasks import UnattendedTask, unattended_in
 from web.processes.repairs.page import instance_title
 from workflows.organization.assignees import UNIT_VARIABLE
@@ -30,7 +33,7 @@ from workflows.processes.deploy_rules.required_steps import legally_protected_st
 
 @dataclass(frozen=True, slots=True)
 class ReassignmentPage:
-    """The task to reassign and the administrator's choices."""
+    """The task to reassign and its process instance."""
 
     instance: Instance
     title: str
@@ -38,16 +41,55 @@ class ReassignmentPage:
     # empty if the step's positions do not exist in the organisation
     step_position_titles: str
     is_reserved: bool  # a body's decision or a legally required step, which administrators cannot reassign
-    # The search fields for the new position and person.
-    position: Lookup
-    person: Lookup
-    reason: str
-    reason_error: str = ""
+    nearby_units: tuple[str, ...]
 
-    @property
-    def searched(self) -> bool:
-        """Whether the form was submitted only to search for a position or person."""
-        return self.position.searched or self.person.searched
+
+class TaskQuery(Query):
+    """The task to reassign."""
+
+    task = Code()
+
+
+class ReassignmentForm(Form):
+    """The new position or person, and the reason. A task that returns to its step's position needs none of them."""
+
+    position = Search(_l("Position"), POSITIONS, required=False, one_of=True)
+    person = Search(_l("Person"), required=False, one_of=True)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, required=False, one_of=True, height=2)
+
+    def __init__(self, page: ReassignmentPage) -> None:
+        super().__init__()
+        self.page = page
+        self.new_position = ""
+        if page.step_position_titles:
+            self.omit("position", "person", "reason")
+
+    @override
+    def people(self, read: Reading, /) -> People:
+        return anybody(read, near=self.page.nearby_units)
+
+    @override
+    def positions(self, read: Reading, /) -> Positions:
+        return Positions(read, homes=self.page.nearby_units)
+
+    @override
+    def check(self, read: Reading, /) -> None:
+        if self.page.step_position_titles:
+            return
+        position = self.position
+        if self.person:
+            held = [capacity.position for capacity in capacities_of(read.session, self.person, read.now)]
+            # By default, prefer one of the person's positions that can have tasks.
+            position = position or min(held, key=lambda code: split_group(code)[0] in READ_ONLY_ROLES, default="")
+            if position not in held:
+                self.add_error("person", _("This person is in no position, or not in the chosen one. Choose another."))
+        elif not position:
+            self.add_error("position", _("Choose a position or a person."))
+        if split_group(position)[0] in READ_ONLY_ROLES:
+            self.add_error("position", _("This position is read-only and cannot have tasks. Choose another."))
+        if problem := reason_problem(self.reason):
+            self.add_error("reason", problem)
+        self.new_position = position
 
 
 @blueprint.get("/operations/runs/<instance_id>/give")
@@ -56,7 +98,8 @@ class ReassignmentPage:
 def choose_doer(instance_id: str) -> str:
     """Show the form for choosing a new assignee and giving a reason."""
     with reading() as read:
-        return render_template("operations/give.html", page=_load_page(read, instance_id))
+        page = _load_page(read, instance_id)
+        return render_template("operations/give.html", page=page, form=ReassignmentForm(page))
 
 
 @blueprint.post("/operations/runs/<instance_id>/give")
@@ -66,25 +109,23 @@ def give(instance_id: str) -> tuple[str, int] | Response:
     """Reassign the task to the chosen position or person."""
     with reading() as read:
         page = _load_page(read, instance_id)
-        position = ""
-        if page.task is not None and not page.step_position_titles:
-            page, position = _validate(read, page)
-            if not position:
-                return render_template("operations/give.html", page=page), 422
+    form = ReassignmentForm(page)
     if (task := page.task) is None:
         # "due" is the flash style for warnings.
         flash(_("No task needs this any more. Nothing was changed."), "due")
+    elif page.is_reserved and not page.step_position_titles:
+        return render_template("operations/give.html", page=page), 422
+    elif not form.submit(lambda uow: _reassign(uow, task.task_id, form)):
+        return form.render("operations/give.html", page=page)
     else:
-        transact(lambda uow: _reassign(uow, task.task_id, position, page))
         flash(_("“%(task)s” has been assigned.", task=task.name), "done")
     return redirect(url_for("operations.index"), code=303)
 
 
 def _load_page(read: Reading, instance_id: str) -> ReassignmentPage:
     instance = read.instances.get(instance_id)
-    form_data = request.form.to_dict(flat=False)
     tasks = unattended_in(read, instance_id, demo=composition().settings.demo)
-    task_id = request.args.get("task")
+    task_id = TaskQuery().task
     # A task can be reassigned only if it is for named people, or if its position does not exist.
     task = next(
         (
@@ -106,39 +147,15 @@ def _load_page(read: Reading, instance_id: str) -> ReassignmentPage:
         task=task,
         step_position_titles=", ".join(position_titles),
         is_reserved=task is not None and read.tasks.get(task.task_id).element_id in reserved,
-        position=look_up(Positions(read, homes=nearby_units), "position", form_data, label=_("Position")),
-        person=look_up(anybody(read, near=nearby_units), "person", form_data, label=_("Person")),
-        reason=request.form.get("reason", "").strip(),
+        nearby_units=nearby_units,
     )
 
 
-def _validate(read: Reading, page: ReassignmentPage) -> tuple[ReassignmentPage, str]:
-    """Return the page with its error messages, and the position to assign, which is empty if there are errors."""
-    if page.searched or page.is_reserved:
-        return page, ""
-    page = replace(page, reason_error=reason_problem(page.reason))
-    position = page.position.chosen.code if page.position.chosen else ""
-    if page.person.chosen is not None:
-        held_positions = [
-            capacity.position for capacity in capacities_of(read.session, page.person.chosen.code, read.now)
-        ]
-        # By default, prefer one of the person's positions that can have tasks.
-        position = position or min(held_positions, key=lambda code: split_group(code)[0] in READ_ONLY_ROLES, default="")
-        if position not in held_positions:
-            message = _("This person is in no position, or not in the chosen one. Choose another.")
-            page = replace(page, person=replace(page.person, wrong=message))
-    elif not (position or page.position.wrong or page.person.wrong):
-        page = replace(page, position=replace(page.position, wrong=_("Choose a position or a person.")))
-    if split_group(position)[0] in READ_ONLY_ROLES:
-        message = _("This position is read-only and cannot have tasks. Choose another.")
-        page = replace(page, position=replace(page.position, wrong=message))
-    return page, "" if page.reason_error or page.position.wrong or page.person.wrong else position
-
-
-def _reassign(uow: UnitOfWork, task_id: str, position: str, page: ReassignmentPage) -> None:
+def _reassign(uow: UnitOfWork, task_id: str, form: ReassignmentForm) -> None:
     """Give the task to the chosen position and person. Without a position, only release it from its assignee."""
-    task = uow.tasks.offer(task_id, [position], reason=page.reason) if position else uow.tasks.hold(task_id)
-    if position and page.person.chosen is not None:
-        uow.tasks.assign(task_id, page.person.chosen.code, reason=page.reason)
+    position = form.new_position
+    task = uow.tasks.offer(task_id, [position], reason=form.reason) if position else uow.tasks.hold(task_id)
+    if position and form.person:
+        uow.tasks.assign(task_id, form.person, reason=form.reason)
     elif task.assignee is not None:
         uow.tasks.release(task_id)

@@ -39,6 +39,7 @@ from web.core.display.incident_links import rescue_url
 from web.core.display.instance_labels import element_names, stuck_elements
 from web.core.error_pages.user_messages import user_message
 from web.core.forms.repair_fields import MAX_NAME_LENGTH, TypedRepair
+from web.core.inputs import Action, Code, Parameter, Query
 from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -61,6 +62,19 @@ blueprint = Blueprint("operations", __name__)
 set_access_heading(blueprint, "administration")
 
 
+class IncidentQuery(Query):
+    """The variable to repair."""
+
+    variable = Code(limit=MAX_NAME_LENGTH)
+
+
+class RepairAction(Action):
+    """The hidden value and the button of the repair form."""
+
+    seen = Parameter(str)
+    then = Code()
+
+
 class ValuesChanged(Exception):
     """Expected the values of the plan that the page showed, but they have changed."""
 
@@ -81,7 +95,7 @@ def index() -> str:
 def show(incident_id: int) -> str:
     """Show one incident with its cause, its step, the instance's data and the repair form."""
     with reading() as read:
-        return _render(read, incident_id, TypedRepair(name=request.args.get("variable", "")[:MAX_NAME_LENGTH]))
+        return _render(read, incident_id, TypedRepair(name=IncidentQuery().variable))
 
 
 @blueprint.post("/operations/<int:incident_id>/retry")
@@ -132,13 +146,13 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
         return response
     if form.errors:
         with reading() as read:
-            return _render(read, incident_id, form, seen=request.form.get("seen")), 422
+            return _render(read, incident_id, form, seen=RepairAction().seen), 422
     with reading() as read:
         incident = read.incidents.get(incident_id)
         if incident.state is not IncidentState.OPEN:  # The repair alone let the instance continue.
             flash(_resumption_message(read, incident), "done")
             return redirect(url_for("operations.index"), code=303)
-    if request.form.get("then") == "retry":
+    if RepairAction().then == "retry":
         return _retry(incident_id)
     name = instance_values.label(form.entry or form.name) if instance_values is not None else form.name
     flash(_("“%(name)s” is repaired. Try the step again now.", name=name), "done")
@@ -188,7 +202,7 @@ def _require_as_seen(read: Reading, instance_id: str, form: TypedRepair) -> None
     """Raise `ValuesChanged` unless the page showed the present values, or the repair is already in place."""
     variables = read.instances.get(instance_id).variables
     is_in_place = all(name in variables and variables[name] == value for name, value in form.changes.items())
-    if request.form.get("seen") not in {None, digest(variables)} and not is_in_place:
+    if RepairAction().seen not in {None, digest(variables)} and not is_in_place:
         raise ValuesChanged
 
 
@@ -201,7 +215,7 @@ def _set_variables(uow: UnitOfWork, instance_id: str, form: TypedRepair, *, idem
 def _repair_plan(incident_id: int, instance_id: str, form: TypedRepair) -> RepairPlan:
     """Convert the form to a repair plan that can wait for two-person approval."""
     steps = [RepairStep(RepairAct.SET, variables=form.changes)]
-    if request.form.get("then") == "retry":
+    if RepairAction().then == "retry":
         steps.append(RepairStep(RepairAct.RETRY, incident=incident_id))
     return RepairPlan(instance_id, tuple(steps))
 

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
 from typing import Final
 
-from flask import Blueprint, Response, flash, redirect, render_template, request, url_for
+from flask import Blueprint, Response, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -13,51 +12,36 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.administration.privacy.anonymisation import (
-    NothingToErase,
-    StillActing,
     anonymise,
     preview,
     record_privacy_action,
 )
 from web.administration.privacy.exports import counts, export
+from web.administration.privacy.forms import AnonymisationForm, ExportForm
 from web.administration.privacy.labels import RETENTION_LABELS, TABLE_LABELS
-from web.administration.privacy.person import find_subject
+from web.administration.privacy.person import DataSubject, find_subject
 from web.core.composition import Reading, directory, reading, transact
 from web.core.forms.confirm_effects import sent_again
-from web.core.forms.confirm_questions import GO_BACK
 from web.core.forms.people_picker import whole_register
 from web.core.http.downloads import download
+from web.core.inputs import Action, SearchText
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.task_forms import Hits, Option
 from web.core.text.formatting import long_date
-from web.core.text.typed_text import validate_text_length
 from workflows.organization.models import HAS_LEFT, Person
 from workflows.organization.roles import ADMINISTRATOR
 
-MAX_REASON_LENGTH: Final = 1_000
-MAX_NAMES_LENGTH: Final = 2_000
 MAX_RESULTS: Final = 50
 blueprint = Blueprint("privacy", __name__)
 set_access_heading(blueprint, "administration")
 
 
-@dataclass(slots=True)
-class PrivacyForm:
-    """The input of the form for exporting or anonymising a person, with its validation errors."""
+class PersonSearch(Action):
+    """The name or ID to search for."""
 
-    reason: str = ""
-    # other spellings of the person's name, one per line
-    also: str = ""
-    # whether the administrator has confirmed the anonymisation
-    sure: bool = False
-    errors: dict[str, str] = field(default_factory=dict)
-
-    @property
-    def names(self) -> list[str]:
-        """The other spellings of the name, which are entered one per line."""
-        return [line.strip() for line in self.also.splitlines() if line.strip()]
+    name = SearchText(limit=100)
 
 
 @blueprint.get("/my-data")
@@ -104,7 +88,7 @@ def index() -> str:
 @describe_route(_l("Find a person by name"), expect.ADMINS)
 def find() -> str:
     """Find a person by name. This uses POST to keep names out of URLs."""
-    return _render_search(request.form.get("name", "").strip()[:100])
+    return _render_search(PersonSearch().name)
 
 
 def _render_search(search_text: str) -> str:
@@ -139,8 +123,7 @@ def _former_staff(read: Reading) -> Hits:
 @describe_route(_l("View a person's data"), expect.RECORD_ADMINS)
 def person(person_id: str) -> str:
     """Show a person's stored data, which of it anonymisation would remove, and which the law requires keeping."""
-    with reading() as read:
-        return _person_page(read, person_id, PrivacyForm())
+    return _person_page(person_id)
 
 
 @blueprint.post("/privacy/<person_id>/file")
@@ -148,18 +131,16 @@ def person(person_id: str) -> str:
 @describe_route(_l("Export a person's data"), expect.RECORD_ADMINS)
 def file(person_id: str) -> Response | tuple[str, int]:
     """Download all data that is stored about a person. A reason is required and logged."""
-    form = PrivacyForm(reason=request.form.get("reason", "").strip())
-    _check_reason(form)
-    if form.errors:
-        with reading() as read:
-            return _person_page(read, person_id, form, active_form="export"), 422
+    form = ExportForm(instance="export")
 
     def record_and_export(uow: Reading) -> str:
         subject = find_subject(uow.session, person_id)
         record_privacy_action(uow, "export", subject, reason=form.reason, counts=counts(uow.session, subject))
         return "".join(export(uow.session, subject, uow.now, include_mentions=True))
 
-    return _as_file(transact(record_and_export))
+    if saved := form.submit(record_and_export):
+        return _as_file(saved.result)
+    return _person_page(person_id, export_form=form), form.status
 
 
 @blueprint.post("/privacy/<person_id>/anonymise")
@@ -167,58 +148,44 @@ def file(person_id: str) -> Response | tuple[str, int]:
 @describe_route(_l("Anonymise a person"), expect.RECORD_ADMINS.checked)
 def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
     """Anonymise a person, after asking for confirmation."""
-    form = PrivacyForm(
-        reason=request.form.get("reason", "").strip(),
-        also=validate_text_length(request.form.get("also", ""), MAX_NAMES_LENGTH),
-        sure=bool(request.form.get("sure")),
-    )
-    _check_reason(form)
-    proceeds = not form.errors and GO_BACK not in request.form
-    if proceeds and not form.sure:
+    with reading() as read:
+        form = AnonymisationForm(find_subject(read.session, person_id))
+
+    def subject_in(read: Reading) -> DataSubject:
+        return find_subject(read.session, person_id, other_names=form.other_names())
+
+    if form.validate() and not form.is_confirmed:
         with reading() as read:
-            subject = find_subject(read.session, person_id, other_names=form.names)
+            subject = subject_in(read)
             context = {"subject": subject, "found": preview(read, subject), "words": TABLE_LABELS, "request_form": form}
             # The confirmation page sends the same form again, with `sure` added.
             return render_template("privacy/confirm.html", sent=sent_again({"sure": "1"}), **context), 422
-    if proceeds:
-        try:
-            result = transact(
-                lambda uow: anonymise(
-                    uow, find_subject(uow.session, person_id, other_names=form.names), reason=form.reason
-                )
-            )
-        except (StillActing, NothingToErase):
-            form.errors["reason"] = _("In the meantime something has changed: look again at what is shown above.")
-        else:
-            flash(
-                _("The person has been anonymised. Their name was replaced with %(ref)s.", ref=result.reference), "done"
-            )
-            return redirect(url_for("privacy.index"), code=303)
+    if saved := form.submit(lambda uow: anonymise(uow, subject_in(uow), reason=form.reason)):
+        flash(
+            _("The person has been anonymised. Their name was replaced with %(ref)s.", ref=saved.result.reference),
+            "done",
+        )
+        return redirect(url_for("privacy.index"), code=303)
+    return _person_page(person_id, anonymisation_form=form), 422
+
+
+def _person_page(
+    person_id: str, *, export_form: ExportForm | None = None, anonymisation_form: AnonymisationForm | None = None
+) -> str:
     with reading() as read:
-        return _person_page(read, person_id, form), 422
-
-
-def _person_page(read: Reading, person_id: str, form: PrivacyForm, *, active_form: str = "anonymise") -> str:
-    subject = find_subject(read.session, person_id, other_names=form.names)
-    impact = preview(read, subject)
-    return render_template(
-        "privacy/person.html",
-        subject=subject,
-        found=impact,
-        positions=[directory().group_title(read.session, position) for position in impact.positions],
-        own=counts(read.session, subject),
-        words=TABLE_LABELS,
-        retention_labels=RETENTION_LABELS,
-        request_form=form,
-        active_form=active_form,
-    )
-
-
-def _check_reason(form: PrivacyForm) -> None:
-    if not form.reason:
-        form.errors["reason"] = _("Enter a reason. It is kept permanently.")
-    elif len(form.reason) > MAX_REASON_LENGTH:
-        form.errors["reason"] = _("The reason is longer than 1,000 characters: shorten it.")
+        subject = find_subject(read.session, person_id)
+        impact = preview(read, subject)
+        return render_template(
+            "privacy/person.html",
+            subject=subject,
+            found=impact,
+            positions=[directory().group_title(read.session, position) for position in impact.positions],
+            own=counts(read.session, subject),
+            words=TABLE_LABELS,
+            retention_labels=RETENTION_LABELS,
+            export_form=export_form or ExportForm(instance="export"),
+            anonymisation_form=anonymisation_form or AnonymisationForm(subject),
+        )
 
 
 def _as_file(content: str) -> Response:

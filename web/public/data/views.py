@@ -11,17 +11,17 @@ from collections import deque
 from collections.abc import Iterable, Sequence
 from typing import Final
 
-from flask import Response, abort, render_template, request, url_for
+from flask import Response, abort, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
 from web.core.composition import reading
+from web.core.inputs import Code, Query, SearchText
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
-from web.core.text.typed_text import clean_text
 from web.data.labels import kind_label, period_label
 from web.data.releases import labels
 from web.public.blueprint import blueprint, cacheable_response
@@ -37,12 +37,18 @@ from workflows.organization.models import Unit
 from workflows.participation.opinions.public_queries import public_unit
 
 _MAX_PERIODS: Final = 120
-_MAX_SEARCH_LENGTH: Final = 100
+
+
+class DataQuery(Query):
+    """The filters of the open data pages."""
+
+    unit = Code()
+    search_text = SearchText(limit=100, name="q")
 
 
 def requested_unit(session: Session) -> Unit | None:
     """Return the province or cluster to which the request limits a list."""
-    code = request.args.get("unit")
+    code = DataQuery().unit
     return public_unit(session, code) if code else None
 
 
@@ -53,7 +59,7 @@ def datasets() -> Response:
     """List the released measures."""
     with reading() as read:
         unit = requested_unit(read.session)
-        search_text = _requested_search()
+        search_text = DataQuery().search_text
         code = unit.code if unit else ""
         page = offset_page("page", queries.count_releases(read.session, code, search_text), size=MAX_ROWS)
         releases = queries.list_releases(read.session, code, search_text, offset=page.offset, limit=page.size)
@@ -69,7 +75,7 @@ def dataset(measure_id: int) -> Response:
     """Show the history of one series, and all series in its latest period."""
     with reading() as read:
         session = read.session
-        search_text = _requested_search()
+        search_text = DataQuery().search_text
         release = queries.find_release(session, measure_id) or abort(404)
         public_on_purpose(release.description.terms.contact_email, "dataset_contact")
         if (series_id := int_cursor("series")) is None:
@@ -93,10 +99,6 @@ def dataset(measure_id: int) -> Response:
         return cacheable_response(
             render_template("public/dataset.html", page=page, search_text=search_text, words=labels, **context)
         )
-
-
-def _requested_search() -> str:
-    return clean_text(request.args.get("q", ""))[:_MAX_SEARCH_LENGTH]
 
 
 def _history_chart(release: Release, values: Sequence[PublicValue]) -> LineChart:

@@ -7,18 +7,18 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Response, abort, render_template, request
+from flask import Response, abort, render_template
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.budget.monitoring.releases.labels import district_name
 from web.core.composition import reading
+from web.core.inputs import Button, Code, Query, SearchText
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
-from web.core.text.typed_text import clean_text
 from web.plans.attachments.images import send_image
 from web.public.blueprint import CACHE_SECONDS, blueprint, cacheable_response
 from web.public.output_masking import masked
@@ -32,8 +32,20 @@ from workflows.participation.opinions.public_queries import public_unit
 from workflows.plans.content.objects.name_matching import matching_key
 
 YEAR_PATH: Final = "/<unit>/delivery/<int:fiscal_year>"
-_MAX_SEARCH_LENGTH: Final = 100
 _PHOTOS_PER_PAGE: Final = 6
+
+
+class DeliveryQuery(Query):
+    """The filters of a year's projects."""
+
+    district = Code()
+    search_text = SearchText(limit=100, name="q")
+
+
+class PhotoQuery(Query):
+    """The size of a photograph."""
+
+    small = Button()
 
 
 def requested_release(session: Session, unit: str, fiscal_year: int) -> ReleasedYear:
@@ -49,8 +61,9 @@ def delivery(unit: str, fiscal_year: int) -> Response:
     with reading() as read:
         release = requested_release(read.session, unit, fiscal_year)
         districts = release.snapshot.districts
-        district = requested if (requested := request.args.get("district", "")) in districts else ""
-        search_text = clean_text(request.args.get("q", ""))[:_MAX_SEARCH_LENGTH]
+        query = DeliveryQuery()
+        district = query.district if query.district in districts else ""
+        search_text = query.search_text
         terms = [matching_key(word) for word in search_text.split()]
         projects = [project for project in release.snapshot.projects if not district or district in project.districts]
         matches = [project for project in projects if _matches(project, terms)] if terms else projects
@@ -101,7 +114,7 @@ def delivery_photo(unit: str, fiscal_year: int, photo_id: int) -> AnyResponse:
         photo = approved_photo(read.session, photo_id)
         if photo is None or release.snapshot.project(photo.project_id) is None:
             abort(404)
-    sha256 = photo.small_sha256 if "small" in request.args else photo.sha256
+    sha256 = photo.small_sha256 if PhotoQuery().small else photo.sha256
     return send_image(sha256, f"public, max-age={CACHE_SECONDS}")
 
 

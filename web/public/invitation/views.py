@@ -5,7 +5,7 @@ from __future__ import annotations
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from flask import redirect, render_template, request, url_for
+from flask import redirect, render_template, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
@@ -14,13 +14,14 @@ from web.core.composition import composition, reading, transact
 from web.core.display.qr_codes import qr_code_svg
 from web.core.error_pages.user_messages import user_message
 from web.core.http.extensions import csrf
+from web.core.inputs import Button, Code, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
 from web.participation.invitations import labels
 from web.participation.invitations.page import personal_url
 from web.public.blueprint import blueprint, private_response
-from web.public.forms import Form
+from web.public.forms import PublicForm
 from web.public.invitation.closed import link_closed
 from workflows.participation.invitations import replies
 from workflows.participation.invitations.errors import InvalidEntry, MeetingClosed, TooManyComments
@@ -33,12 +34,30 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
+class InvitationForm(PublicForm):
+    """An invitee's reply and comment."""
+
+    reply = Parameter(str)
+    representative = Parameter(str)
+    # The reply that the page showed, so that a newer stored reply is not overwritten.
+    shown_reply = Parameter(str)
+    shown_representative = Parameter(str)
+    subject = Code()
+    comment = Button()
+
+
+class InvitationQuery(Query):
+    """What the invitee has just saved."""
+
+    done = Code()
+
+
 @blueprint.get("/i/<code>")
 @public
 @describe_route(_l("Your invitation to the consultation"), expect.PUBLIC_RECORD)
 def invitation(code: str) -> Response:
     """Show the invitation of a valid link."""
-    return _render_invitation(code, Form(), HTTPStatus.OK, outcome=request.args.get("done", ""))
+    return _render_invitation(code, InvitationForm(), HTTPStatus.OK, outcome=InvitationQuery().done)
 
 
 @blueprint.post("/i/<code>")
@@ -47,29 +66,27 @@ def invitation(code: str) -> Response:
 @describe_route(_l("Send my reply"), expect.PUBLIC_RECORD.checked)
 def answer_invitation(code: str) -> Response:
     """Store a reply or a comment. A comment is sent only by its own button, and otherwise stays in its field."""
-    form = Form()
-    submitted = request.form
-    text = form.text() if "comment" in submitted else ""
-    values = replies.ReplyValues(submitted.get("reply", ""), submitted.get("representative", ""))
-    # The reply that the page showed, so that a newer stored reply is not overwritten.
+    form = InvitationForm()
+    text = form.valid_text() if form.comment else ""
+    values = replies.ReplyValues(form.reply or "", form.representative or "")
     shown = None
-    if "shown_reply" in submitted:
-        shown = replies.ReplyValues(submitted["shown_reply"], submitted.get("shown_representative", ""))
+    if form.shown_reply is not None:
+        shown = replies.ReplyValues(form.shown_reply, form.shown_representative or "")
     has_newer_reply = False
 
     def save(uow: UnitOfWork) -> bool:
         nonlocal has_newer_reply
         invitee = replies.invitee_of_valid_link(uow.session, code, composition().settings.secret_key, uow.now)
-        if invitee and (values.answer or "comment" not in submitted):
+        if invitee and (values.answer or not form.comment):
             has_newer_reply = replies.change_reply(uow.session, invitee, values, shown)
         if invitee and text:
-            replies.add_comment(uow.session, invitee, text, submitted.get("subject", ""), uow.now)
+            replies.add_comment(uow.session, invitee, text, form.subject, uow.now)
         return invitee is not None
 
     try:
         if not form.errors and transact(save, actor=SYSTEM):
             outcome = "kept" if has_newer_reply else "reply"
-            if not text and (submitted.get("text", "") + submitted.get("subject", "")).strip():
+            if not text and ((form.text or "") + form.subject).strip():
                 return _render_invitation(code, form, HTTPStatus.OK, outcome=outcome, has_unsent=True)
             target = url_for("public.invitation", code=code, done="comment" if text else outcome)
             return redirect(target, HTTPStatus.SEE_OTHER)
@@ -81,7 +98,7 @@ def answer_invitation(code: str) -> Response:
 
 
 def _render_invitation(
-    code: str, form: Form, status: HTTPStatus, *, outcome: str = "", has_unsent: bool = False
+    code: str, form: InvitationForm, status: HTTPStatus, *, outcome: str = "", has_unsent: bool = False
 ) -> Response:
     settings = composition().settings
     with reading() as read:
@@ -102,6 +119,7 @@ def _render_invitation(
             words=labels,
             outcome=outcome,
             has_unsent=has_unsent,
+            form=form,
             errors=form.errors,
             retention_days=settings.keep_contacts.days,
         )

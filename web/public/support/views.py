@@ -21,6 +21,7 @@ from engine import SYSTEM, UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.error_pages.user_messages import user_message
 from web.core.http.extensions import csrf
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
@@ -28,7 +29,7 @@ from web.core.text.value_messages import INVALID_AMOUNT
 from web.organization.accounts.credentials.lockout import network_of
 from web.public.blueprint import blueprint, cacheable_response, private_response
 from web.public.form_tokens import TicketCheck, TicketIssuer
-from web.public.forms import Form
+from web.public.forms import PublicForm
 from web.public.support.queries import public_partner_support
 from workflows.budget.monitoring.releases.queries import published_project_name
 from workflows.core.calendar import day_of
@@ -48,6 +49,20 @@ _MAX_LINE_LENGTH: Final = 200
 _PHONE_DIGITS: Final = 9
 
 
+class OfferForm(PublicForm):
+    """An organisation's offer of support."""
+
+    organisation = Code()
+    contact = Code()
+    amount = Code()
+
+
+class OfferQuery(Query):
+    """The reference of the offer that has just been sent."""
+
+    sent = Code()
+
+
 @blueprint.get("/<unit>/support")
 @public
 @describe_route(_l("Support from partners"), expect.PUBLIC_PLAN)
@@ -64,7 +79,7 @@ def support(unit: str) -> Response:
 @describe_route(_l("Offer to support this project"), expect.PUBLIC_PLAN)
 def support_project(unit: str, about: str) -> Response:
     """Show a public project's support, with the form for an offer."""
-    return private_response(_render_project(unit, about, Form()))
+    return private_response(_render_project(unit, about, OfferForm()))
 
 
 @blueprint.post("/<unit>/support/project/<path:about>")
@@ -73,7 +88,7 @@ def support_project(unit: str, about: str) -> Response:
 @describe_route(_l("Send the offer of support"), expect.PUBLIC_PLAN.checked)
 def offer_support(unit: str, about: str) -> Response:
     """Store an offer, or show the form again with its errors."""
-    form = Form()
+    form = OfferForm()
     with reading() as read:
         owner, name = _project(read.session, unit, about)
     values = _read_offer_fields(form) | {"unit": owner.code, "about": about, "about_name": name}
@@ -95,8 +110,8 @@ def _project(session: Session, unit: str, uid: str) -> tuple[Unit, str]:
     )
 
 
-def _render_project(unit: str, uid: str, form: Form) -> str:
-    reference = request.args.get("sent", "")
+def _render_project(unit: str, uid: str, form: OfferForm) -> str:
+    reference = OfferQuery().sent
     with reading() as read:
         owner, name = _project(read.session, unit, uid)
         tickets, ticket_check = _check_ticket(read.now)
@@ -104,6 +119,8 @@ def _render_project(unit: str, uid: str, form: Form) -> str:
             "public/support/project.html",
             unit=owner,
             name=name,
+            is_sent=bool(reference),
+            form=form,
             errors=form.errors,
             support=public_partner_support(read.session, owner.code, uid),
             retention_days=composition().settings.keep_contacts.days,
@@ -112,19 +129,18 @@ def _render_project(unit: str, uid: str, form: Form) -> str:
         )
 
 
-def _read_offer_fields(form: Form) -> dict[str, str | int]:
-    organisation, contact, amount_text = (
-        tidy(request.form.get(name, "")) for name in ("organisation", "contact", "amount")
-    )
+def _read_offer_fields(form: OfferForm) -> dict[str, str | int]:
+    organisation = tidy(form.organisation)
+    contact = tidy(form.contact)
     if not 1 < len(organisation) <= _MAX_LINE_LENGTH:
         form.errors["organisation"] = _("Enter the organisation's name, in at most 200 characters.")
     if len(contact) > _MAX_LINE_LENGTH or not (
         find_addresses(contact) or sum(map(str.isdigit, contact)) >= _PHONE_DIGITS
     ):
         form.errors["contact"] = _("Enter a telephone number or an email address, in at most 200 characters.")
-    if not (text := form.text()):
+    if not (text := form.valid_text()):
         form.errors["text"] = _("Describe what you can offer.")
-    amount = parse_baht(amount_text or "0")
+    amount = parse_baht(tidy(form.amount) or "0")
     if amount is None:
         form.errors["amount"] = str(INVALID_AMOUNT)
     return {"organisation": organisation, "contact": contact, "text": text, "amount": amount or 0}
@@ -132,7 +148,7 @@ def _read_offer_fields(form: Form) -> dict[str, str | int]:
 
 def _check_ticket(now: dt.datetime) -> tuple[TicketIssuer, TicketCheck]:
     tickets = TicketIssuer(f"support:{composition().settings.secret_key}", 0)
-    return tickets, tickets.check(request.form.get("form_token", ""), "", now)
+    return tickets, tickets.check(OfferForm().form_token, "", now)
 
 
 def _store(uow: UnitOfWork, values: dict[str, str | int]) -> str:

@@ -9,13 +9,11 @@ version, so an answer never counts for a question that its sender did not see.
 
 from __future__ import annotations
 
-import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import replace
 from http import HTTPStatus
-from typing import Final
 
-from flask import abort, redirect, render_template, request, url_for
+from flask import abort, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
@@ -23,17 +21,15 @@ from werkzeug import Response
 from engine import SYSTEM, UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.extensions import csrf
+from web.core.inputs import Button, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import public
-from web.core.text.labels import SECTORS
-from web.core.text.typed_text import too_long_message
 from web.public.blueprint import blueprint, private_response
 from web.public.form_tokens import TicketCheck, TicketIssuer
 from web.public.invitation.closed import link_closed
 from web.public.opinion_form import grace_period_of, submission_source
-from web.public.output_masking import masked, public_on_purpose
-from workflows.core.thai import tidy
+from web.public.survey.forms import ReplyForm, read_reply
 from workflows.participation.opinions.intake.rate_limits import Doubt
 from workflows.participation.opinions.public_queries import public_unit
 from workflows.participation.stakeholders.queries import stakeholders_by_code
@@ -41,19 +37,13 @@ from workflows.participation.surveys.errors import SurveyClosed
 from workflows.participation.surveys.invitees import find_invitee, send_invited_reply
 from workflows.participation.surveys.models import Survey, SurveyInvitee
 from workflows.participation.surveys.queries import districts_of, get_survey
-from workflows.participation.surveys.questions import (
-    MAX_ANSWER_LENGTH,
-    MAX_QUESTIONS,
-    OTHER,
-    OTHER_LABEL,
-    Answer,
-    QuestionKind,
-    SurveyQuestion,
-    changed_questions,
-)
-from workflows.participation.surveys.replies import NewReply, send_reply
+from workflows.participation.surveys.replies import send_reply
 
-_VERSION_FIELD: Final = re.compile(r"q([0-9]{1,9})-version")
+
+class SurveyQuery(Query):
+    """Whether a reply has just been sent."""
+
+    sent = Button()
 
 
 @blueprint.get("/survey/<int:survey_id>", endpoint="survey")
@@ -141,7 +131,7 @@ def _receive(uow: UnitOfWork, survey: Survey, invitee: SurveyInvitee | None, con
 
 def _check_ticket(read: Reading, survey: Survey) -> tuple[TicketIssuer, TicketCheck]:
     tickets = TicketIssuer(f"{composition().settings.secret_key}:survey", survey.id)
-    return tickets, tickets.check(request.form.get("form_token", ""), "", read.now)
+    return tickets, tickets.check(ReplyForm().form_token, "", read.now)
 
 
 def _render_survey(
@@ -154,87 +144,19 @@ def _render_survey(
     tickets, ticket_check = _check_ticket(read, survey)
     is_open = survey.is_open(read.now)
     entry = stakeholders_by_code(read.session, [invitee.unit]).get(invitee.unit) if invitee and is_open else None
+    form = ReplyForm()
+    own_district = entry.district.rpartition("-")[2] if entry else ""
     page = render_template(
         "public/survey.html",
         unit=public_unit(read.session, survey.unit),
         survey=survey,
+        form=form,
         errors=errors,
         is_open=is_open,
         is_invited=invitee is not None,
-        is_sent=invitee.has_replied if invitee else "sent" in request.args,
+        is_sent=invitee.has_replied if invitee else SurveyQuery().sent,
         ticket=ticket_check.ticket or tickets.new(read.now, is_open=is_open),
         districts=districts_of(survey.unit),
-        district=request.form.get("district", entry.district.rpartition("-")[2] if entry else ""),
+        district=own_district if form.district is None else form.district,
     )
     return private_response(page, status)
-
-
-@blueprint.app_template_global()
-def public_options(options: tuple[str, ...]) -> tuple[str, ...]:
-    """Return a question's options as the form shows and sends them."""
-    masked_options = masked(options)
-    if len(set(masked_options)) == len(options):
-        return masked_options
-    return tuple(public_on_purpose(option, "survey_options") for option in options)
-
-
-def read_reply(survey: Survey) -> tuple[NewReply, dict[str, str]]:
-    """Return the request's reply, still without a key, and its errors by field."""
-    form = request.form
-    questions = survey.questions
-    answers = {}
-    errors = {}
-    for question in questions:
-        name = f"q{question.key}"
-        is_text = question.kind is QuestionKind.TEXT
-        text = tidy(form.get(f"{name}-text", ""))
-        numbers = {label: number for number, label in enumerate(("", *question.options), OTHER)}
-        numbers |= {label: number for number, label in enumerate(public_options(question.options), OTHER + 1)}
-        # The empty label means "other", which is also chosen by typing a text for it.
-        chosen: set[str] = set()
-        if not is_text:
-            chosen.update(form.getlist(name))
-            if text:
-                chosen.add("")
-        if len(text) > MAX_ANSWER_LENGTH:
-            errors[name] = too_long_message(len(text), MAX_ANSWER_LENGTH)
-        elif not chosen <= numbers.keys() or ("" in chosen and not question.has_other):
-            errors[name] = _("This question has changed. Answer it again.")
-        elif len(chosen) > 1 and question.kind is not QuestionKind.MULTIPLE:
-            errors[name] = _("Give only one answer. Choose “Other”, or delete the text below it.")
-        elif chosen or text:
-            answers[question.key] = Answer(tuple(sorted(numbers[label] for label in chosen)), text)
-    errors |= _outdated_answers(questions)
-    if not answers and not errors:
-        errors[f"q{questions[0].key}"] = _("Answer at least one question.")
-    district = form.get("district", "")
-    sector = form.get("sector", "")
-    return NewReply(
-        "", answers, district if district in districts_of(survey.unit) else "", sector if sector in SECTORS else ""
-    ), errors
-
-
-def _outdated_answers(questions: Sequence[SurveyQuestion]) -> dict[str, str]:
-    """Return an error, which repeats the answer, for each answered question that has changed or is gone."""
-    form = request.form
-    fields = [match for name in form if (match := _VERSION_FIELD.fullmatch(name))][:MAX_QUESTIONS]
-    versions = {int(match[1]): form[match[0]] for match in fields}
-    errors: dict[str, str] = {}
-    removed: list[str] = []
-    for key in changed_questions(questions, versions):
-        parts = (*form.getlist(f"q{key}"), form.get(f"q{key}-text", ""))
-        answer = ", ".join(filter(None, map(tidy, parts)))
-        if any(question.key == key for question in questions):
-            if answer or f"q{key}" in form:
-                errors[f"q{key}"] = _(
-                    "This question has changed since you answered “%(answer)s”. Check your answer and send it again.",
-                    answer=answer or OTHER_LABEL,
-                )
-        elif answer:
-            removed.append(answer)
-    if removed:
-        errors["content"] = _(
-            "The question that you answered with “%(answer)s” has been removed. Check the form and send it again.",
-            answer=" · ".join(removed),
-        )
-    return errors

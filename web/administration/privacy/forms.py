@@ -1,0 +1,43 @@
+"""The forms for exporting a person's data and for anonymising a person."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.administration.privacy.person import DataSubject
+from web.core.inputs import Code, Flag
+from web.core.record_forms import Form, LongText, Text
+
+MAX_REASON_LENGTH: Final = 1_000
+MAX_NAMES_LENGTH: Final = 2_000
+
+
+class ExportForm(Form):
+    """The reason for an export, which is logged."""
+
+    reason = Text(_l("Who asked for the file, and when"), limit=MAX_REASON_LENGTH)
+
+
+class AnonymisationForm(Form):
+    """The reason for an anonymisation, and further names to remove."""
+
+    reason = Text(
+        _l("Reason"),
+        limit=MAX_REASON_LENGTH,
+        hint=_l("Kept permanently, also in the audit trail: do not write the name here."),
+    )
+    also = LongText(_l("Other spellings of the name, one per line"), limit=MAX_NAMES_LENGTH, required=False, height=2)
+    # Stored texts are searched for these exact spellings, so they must not be normalised.
+    spellings = Code(name="also")
+    is_confirmed = Flag(name="sure")
+
+    def __init__(self, subject: DataSubject) -> None:
+        super().__init__(instance="anonymise")
+        self.change("also", hint=_("Searching for: %(names)s", names=", ".join(subject.names)))
+
+    def other_names(self) -> list[str]:
+        """Return the other spellings of the name."""
+        return [line.strip() for line in self.spellings.splitlines() if line.strip()]
