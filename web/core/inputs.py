@@ -15,6 +15,7 @@ from typing_extensions import override
 from werkzeug.datastructures import MultiDict
 
 from web.core.text.typed_text import clean_text
+from workflows.core.database.ids import MAX_ID
 
 Value = TypeVar("Value")
 Converted = TypeVar("Converted")
@@ -105,6 +106,16 @@ class SearchText(Input[str]):
     @override
     def read(self, sent: MultiDict[str, str]) -> str:
         return clean_text(sent.get(self.name, ""))[: self.limit].strip()
+
+
+class RecordId(Input[int | None]):
+    """The ID of a record. Anything that cannot be an ID counts as missing."""
+
+    @override
+    def read(self, sent: MultiDict[str, str]) -> int | None:
+        text = sent.get(self.name, "")
+        is_number = text.isascii() and text.isdecimal() and len(text) <= len(str(MAX_ID))
+        return int(text) if is_number and int(text) <= MAX_ID else None
 
 
 class OneOf(Input[Value]):

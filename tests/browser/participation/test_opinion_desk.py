@@ -41,7 +41,7 @@ def test_a_topic_is_filled_and_answered_by_keys(product, address, desk, phone):
     desk.goto(f"{address}{DESK}/register?group=-")
     for key in ("j", "Space", "j", "Space"):
         desk.keyboard.press(key)
-    desk.fill("#into-named", "น้ำ")
+    desk.fill("#topic-named", "น้ำ")
     desk.keyboard.press("Enter")
     expect(desk.locator("#messages")).to_contain_text("จัด 2 ความเห็นเข้าเรื่อง “น้ำ”")
     desk.goto(f"{address}{DESK}/topics/{road}")

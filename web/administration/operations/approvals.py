@@ -36,7 +36,7 @@ from web.core.forms.change_commands import (
     translate_rows,
 )
 from web.core.forms.repair_fields import MAX_REASON_LENGTH, reason_problem
-from web.core.inputs import Code, Flag, Parameter, QueryOrAction, SearchText
+from web.core.inputs import Code, Flag, Parameter, QueryOrAction, RecordId, SearchText
 from web.core.pagination import Page, cursor_page, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route

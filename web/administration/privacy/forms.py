@@ -6,8 +6,10 @@ from typing import Final
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from typing_extensions import override
 
 from web.administration.privacy.person import DataSubject
+from web.core.composition import Reading
 from web.core.inputs import Code, Flag
 from web.core.record_forms import Form, LongText, Text
 
@@ -15,18 +17,29 @@ MAX_REASON_LENGTH: Final = 1_000
 MAX_NAMES_LENGTH: Final = 2_000
 
 
-class ExportForm(Form):
+class LoggedActionForm(Form):
+    """An action on a person's data, which needs a reason."""
+
+    @override
+    def check(self, _read: Reading, /) -> None:
+        if not self.values["reason"]:
+            self.add_error("reason", _("Enter a reason. It is kept permanently."))
+
+
+class ExportForm(LoggedActionForm):
     """The reason for an export, which is logged."""
 
-    reason = Text(_l("Who asked for the file, and when"), limit=MAX_REASON_LENGTH)
+    reason = Text(_l("Who asked for the file, and when"), limit=MAX_REASON_LENGTH, required=False, one_of=True)
 
 
-class AnonymisationForm(Form):
+class AnonymisationForm(LoggedActionForm):
     """The reason for an anonymisation, and further names to remove."""
 
     reason = Text(
         _l("Reason"),
         limit=MAX_REASON_LENGTH,
+        required=False,
+        one_of=True,
         hint=_l("Kept permanently, also in the audit trail: do not write the name here."),
     )
     also = LongText(_l("Other spellings of the name, one per line"), limit=MAX_NAMES_LENGTH, required=False, height=2)

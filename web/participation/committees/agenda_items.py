@@ -13,14 +13,14 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.budget.evaluation.page import scope_url
-from web.core.composition import Reading, current_access, directory, present_user, reading
+from web.core.composition import Reading, directory, present_user, reading
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.translated_names import translated
-from web.participation.committees import forms
 from web.participation.committees.labels import OUTCOMES
-from web.participation.committees.page import redirect_after_save, render
+from web.participation.committees.page import load_meeting, redirect_after_save, render
+from web.participation.committees.resolution_form import ResolutionForm
 from web.participation.committees.session_forms import ItemForm
 from web.participation.stakeholders.layout import writable_frame
 from web.processes.tasks.form_drafts.store import drop_draft
@@ -31,10 +31,9 @@ from workflows.participation.committees.agenda import refresh_item_versions
 from workflows.participation.committees.errors import NotWaiting
 from workflows.participation.committees.models import OPEN_STAGES, Meeting
 from workflows.participation.committees.pending_items import PendingItem, pending_item_version, pending_items_of
-from workflows.participation.committees.permissions import get_agenda_item, readable_meeting
+from workflows.participation.committees.permissions import get_agenda_item
 from workflows.participation.committees.process import HOLD, MEETING
 from workflows.participation.committees.resolutions import correct_vote, resolve, save_notes
-from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.handover.shown_content import parse_shown_editions
 from workflows.processes.bindings.waiting import load_waiting_states
 from workflows.processes.claiming import can_work_on
@@ -50,10 +49,10 @@ from workflows.processes.claiming import can_work_on
 def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
     """Show an item, or save its notes together with any resolution."""
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
+        meeting = load_meeting(read, meeting_id)
         notes = ItemForm(meeting, item_id)
         pending_item = pending_items_of(read, meeting).get(item_id) if meeting.stage in OPEN_STAGES else None
-        form = forms.ResolutionForm(read, meeting, pending_item) if pending_item else None
+        form = ResolutionForm(read, meeting, pending_item) if pending_item else None
         if request.method != "POST":
             return _render_item(read, meeting, notes, pending_item, form)
         writable_frame(meeting.unit)
@@ -102,7 +101,7 @@ def _render_item(
     meeting: Meeting,
     notes: ItemForm,
     pending_item: PendingItem | None,
-    form: forms.ResolutionForm | None,
+    form: ResolutionForm | None,
 ) -> str:
     agenda_item = get_agenda_item(meeting, notes.item_id)
     task = pending_item.task if pending_item else None

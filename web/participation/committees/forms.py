@@ -8,21 +8,18 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import asdict
 
-from flask import request
-from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.composition import Reading, composition
-from web.core.forms.confirm_questions import OpenQuestions, read_answers
+from web.core.composition import Reading
 from web.core.forms.date_ranges import DUE_DATE_LIMITS
-from web.core.forms.page_forms import folded, page_form, schema
+from web.core.inputs import Many
 from web.core.record_forms import (
     Checkbox,
     Checklist,
@@ -36,20 +33,14 @@ from web.core.record_forms import (
     TimeOfDay,
     WholeNumber,
 )
-from web.core.task_forms import BoundForm
-from web.core.task_forms.bound_form import Control
-from web.core.task_forms.schema import FieldType
-from web.core.text.years import reader_year
-from web.participation.committees.labels import SHARES, SWITCHES
-from web.processes.tasks.page import read_form
+from web.participation.committees.labels import SECTIONS, SHARES, SWITCHES
 from workflows.core.calendar import day_of
+from workflows.participation.committees.agenda import MAX_TEXT
 from workflows.participation.committees.errors import InvalidClosingTime
 from workflows.participation.committees.meetings import Schedule, next_number
-from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting
-from workflows.participation.committees.pending_items import PendingItem
+from workflows.participation.committees.models import OPEN_STAGES, AgendaSection, Committee, Meeting
 from workflows.participation.committees.permissions import writable_meeting
 from workflows.participation.committees.quorum_and_votes import Rules
-from workflows.participation.committees.resolutions import supplied_answers
 from workflows.participation.committees.seats import (
     MAX_LINE_LENGTH,
     MAX_NOTICE_DAYS,
@@ -58,16 +49,6 @@ from workflows.participation.committees.seats import (
     read_seats,
 )
 from workflows.participation.stakeholders.office_holders import REPRESENTATIVE
-
-
-def closing_time() -> dt.time | None:
-    """Return the closing time, typed as 12:30 or ๑๒.๓๐ น., or None if it is empty."""
-    if not (text := request.form.get("ends", "").strip()):
-        return None
-    if match := re.fullmatch(r"(\d{1,2})[:.]?(\d\d) ?(น\.?)?", text):
-        with suppress(ValueError):
-            return dt.time(int(match[1]), int(match[2]))
-    raise InvalidClosingTime(field="ends")
 
 
 class ScheduleFields(Form):
@@ -88,6 +69,8 @@ class ScheduleFields(Form):
 
 class NewMeetingForm(ScheduleFields):
     """Plans a meeting. It suggests the next number, a day in a week and the place of the last meeting."""
+
+    matters = Many(str, name="matter")
 
     def __init__(self, read: Reading, unit: str) -> None:
         day = day_of(read.now) + dt.timedelta(days=7)
@@ -162,35 +145,37 @@ class SeatsForm(EditForm[Committee | None]):
         return Rules(self.share, self.notice_days or 0, **{key: self.values[key] for key in SWITCHES})
 
 
-class ResolutionForm:
-    """The waiting task's own form, without the fields that the meeting fills in."""
+class AgendaForm(Form):
+    """Adds the ticked pending items and another subject to the agenda."""
 
-    def __init__(self, read: Reading, meeting: Meeting, pending_item: PendingItem) -> None:
-        task = read.tasks.get(pending_item.task.id) if pending_item.task and pending_item.fields else None
-        comment = {"type": "textarea", "key": "comment", "label": _("Wording of the resolution")}
-        self._form = (task and read_form(read, task)) or page_form(read, schema("resolution", folded(comment)))
-        self._variables = composition().panels.variables(read, task) if task else {}
-        self._supplied = supplied_answers(meeting)
-        self.bound: BoundForm = self._form.open(self._form.without_decision(self._variables))
+    title = Text(_l("Another subject"), limit=MAX_LINE_LENGTH, required=False, one_of=True)
+    section = Choice[int](_l("Agenda heading"), required=False, one_of=True, empty=AgendaSection.DECISION)
+    summary = LongText(_l("Background and proposal"), limit=MAX_TEXT, required=False, height=3)
+    matters = Many(str, name="matter")
 
-    def submit(self) -> dict[str, object] | None:
-        """Return the valid answers, or None after marking the errors. Unusual answers need a confirmation."""
-        form_data = request.form.to_dict(flat=False)
-        for key, value in self._supplied.items():
-            if isinstance(value, dt.date):
-                parts = {"day": value.day, "month": value.month, "year": reader_year(value.year)}
-                form_data |= {f"v:{key}:{part}": [str(number)] for part, number in parts.items()}
-            elif key != "meeting_time":
-                form_data[f"v:{key}"] = [str(value)]
-        self.bound, questions = read_answers(self._form, self._variables, form_data)
-        if questions.are_open:
-            raise OpenQuestions(self.bound, questions)
-        return None if self.bound.errors else {"outcome": request.form.get("v:outcome"), **self.bound.values}
+    def __init__(self) -> None:
+        super().__init__({"section": AgendaSection.DECISION.value})
+        self.change("section", choices={int(section): f"{section:d}. {label}" for section, label in SECTIONS.items()})
 
-    def controls(self, within: Sequence[Control] | None = None) -> Iterator[Control]:
-        """Yield the controls that the secretary fills in."""
-        for control in self.bound.controls if within is None else within:
-            if control.field.type == FieldType.GROUP:
-                yield from self.controls(control.children)
-            elif control.field.key not in {*self._supplied, "outcome"}:
-                yield control
+
+class ClosingForm(Form):
+    """The time at which a meeting closed."""
+
+    ends = Text(
+        _l("Meeting closed at"), limit=20, required=False, one_of=True, attributes={"size": "5", "inputmode": "decimal"}
+    )
+
+    def closing_time(self) -> dt.time | None:
+        """Return the time, typed as 12:30 or ๑๒.๓๐ น., or None if it is empty."""
+        if not self.ends:
+            return None
+        if match := re.fullmatch(r"(\d{1,2})[:.]?(\d\d) ?(น\.?)?", self.ends):
+            with suppress(ValueError):
+                return dt.time(int(match[1]), int(match[2]))
+        raise InvalidClosingTime(field="ends")
+
+
+class CancellationForm(Form):
+    """The reason for cancelling a meeting."""
+
+    reason = Text(_l("Reason"), limit=MAX_LINE_LENGTH)

@@ -13,9 +13,20 @@ from web.core.task_panels.slots import Contribution
 from web.participation.committees import labels
 from web.participation.committees.resolution_task import resolution_slots
 from web.participation.stakeholders.layout import unit_frame
+from workflows.participation.committees.models import Meeting
+from workflows.participation.committees.permissions import readable_meeting
 from workflows.participation.committees.process import CALL, HOLD, MEETING
 from workflows.participation.committees.seats import committee_name
 from workflows.participation.stakeholders.permissions import ParticipationAccess
+
+
+def load_meeting(read: Reading, meeting_id: int, *, write: bool = False) -> Meeting:
+    """Return a meeting that the user may read or change."""
+    access = current_access(ParticipationAccess)
+    meeting = readable_meeting(read.session, meeting_id, access)
+    if write:
+        access.require_write(meeting.unit)
+    return meeting
 
 
 def render(template: str, unit: str, **values: object) -> str:

@@ -8,28 +8,29 @@ from __future__ import annotations
 
 import datetime as dt
 
-from flask import Blueprint, abort, request
+from flask import Blueprint, abort
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import current_access, present_user, reading, unit_of_work
-from web.core.pagination import int_cursor, offset_page
+from web.core.inputs import Action, Button, Code, Parameter, Query, RecordId
+from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.participation.committees import agenda_items, documents, forms, seats
-from web.participation.committees.page import redirect_after_save, render
+from web.participation.committees.page import load_meeting, redirect_after_save, render
 from web.participation.committees.session_forms import AttendanceForm
 from web.participation.stakeholders.layout import add_tab, unit_frame, writable_frame
 from web.processes.tasks.waiting_block import waiting_block
 from workflows.core.calendar import BANGKOK, day_of
 from workflows.participation.committees import agenda, meetings
 from workflows.participation.committees.meeting_list import count_meetings, list_meetings
-from workflows.participation.committees.models import OPEN_STAGES, AgendaSection, Committee, Meeting
+from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting
 from workflows.participation.committees.pending_items import list_pending_items, pending_item_version, pending_items_of
-from workflows.participation.committees.permissions import readable_meeting, writable_meeting
+from workflows.participation.committees.permissions import writable_meeting
 from workflows.participation.committees.process import CALL, HOLD, MEETING
 from workflows.participation.committees.resolutions import record_attendance
 from workflows.participation.stakeholders.permissions import ParticipationAccess
@@ -44,6 +45,21 @@ blueprint.add_url_rule(f"{_UNIT}/seats", view_func=seats.seats, methods=_GET_AND
 blueprint.add_url_rule(f"{_MEETING}/items/<int:item_id>", view_func=agenda_items.item, methods=_GET_AND_POST)
 for _view in (documents.notice, documents.minutes, documents.pack, documents.progress):
     blueprint.add_url_rule(f"{_MEETING}/{_view.__name__}", view_func=_view)
+
+
+class MeetingQuery(Query):
+    """What a link ticks in advance on a meeting's pages."""
+
+    matter = Code()
+    all_members = Button(name="all")
+
+
+class MeetingAction(Action):
+    """The pressed button, and the agenda item to which it applies."""
+
+    act = Code()
+    item = RecordId()
+    seen = Parameter(str)  # the hash of the item's notes
 
 
 @blueprint.get(_UNIT)
@@ -74,7 +90,7 @@ def new(unit: str) -> tuple[str, int] | Response:
 
     def plan(uow: UnitOfWork) -> int:
         meeting_id = meetings.plan_meeting(uow, unit, form.number, form.schedule()).id
-        agenda.add_pending_items(uow, meeting_id, request.form.getlist("matter"))
+        agenda.add_pending_items(uow, meeting_id, form.matters)
         return meeting_id
 
     if planned := form.submit(plan):
@@ -88,12 +104,19 @@ def new(unit: str) -> tuple[str, int] | Response:
 @describe_route(_l("Open the meeting"), expect.UNIT_READERS)
 def show(meeting_id: int) -> str:
     """Show a meeting with its agenda, its documents and its next step."""
+    return _meeting_page(meeting_id)
+
+
+def _meeting_page(
+    meeting_id: int, *, agenda_form: forms.AgendaForm | None = None, closing_form: forms.ClosingForm | None = None
+) -> str:
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
+        meeting = load_meeting(read, meeting_id)
         is_open = meeting.stage in OPEN_STAGES
         next_step = waiting_block(read, MEETING, meeting)
         may_edit = current_access(ParticipationAccess).may_write(meeting.unit)
         pending_items = pending_items_of(read, meeting) if is_open else {}
+        ends = meeting.ends or _suggested_closing_time(meeting, read.now)
         agenda_keys = {item.source for item in meeting.items}
         return render(
             "show",
@@ -113,7 +136,9 @@ def show(meeting_id: int) -> str:
             may_call=may_edit and next_step.case.offers(CALL, present_user().actor),
             may_record=may_edit and next_step.case.at(HOLD) is not None,
             may_close=may_edit and next_step.case.offers(HOLD, present_user().actor),
-            ends=meeting.ends or _suggested_closing_time(meeting, read.now),
+            query=MeetingQuery(),
+            agenda_form=agenda_form or forms.AgendaForm(),
+            closing_form=closing_form or forms.ClosingForm({"ends": f"{ends:%H:%M}" if ends else ""}),
             **documents.pack_state(read, meeting),
         )
 
@@ -127,33 +152,28 @@ def _suggested_closing_time(meeting: Meeting, now: dt.datetime) -> dt.time | Non
 @blueprint.post(_MEETING)
 @signed_in
 @describe_route(_l("Meeting agenda"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
-def change(meeting_id: int) -> Response:
+def change(meeting_id: int) -> tuple[str, int] | Response:
     """Change the agenda, or complete the meeting's current step."""
-    form = request.form
-    item_id = int_cursor("item", form) or 0
+    action = MeetingAction()
+    if submit_form := {"add": _add_items, "close": _close, "cancel": _cancel}.get(action.act):
+        with reading() as read:
+            meeting = load_meeting(read, meeting_id, write=True)
+        return submit_form(meeting)
+    item_id = action.item or 0
     with unit_of_work() as uow:
         meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
-        match form.get("act"):
-            case "add":
-                agenda.add_pending_items(uow, meeting_id, form.getlist("matter"))
-                if form.get("title") or form.get("summary") or "matter" not in form:
-                    section = int_cursor("section", form) or AgendaSection.DECISION
-                    agenda.add_free_item(uow, meeting_id, form.get("title", ""), form.get("summary", ""), section)
+        match action.act:
             case "up":
                 agenda.move_up(uow, meeting_id, item_id)
             case "remove":
-                agenda.remove_item(uow, meeting_id, item_id, seen=form.get("seen"))
+                agenda.remove_item(uow, meeting_id, item_id, seen=action.seen)
             case "pack":
                 agenda.order_pack(uow, meeting_id)
             case "call":
                 meetings.call(uow, meeting_id)
-            case "close":
-                meetings.close(uow, meeting_id, forms.closing_time())
-            case "cancel":
-                meetings.cancel(uow, meeting_id, form.get("reason", ""))
             case _:
                 abort(422)
-        is_called = form["act"] == "call" and MEETING.open_task(uow, meeting, HOLD) is not None
+        is_called = action.act == "call" and MEETING.open_task(uow, meeting, HOLD) is not None
     return redirect_after_save(meeting_id, _("Download the notice and send it to the members.") if is_called else "")
 
 
@@ -165,12 +185,11 @@ def change(meeting_id: int) -> Response:
 def schedule(meeting_id: int) -> tuple[str, int] | Response:
     """Postpone or move a meeting."""
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
-        writable_frame(meeting.unit)
+        meeting = load_meeting(read, meeting_id, write=True)
         form = forms.RescheduleForm(meeting)
     if form.submit(lambda uow: meetings.reschedule(uow, meeting_id, form.schedule())):
         return redirect_after_save(meeting_id)
-    return render("schedule", meeting.unit, form=form, meeting=meeting, waiting=()), form.status
+    return _schedule_page(meeting, form, forms.CancellationForm()), form.status
 
 
 @blueprint.route(f"{_MEETING}/attendance", methods=_GET_AND_POST)
@@ -181,9 +200,39 @@ def schedule(meeting_id: int) -> tuple[str, int] | Response:
 def attendance(meeting_id: int) -> tuple[str, int] | Response:
     """Record who attends, in person or through a representative."""
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
-        writable_frame(meeting.unit)
-        form = AttendanceForm(meeting, all_ticked="all" in request.args)
+        meeting = load_meeting(read, meeting_id, write=True)
+        form = AttendanceForm(meeting, all_ticked=MeetingQuery().all_members)
     if form.submit(lambda uow: record_attendance(uow, meeting_id, form.attendance(), seen=form.seen)):
         return redirect_after_save(meeting_id)
     return render("attendance", meeting.unit, meeting=meeting, form=form), form.status
+
+
+def _add_items(meeting: Meeting) -> tuple[str, int] | Response:
+    form = forms.AgendaForm()
+
+    def add(uow: UnitOfWork) -> None:
+        agenda.add_pending_items(uow, meeting.id, form.matters)
+        if form.title or form.summary or not form.matters:
+            agenda.add_free_item(uow, meeting.id, form.title, form.summary, form.section)
+
+    if form.submit(add):
+        return redirect_after_save(meeting.id)
+    return _meeting_page(meeting.id, agenda_form=form), form.status
+
+
+def _close(meeting: Meeting) -> tuple[str, int] | Response:
+    form = forms.ClosingForm()
+    if form.submit(lambda uow: meetings.close(uow, meeting.id, form.closing_time())):
+        return redirect_after_save(meeting.id)
+    return _meeting_page(meeting.id, closing_form=form), form.status
+
+
+def _cancel(meeting: Meeting) -> tuple[str, int] | Response:
+    form = forms.CancellationForm()
+    if form.submit(lambda uow: meetings.cancel(uow, meeting.id, form.reason)):
+        return redirect_after_save(meeting.id)
+    return _schedule_page(meeting, forms.RescheduleForm(meeting), form), form.status
+
+
+def _schedule_page(meeting: Meeting, form: forms.RescheduleForm, cancellation_form: forms.CancellationForm) -> str:
+    return render("schedule", meeting.unit, form=form, cancellation_form=cancellation_form, meeting=meeting, waiting=())

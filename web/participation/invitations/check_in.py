@@ -5,20 +5,22 @@ The desk's URL and template are called "door". A walk-in is a person who comes w
 
 from __future__ import annotations
 
-import re
 from typing import TYPE_CHECKING, Final
 
 from flask import flash, redirect, request, url_for
+from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from web.core.composition import Reading, composition, reading, transact
 from web.core.http.security_headers import HEADERS
-from web.core.pagination import int_cursor, offset_page
+from web.core.inputs import Action, Code, Parameter, RecordId
+from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.participation.invitations.forms import SignedListForm, WalkInForm
 from web.participation.invitations.labels import PRESENCES
 from web.participation.invitations.page import MEETING_PATH, MeetingPage, blueprint, load_meeting_page
 from workflows.core.calendar import day_of
@@ -31,10 +33,16 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _CAMERA_HEADERS: Final = {"Permissions-Policy": HEADERS["Permissions-Policy"].replace("camera=()", "camera=(self)")}
-_PRESENCE_FIELD: Final = re.compile(r"presence-([0-9]{1,18})")
-_SHOWN_PRESENCE: Final = re.compile(r"([0-9]{1,18}):([a-z]{1,20})")
 _LIST_PAGE: Final = 500
 _MAX_SEARCH: Final = 300
+
+
+class DeskAction(Action):
+    """A scanned code or a name to search for, or the button beside an invitee."""
+
+    scan_token = Parameter(lambda text: text[-_MAX_SEARCH:].strip(), default="")
+    invitation = RecordId()
+    presence = Code()
 
 
 @blueprint.get(f"{MEETING_PATH}/door")
@@ -51,12 +59,13 @@ def door(unit: str, round_id: int) -> Response:
 @describe_route(_l("Check in or search"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def arrive(unit: str, round_id: int) -> Response:
     """Check in by code or button, or search by name. Searches are posted too, so that no code ends up in a URL."""
-    return _check_in_or_search(unit, round_id, request.form.get("scan_token", "")[-_MAX_SEARCH:].strip())
+    return _check_in_or_search(unit, round_id, DeskAction().scan_token)
 
 
 def _check_in_or_search(unit: str, round_id: int, text: str) -> Response:
     code = scanned_code(text)
-    invitation_id = int_cursor("invitation", request.form)
+    action = DeskAction()
+    invitation_id = action.invitation
     if not (code or invitation_id):
         with reading() as read:
             meeting = _load_open_meeting(read, unit, round_id)
@@ -67,7 +76,7 @@ def _check_in_or_search(unit: str, round_id: int, text: str) -> Response:
         if code:
             result = check_in.scan(uow, meeting.round, code, composition().settings.secret_key)
         else:
-            result = check_in.set_presence(uow, meeting.round, invitation_id or 0, request.form.get("presence", ""))
+            result = check_in.set_presence(uow, meeting.round, invitation_id or 0, action.presence)
         uow.session.flush()
         return _render_desk(uow, meeting, done=result)
 
@@ -77,21 +86,21 @@ def _check_in_or_search(unit: str, round_id: int, text: str) -> Response:
 @blueprint.post(f"{MEETING_PATH}/walk-ins")
 @signed_in
 @describe_route(_l("Add the walk-in"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
-def walk_in(unit: str, round_id: int) -> Response:
+def walk_in(unit: str, round_id: int) -> ResponseReturnValue:
     """Add or remove somebody who has no invitation."""
-    if code := scanned_code(request.form.get("name", "")):  # a scanner typed while this field had the focus
+    form = WalkInForm()
+    if code := scanned_code(form.scanned):
         return _check_in_or_search(unit, round_id, code)
-
-    def save_walk_in(uow: UnitOfWork) -> str:
-        round_ = load_meeting_page(uow, unit, round_id).round
-        form = request.form
-        if removed := int_cursor("remove", form):
-            check_in.remove_walk_in(uow, round_, removed)
-            return str(_("Check-in undone"))
-        check_in.add_walk_in(uow, round_, form.get("name", ""), form.get("sector", ""))
-        return str(_("Checked in"))
-
-    flash(transact(save_walk_in), "done")
+    with reading() as read:
+        meeting = load_meeting_page(read, unit, round_id)
+    if walk_in_id := form.remove:
+        transact(lambda uow: check_in.remove_walk_in(uow, meeting.round_in(uow), walk_in_id))
+        flash(_("Check-in undone"), "done")
+    elif form.submit(lambda uow: check_in.add_walk_in(uow, meeting.round_in(uow), form.name, form.sector)):
+        flash(_("Checked in"), "done")
+    else:
+        with reading() as read:
+            return _render_desk(read, meeting, form=form), form.status
     return redirect(url_for("invitations.door", unit=unit, round_id=round_id), 303)
 
 
@@ -101,28 +110,31 @@ def walk_in(unit: str, round_id: int) -> Response:
 def tick_list(unit: str, round_id: int) -> str:
     """Show the invitees with the numbers that they have on the printed list."""
     with reading() as read:
-        meeting = _load_open_meeting(read, unit, round_id)
-        invitees = queries.list_invitees(read.session, round_id)
-        page = offset_page("page", len(invitees), size=_LIST_PAGE)
-        return meeting.render("list", invitees=page.slice(invitees), page=page, today=day_of(read.now))
+        return _render_list(read, _load_open_meeting(read, unit, round_id), SignedListForm())
+
+
+def _render_list(read: Reading, meeting: MeetingPage, form: SignedListForm) -> str:
+    invitees = queries.list_invitees(read.session, meeting.round.id)
+    page = offset_page("page", len(invitees), size=_LIST_PAGE)
+    return meeting.render("list", form=form, invitees=page.slice(invitees), page=page, today=day_of(read.now))
 
 
 @blueprint.post(f"{MEETING_PATH}/list")
 @signed_in
 @describe_route(_l("Save the attendance"), expect.UNIT_PLANNERS_AND_SECRETARY)
-def save_list(unit: str, round_id: int) -> Response:
+def save_list(unit: str, round_id: int) -> ResponseReturnValue:
     """Save the changed rows. The others are skipped, so that they cannot undo another desk's check-in."""
-    changed_fields = ((name, value) for name, value in request.form.items() if value != "unchanged")
-    changes = {int(match[1]): value for name, value in changed_fields if (match := _PRESENCE_FIELD.fullmatch(name))}
-    numbers = request.form.get("numbers", "")
-    # The presences that the page showed, for detecting a colleague's changes.
-    shown = None
-    if "shown" in request.form:
-        shown = {int(number): presence for number, presence in _SHOWN_PRESENCE.findall(request.form["shown"])}
-    conflicts = transact(
-        lambda uow: check_in.set_presences(uow, load_meeting_page(uow, unit, round_id).round, changes, numbers, shown)
+    with reading() as read:
+        meeting = load_meeting_page(read, unit, round_id)
+    form = SignedListForm()
+    changes = form.changes()
+    saved = form.submit(
+        lambda uow: check_in.set_presences(uow, meeting.round_in(uow), changes, form.numbers, form.shown_presences())
     )
-    for invitee in conflicts:
+    if not saved:
+        with reading() as read:
+            return _render_list(read, meeting, form), form.status
+    for invitee in saved.result:
         message = _(
             "%(name)s: somebody else has recorded “%(theirs)s” in the meantime, so “%(mine)s” was not saved.",
             name=invitee.invitation.name,
@@ -147,5 +159,6 @@ def _render_desk(read: Reading, meeting: MeetingPage, **context: object) -> Resp
     context["today"] = day_of(read.now)
     if request.headers.get("X-Fragment"):
         return Response(meeting.render("_result", **context), mimetype="text/html")
+    context.setdefault("form", WalkInForm())
     page = meeting.render("door", walk_ins=queries.list_walk_ins(read.session, meeting.round.id), **context)
     return Response(page, headers=_CAMERA_HEADERS, mimetype="text/html")

@@ -1,18 +1,25 @@
-"""The forms with which staff record an invitee's reply and email address."""
+"""The forms with which staff add guests and record their replies, email addresses and attendance."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
+from typing import Final
 
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.record_forms import Choice, EditForm, Text
+from web.core.inputs import ByKey, Code, Parameter, RecordId
+from web.core.record_forms import Choice, EditForm, Form, Text
+from web.core.text.labels import SECTORS
 from web.participation.invitations.labels import REPLIES
 from workflows.participation.invitations.queries import InviteeRecords, get_invitee
 from workflows.participation.invitations.rules import MAX_NAME_LENGTH, lock_meeting_for_staff
 from workflows.participation.opinions.rounds import round_of
+
+_ID: Final = re.compile(r"[0-9]{1,18}")
+_SHOWN_PRESENCE: Final = re.compile(r"([0-9]{1,18}):([a-z]{1,20})")
 
 
 class InviteeForm(EditForm[InviteeRecords]):
@@ -46,3 +53,36 @@ class EmailForm(InviteeForm):
     @override
     def values_of(self, invitee: InviteeRecords, /) -> Mapping[str, object]:
         return {"email": invitee.contact.email if invitee.contact else ""}
+
+
+class NewInviteeForm(Form):
+    """Somebody who is invited after the letter was signed."""
+
+    name = Text(_l("Person or organisation"), limit=MAX_NAME_LENGTH)
+    sector = Choice[str](_l("Sector"), SECTORS)
+
+
+class WalkInForm(NewInviteeForm):
+    """Somebody who has come without an invitation."""
+
+    sector = Choice[str](_l("Sector"), SECTORS, required=False, empty="")
+    scanned = Code(name="name")  # A scanner types into whichever field has the focus.
+    remove = RecordId()
+
+
+class SignedListForm(Form):
+    """The attendance that is copied from the signed list."""
+
+    numbers = Text(_l("Numbers of those who signed, such as 1-40, 43, 45"), limit=20_000, required=False)
+    presences = ByKey("presence-")
+    shown = Parameter(str)
+
+    def changes(self) -> dict[int, str]:
+        """Return the changed presences by invitation."""
+        return {int(key): value for key, value in self.presences.items() if _ID.fullmatch(key) and value != "unchanged"}
+
+    def shown_presences(self) -> dict[int, str] | None:
+        """Return the presences that the page showed, for detecting a colleague's changes."""
+        if self.shown is None:
+            return None
+        return {int(number): presence for number, presence in _SHOWN_PRESENCE.findall(self.shown)}

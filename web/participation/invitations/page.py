@@ -10,6 +10,7 @@ from typing import Any, Final
 from flask import Blueprint, render_template, request, url_for
 from flask_babel import gettext as _
 
+from engine import UnitOfWork
 from web.core.composition import Reading, composition
 from web.core.config.settings import Settings
 from web.core.permissions.access_expectations import set_access_heading
@@ -35,6 +36,10 @@ class MeetingPage:
     # the unit's page header, with the user's permissions
     frame: UnitFrame
     round: Round
+
+    def round_in(self, uow: UnitOfWork) -> Round:
+        """Return the meeting's round, loaded in this unit of work."""
+        return get_meeting(uow.session, self.frame.unit, self.round.id)
 
     def url(self, page: str, /, **parameters: Any) -> str:
         """Return the URL of one of the meeting's pages."""

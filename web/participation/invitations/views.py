@@ -4,20 +4,21 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from flask import flash, redirect, request, url_for
+from flask import flash, redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from web.core.composition import Reading, reading, transact
+from web.core.inputs import Code, OneOf, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.participation.invitations import labels
 from web.participation.invitations.documents import documents_of
-from web.participation.invitations.forms import EmailForm, ReplyForm
+from web.participation.invitations.forms import EmailForm, NewInviteeForm, ReplyForm
 from web.participation.invitations.page import (
     LETTERS_PER_FILE,
     MEETING_PATH,
@@ -32,10 +33,16 @@ from workflows.participation.invitations import issuing, queries
 from workflows.participation.invitations.queries import InviteeRecords
 from workflows.participation.invitations.replies import record_reply
 from workflows.participation.invitations.report import count_by_sector, sum_sector_counts
-from workflows.participation.opinions.rounds import Round
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
+
+
+class InviteeFilter(Query):
+    """The filters of a meeting's invitees."""
+
+    name = Code(name="q")
+    reply = OneOf((*labels.REPLIES, "none"))
 
 
 @blueprint.get("")
@@ -51,11 +58,16 @@ def index(unit: str) -> Response:
 @describe_route(_l("Open the meeting"), expect.UNIT_READERS)
 def show(unit: str, round_id: int) -> str:
     """Show a meeting from its notice to its minutes. Only users who may edit its records see the invitees."""
+    return _meeting_page(unit, round_id, NewInviteeForm())
+
+
+def _meeting_page(unit: str, round_id: int, form: NewInviteeForm) -> str:
+    filters = InviteeFilter()
     with reading() as read:
         meeting = load_meeting_page(read, unit, round_id, to_write=False)
         session = read.session
-        matches = queries.list_invitees(session, round_id, request.args.get("q", "")) if meeting.frame.may_write else []
-        if (reply := request.args.get("reply")) in {*labels.REPLIES, "none"}:
+        matches = queries.list_invitees(session, round_id, filters.name) if meeting.frame.may_write else []
+        if reply := filters.reply:
             matches = [match for match in matches if (match.participation.reply or "none") == reply]
         sectors = count_by_sector(session, meeting.round)
         page = offset_page("page", len(matches))
@@ -63,6 +75,8 @@ def show(unit: str, round_id: int) -> str:
             "show",
             documents=documents_of(read, meeting.round),
             sectors=sectors,
+            form=form,
+            filters=filters,
             total=sum_sector_counts(sectors.values()),
             shares=participation_chart(sectors),
             invitees=page.slice(matches),
@@ -76,18 +90,15 @@ def show(unit: str, round_id: int) -> str:
 @blueprint.post(MEETING_PATH)
 @signed_in
 @describe_route(_l("Add an invitee"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
-def add(unit: str, round_id: int) -> Response:
+def add(unit: str, round_id: int) -> ResponseReturnValue:
     """Invite somebody who is not on the signed list."""
-
-    def add_to_meeting(uow: UnitOfWork) -> str:
-        meeting = load_meeting_page(uow, unit, round_id)
-        form = request.form
-        added = issuing.add_invitee(uow, meeting.round, form.get("name", ""), form.get("sector", ""))
-        return meeting.url("invitee", invitation_id=added)
-
-    target = transact(add_to_meeting)
-    flash(_("The invitee has been added. Send them their letter or link."), "done")
-    return redirect(target, 303)
+    with reading() as read:
+        meeting = load_meeting_page(read, unit, round_id)
+    form = NewInviteeForm()
+    if saved := form.submit(lambda uow: issuing.add_invitee(uow, meeting.round_in(uow), form.name, form.sector)):
+        message = _("The invitee has been added. Send them their letter or link.")
+        return _flash_and_redirect(meeting.url("invitee", invitation_id=saved.result), message)
+    return _meeting_page(unit, round_id, form), form.status
 
 
 @blueprint.get(f"{MEETING_PATH}/<int:invitation_id>")
@@ -112,20 +123,17 @@ def change(unit: str, round_id: int, invitation_id: int, action: str) -> Respons
         email_form = EmailForm(invited)
     invitee_url = meeting.url("invitee", invitation_id=invitation_id)
 
-    def round_in(uow: UnitOfWork) -> Round:
-        return load_meeting_page(uow, unit, round_id).round
-
     def save_reply(uow: UnitOfWork) -> None:
-        record_reply(uow, round_in(uow), invitation_id, reply_form.reply, reply_form.representative)
+        record_reply(uow, meeting.round_in(uow), invitation_id, reply_form.reply, reply_form.representative)
 
     def send_link(uow: UnitOfWork) -> None:
-        issuing.send_link(uow, round_in(uow), invitation_id, email_form.email)
+        issuing.send_link(uow, meeting.round_in(uow), invitation_id, email_form.email)
 
     if action == "revoke":
-        transact(lambda uow: issuing.revoke_link(uow, round_in(uow), invitation_id))
+        transact(lambda uow: issuing.revoke_link(uow, meeting.round_in(uow), invitation_id))
         return _flash_and_redirect(invitee_url, _("The link and its QR code no longer work."))
     if action == "reissue":
-        transact(lambda uow: issuing.reissue_link(uow, round_in(uow), invitation_id))
+        transact(lambda uow: issuing.reissue_link(uow, meeting.round_in(uow), invitation_id))
         return _flash_and_redirect(
             invitee_url, _("The old link no longer works. Send the new letter or link to the invitee.")
         )

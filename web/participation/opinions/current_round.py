@@ -16,6 +16,7 @@ from sqlalchemy import ColumnElement, select
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import Reading
 from web.participation.opinions import labels
+from web.participation.opinions.inputs import UndoQuery
 from web.plans.plan_page.page import may_draft, require_visible_plan
 from web.plans.working_copy import plan_url_arguments
 from workflows.participation.opinions.errors import AnswersFinal
@@ -56,6 +57,11 @@ class RoundPage:
     def place(self) -> dict[str, Any]:
         """The URL parameters `cycle`, `unit` and `number` of the round."""
         return {**plan_url_arguments(self.round.document.plan_key), "number": self.round.consultation.round}
+
+    @property
+    def undoable_sorting(self) -> str:
+        """The history entries of a sorting that the page offers to undo."""
+        return UndoQuery().undo
 
     def round_in(self, uow: UnitOfWork) -> Round:
         """Return the round, loaded in this unit of work."""

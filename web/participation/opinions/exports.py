@@ -6,13 +6,13 @@ from collections.abc import Iterable
 from dataclasses import asdict
 from typing import Final
 
-from flask import request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading
 from web.core.http.downloads import download_sheet
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -27,6 +27,12 @@ from workflows.participation.opinions.intake.exporting import ExportedOpinion, e
 _LABELS_BY_FIELD: Final = {"sector": SECTORS, "way": OPINION_CHANNELS, "state": STATES, "disposition": DISPOSITIONS}
 
 
+class ExportQuery(Query):
+    """The format of the file."""
+
+    format = Code()
+
+
 @blueprint.get(f"{ROUND}/export")
 @signed_in
 @describe_route(_l("Export the opinion register"), expect.PLAN_STAFF_AND_REVIEWERS)
@@ -34,9 +40,7 @@ def export(cycle: str, unit: str, number: int) -> Response:
     """Download all opinions with their answers, as a workbook or CSV file."""
     with reading() as read:
         round_ = load_round_page(read, cycle, unit, number).round
-        return download_sheet(
-            as_sheet(round_.key, export_opinions(read.session, round_)), request.args.get("format", "")
-        )
+        return download_sheet(as_sheet(round_.key, export_opinions(read.session, round_)), ExportQuery().format)
 
 
 @blueprint.get(f"{ROUND}/template")

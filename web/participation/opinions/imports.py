@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final, Self
 
-from flask import flash, redirect, request, url_for
+from flask import flash, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
@@ -17,7 +17,10 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Action, Code, Parameter, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -30,10 +33,11 @@ from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import load_round_for_entry
 from web.participation.opinions.import_review import COUNT_LABELS, OpinionImportReview
 from web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
-from web.participation.opinions.topics.forms import submitted_number
+from web.participation.opinions.inputs import number_or_zero
 from web.plans.working_copy import plan_url_arguments
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import outcome_of
+from workflows.imports.undo import ImportInUse
 from workflows.participation.opinions.intake.importing import (
     REJECTED_OUTCOMES,
     imports_without_file,
@@ -44,6 +48,19 @@ from workflows.participation.opinions.intake.manual_entry import lock_round_for_
 from workflows.participation.opinions.rounds import round_of
 
 _IMPORT_PATH: Final = f"{ROUND}/import/<int:sent_id>"
+
+
+class PreviewQuery(Query):
+    """The kind of rows to show."""
+
+    show = Code()
+
+
+class ImportAction(Action):
+    """The channel of an uploaded list, or the history entry of an import to undo."""
+
+    way = Parameter(str, default="paper")
+    entry_id = Parameter(number_or_zero, default=0, name="act")
 
 
 class OpinionImporter(TableImporter):
@@ -73,7 +90,10 @@ class OpinionImporter(TableImporter):
     def form(self, read: Reading, /) -> ImportPage:
         round_page = load_round_for_entry(read, **self.place)
         earlier = imports_without_file(read.session, round_page.round)
-        return ImportPage("opinions/bring.html", {"opened": round_page, "words": labels, "earlier": earlier})
+        return ImportPage(
+            "opinions/bring.html",
+            {"opened": round_page, "words": labels, "earlier": earlier, "way": ImportAction().way},
+        )
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> OpinionReader:
@@ -82,7 +102,7 @@ class OpinionImporter(TableImporter):
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         review = self._review(read, stored)
-        show = request.args.get("show", "")
+        show = PreviewQuery().show
         lines = [row for row in review.lines if show not in COUNT_LABELS or show in review.kinds(row)]
         lines.sort(key=lambda row: (row.import_outcome not in REJECTED_OUTCOMES, not review.remarks(row)))
         page = offset_page("page", len(lines))
@@ -136,12 +156,15 @@ def bring(cycle: str, unit: str, number: int) -> str:
 @blueprint.post(f"{ROUND}/import/undo")
 @signed_in
 @describe_route(_l("Undo this import"), expect.DRAFT_EDITORS)
-def list_undo(cycle: str, unit: str, number: int) -> Response:
+def list_undo(cycle: str, unit: str, number: int) -> tuple[str, int] | Response:
     """Undo an import, whether it was made on a page or on the command line."""
     with reading() as read:
         round_page = load_round_for_entry(read, cycle, unit, number)
-    # The field "act" holds the ID of the import's history entry.
-    count = transact(lambda uow: withhold_imported_opinions(uow, round_page.round_in(uow), submitted_number("act")))
+    try:
+        count = transact(lambda uow: withhold_imported_opinions(uow, round_page.round_in(uow), ImportAction().entry_id))
+    except ImportInUse as error:
+        page = pages.upload_page(_importer(cycle, unit, number), [specific_error_message(error)])
+        return page, http_status_for_error(error)
     flash(_("Withheld as entered by mistake: %(count)s opinions.", count=f"{count:,}"), "done")
     return redirect(round_page.url("bring"), code=303)
 

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
-from flask import flash, redirect, request
+from flask import flash, redirect
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -22,6 +22,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
 from web.core.display.qr_codes import qr_code_svg
+from web.core.inputs import Button, Code, Query, QueryOrAction
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -40,6 +41,18 @@ _PAGE_SIZE: Final = 40
 _MAX_RECENT: Final = 5
 
 
+class EntryQuery(Query):
+    """Whether a series of entries continues."""
+
+    further = Button()
+
+
+class ReceiptSelection(QueryOrAction):
+    """The IDs of the opinions that get receipts."""
+
+    ids = Code(name="of")
+
+
 @blueprint.get(f"{ROUND}/key")
 @signed_in
 @describe_route(_l("Enter opinions"), expect.DRAFT_EDITORS)
@@ -49,7 +62,7 @@ def key(cycle: str, unit: str, number: int) -> str:
         round_page = load_round_for_entry(read, cycle, unit, number)
         latest = _recent_entries_of_user(read, round_page)
         entry = EnteredOpinion(text="", way=OpinionChannel.PAPER, day=None)
-        if latest and "further" in request.args:
+        if latest and EntryQuery().further:
             last = EnteredOpinion.of(latest[0])
             entry = replace(last, text="", on_what="", office=last.office if last.way == OpinionChannel.AGENCY else "")
         return _render_entry_form(read, round_page, NewOpinionForm(entry), latest=latest)
@@ -171,7 +184,7 @@ def _render_entry_form(
 
 
 def _selected_opinions(read: Reading, round_page: RoundPage) -> list[Opinion]:
-    ids = [*map(int, re.findall("[0-9]{1,18}", request.values.get("of", ""))[:_PAGE_SIZE])]
+    ids = [*map(int, re.findall("[0-9]{1,18}", ReceiptSelection().ids)[:_PAGE_SIZE])]
     return list(
         read.session.scalars(
             manual_entry.staff_entered_query(round_page.round).where(Opinion.id.in_(ids)).order_by(Opinion.id)

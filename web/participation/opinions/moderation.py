@@ -10,7 +10,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Final
 
-from flask import flash, redirect, request
+from flask import flash, redirect
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, and_, true
@@ -19,16 +19,18 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
+from web.core.inputs import Code, Many, Parameter
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.core.record_forms import Choice, Form, LongText
+from web.core.text.labels import GROUNDS
 from web.participation.opinions import labels
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
+from web.participation.opinions.inputs import RegisterQuery, number_or_zero, without_nul
 from web.participation.opinions.queue import redirect_to_next_step
-from web.participation.opinions.register import requested_filter
-from web.participation.opinions.topics.forms import submitted_number, submitted_text
 from workflows.core.calendar import day_of
 from workflows.core.personal_data.masking import SCREENING
 from workflows.core.personal_data.patterns import THREAT
@@ -55,6 +57,32 @@ _VIEWS: Final = {
 }
 
 
+class QueueQuery(RegisterQuery):
+    """The page and the filters of the moderation queue."""
+
+    why = Parameter(without_nul, default="")  # a reason for holding
+    burst = Parameter(without_nul, default="")  # the label of a flood of submissions
+
+    def filters(self) -> dict[str, str]:
+        """Return the filters that are set."""
+        state = self.state if self.state in _VIEWS else OpinionState.HELD.value
+        filters = {"state": state, "why": self.why, "burst": self.burst, "same": self.same, "q": self.q}
+        return {name: value for name, value in filters.items() if value}
+
+
+class DecisionForm(Form):
+    """The selected rows and the decision about them. Only withholding needs a ground and a reason."""
+
+    ground = Choice[str](_l("Grounds (shown to the sender)"), GROUNDS, required=False, one_of=True, empty="")
+    reason = LongText(
+        _l("Reason, for the record"), limit=moderation.MAX_REASON_LENGTH, required=False, one_of=True, height=2
+    )
+    act = Code()
+    ticks = Many(without_nul, name="line")
+    select_all_count = Parameter(number_or_zero, default=0, name="all")
+    newest = Parameter(number_or_zero, default=0)
+
+
 @blueprint.get(f"{ROUND}/held")
 @signed_in
 @describe_route(_l("Held for review"), expect.PLAN_STAFF_AND_AUDITORS)
@@ -64,7 +92,7 @@ def held(cycle: str, unit: str, number: int) -> str:
         round_page = load_round_page(read, cycle, unit, number)
         if not round_page.reads_held:
             raise NotAuthorized
-        return _render_queue(read, round_page)
+        return _render_queue(read, round_page, DecisionForm())
 
 
 @blueprint.post(f"{ROUND}/held")
@@ -74,14 +102,19 @@ def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     """Admit or withhold the ticked rows, or all matching opinions, unless they have changed."""
     with reading() as read:
         round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
-        return_url = round_page.url("held", page=request.args.get("page"), **_requested_filters())
+        return_url = round_page.url("held", page=QueueQuery().page, **QueueQuery().filters())
+        form = DecisionForm()
+        if not form.validate():
+            return _render_queue(read, round_page, form), form.status
+    error_message = ""
     try:
-        flash(transact(lambda uow: _apply_decision(uow, round_page.round_in(uow))), "done")
+        flash(transact(lambda uow: _apply_decision(uow, round_page.round_in(uow), form)), "done")
     except NothingChosen:
         error_message = _("Select at least one row.")
         status = 422
     except WithholdingRefused:
-        error_message = _("To withhold, choose a ground and write a reason of at most 1,000 characters.")
+        message = _("To withhold, choose a ground and write a reason of at most 1,000 characters.")
+        form.add_error("reason" if form.ground else "ground", message)
         status = 422
     except OpinionChanged:
         error_message = _("Some of these opinions have changed in the meantime, so nothing was done. Look again.")
@@ -91,7 +124,7 @@ def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
         status = 409
     else:
         with reading() as read:
-            query = _requested_filters()
+            query = QueueQuery().filters()
             is_done = (
                 query["state"] == OpinionState.HELD
                 and not listing.count_opinions(
@@ -100,7 +133,7 @@ def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
             )
             return redirect_to_next_step(read, round_page) if is_done else redirect(return_url, 303)
     with reading() as read:
-        return _render_queue(read, load_round_page(read, cycle, unit, number), error_message), status
+        return _render_queue(read, load_round_page(read, cycle, unit, number), form, error_message), status
 
 
 def moderation_helpers(read: Reading, round_: Round) -> dict[str, Callable[..., object]]:
@@ -111,20 +144,6 @@ def moderation_helpers(read: Reading, round_: Round) -> dict[str, Callable[..., 
         "due_on": partial(moderation_due_date, read.session, round_, days=composition().settings.release_days),
         "is_over": day_of(read.now).__gt__,
     }
-
-
-def _requested_filters() -> dict[str, str]:
-    """Return the filters in the URL.
-
-    `why` is a reason for holding, `burst` the label of a flood of submissions, `same` the hash of a text, and `q` the
-    search words.
-    """
-    filters = {name: request.args.get(name, "").replace("\0", "") for name in ("state", "why", "burst", "same")}
-    filters |= {
-        "q": requested_filter().q,
-        "state": filters["state"] if filters["state"] in _VIEWS else OpinionState.HELD.value,
-    }
-    return {name: value for name, value in filters.items() if value}
 
 
 def _filter_conditions(session: Session, round_: Round, query: dict[str, str]) -> list[ColumnElement[bool]]:
@@ -144,10 +163,10 @@ def _select_all_condition(query: dict[str, str]) -> ColumnElement[bool]:
     return true() if query.get("why") == THREAT else ~UNREAD_THREAT
 
 
-def _render_queue(read: Reading, round_page: RoundPage, error_message: str = "") -> str:
+def _render_queue(read: Reading, round_page: RoundPage, form: DecisionForm, error_message: str = "") -> str:
     session = read.session
     round_ = round_page.round
-    query = _requested_filters()
+    query = QueueQuery().filters()
     conditions = _filter_conditions(session, round_, query)
     count, newest = listing.count_opinions(session, round_, *conditions)
     conditions.append(Opinion.id <= newest)
@@ -168,24 +187,24 @@ def _render_queue(read: Reading, round_page: RoundPage, error_message: str = "")
         lines=queue.lines(skip=page.offset, limit=MODERATION_PAGE_SIZE),
         was_read=is_fully_shown,
         wrong=error_message,
-        reason=submitted_text("reason"),
+        form=form,
         acts=actions,
         names=directory().names_of(session, {action.actor for action in actions}),
         **moderation_helpers(read, round_),
     )
 
 
-def _apply_decision(uow: UnitOfWork, round_: Round) -> str:
+def _apply_decision(uow: UnitOfWork, round_: Round, form: DecisionForm) -> str:
     """Apply the submitted decision to the selected opinions, and return the message for the user."""
     lock_round(uow.session, round_)
-    query = _requested_filters()
-    action = request.form.get("act")
-    was_shown = Opinion.id <= submitted_number("newest")
+    query = QueueQuery().filters()
+    action = form.act
+    was_shown = Opinion.id <= form.newest
     queue = ModerationQueue(
         uow.session, round_, *_filter_conditions(uow.session, round_, query), was_shown, split_floods="burst" in query
     )
-    ticks = {tick.replace("\0", "") for tick in request.form.getlist("line")}
-    select_all_count = submitted_number("all")
+    ticks = set(form.ticks)
+    select_all_count = form.select_all_count
     if (
         action not in {"in", "release", "withhold"}
         or len(ticks) > MODERATION_PAGE_SIZE
@@ -199,9 +218,7 @@ def _apply_decision(uow: UnitOfWork, round_: Round) -> str:
     ids = sorted(set(select_all_ids).union(*ids_by_tick.values()))
     if action == "withhold":
         read_individually = [row_ids[0] for row_ids in ids_by_tick.values() if len(row_ids) == 1]
-        count = moderation.withhold(
-            uow, round_, ids, submitted_text("ground"), submitted_text("reason"), read_individually=read_individually
-        )
+        count = moderation.withhold(uow, round_, ids, form.ground, form.reason, read_individually=read_individually)
         return str(_("Opinions withheld: %(count)s.", count=f"{count:,}"))
     count = moderation.admit_opinions(uow, round_, ids)
     read_counts = {

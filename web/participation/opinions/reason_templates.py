@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
-from flask import flash, redirect, request
+from flask import flash, redirect
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading, transact
+from web.core.composition import Reading, reading, transact
+from web.core.inputs import Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.core.record_forms import Form, Text
+from web.core.text.typed_text import clean_text
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import load_round_for_editing
-from web.participation.opinions.topics.forms import submitted_text
+from web.participation.opinions.current_round import RoundPage, load_round_for_editing
 from workflows.participation.opinions.answers.reason_templates import (
     BUILT_IN_TEMPLATES,
     MAX_TEMPLATE_LENGTH,
@@ -23,6 +25,13 @@ from workflows.participation.opinions.answers.reason_templates import (
 )
 
 
+class TemplateForm(Form):
+    """A new template, or the button that removes one."""
+
+    text = Text(_l("Opening words of the reason"), limit=MAX_TEMPLATE_LENGTH)
+    remove = Parameter(clean_text)
+
+
 @blueprint.get(f"{ROUND}/reasons")
 @signed_in
 @describe_route(_l("Templates for reasons"), expect.PLAN_DRAFTERS)
@@ -30,18 +39,26 @@ def reasons(cycle: str, unit: str, number: int) -> str:
     """List the unit's templates and the built-in ones."""
     with reading() as read:
         round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
-        templates = unit_templates(read.session, round_page.round)
-        return round_page.render("reasons.html", own=templates, shipped=BUILT_IN_TEMPLATES, longest=MAX_TEMPLATE_LENGTH)
+        return _render_templates(read, round_page, TemplateForm())
 
 
 @blueprint.post(f"{ROUND}/reasons")
 @signed_in
 @describe_route(_l("Add or remove a template for reasons"), expect.PLAN_DRAFTERS)
-def change_reasons(cycle: str, unit: str, number: int) -> Response:
+def change_reasons(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     """Add a template, or remove one."""
     with reading() as read:
         round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
-    change, field = (remove_template, "remove") if "remove" in request.form else (add_template, "text")
-    transact(lambda uow: change(uow, round_page.round_in(uow), submitted_text(field)))
+    form = TemplateForm()
+    if (removed := form.remove) is not None:
+        transact(lambda uow: remove_template(uow, round_page.round_in(uow), removed))
+    elif not form.submit(lambda uow: add_template(uow, round_page.round_in(uow), form.text)):
+        with reading() as read:
+            return _render_templates(read, round_page, form), form.status
     flash(_("The templates are saved."), "done")
     return redirect(round_page.url("reasons"), 303)
+
+
+def _render_templates(read: Reading, round_page: RoundPage, form: TemplateForm) -> str:
+    templates = unit_templates(read.session, round_page.round)
+    return round_page.render("reasons.html", form=form, own=templates, shipped=BUILT_IN_TEMPLATES)

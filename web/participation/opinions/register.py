@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict, fields
-from typing import Final
+from dataclasses import asdict
 
-from flask import flash, redirect, request
+from flask import flash, redirect
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, func, tuple_
@@ -13,19 +12,19 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import reading, transact
+from web.core.inputs import Code, Many, Parameter
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.text.typed_text import clean_text, validate_text_length
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import load_round_for_editing, load_round_page
+from web.participation.opinions.inputs import RegisterQuery, number_or_zero
 from web.participation.opinions.queue import redirect_to_next_step
 from web.participation.opinions.topics.forms import (
     MAX_CHOICES,
-    chosen_group,
+    TargetTopicForm,
     flash_moved_opinions,
-    submitted_number,
     topic_choices,
 )
 from workflows.participation.opinions import listing
@@ -37,7 +36,13 @@ from workflows.participation.opinions.rounds import Round, lock_round_for_editin
 from workflows.plans.models import Opinion
 from workflows.plans.states import OpinionState
 
-_MAX_SEARCH_LENGTH: Final = 100
+
+class SelectionForm(TargetTopicForm):
+    """The ticked opinions, or the number of all that match, and their new topic."""
+
+    ticks = Many(str, name="opinion")
+    select_all = Code(name="all")
+    newest = Parameter(number_or_zero, default=0)
 
 
 @blueprint.get(f"{ROUND}/register")
@@ -45,9 +50,13 @@ _MAX_SEARCH_LENGTH: Final = 100
 @describe_route(_l("Register of opinions"), expect.PLAN_STAFF_AND_REVIEWERS)
 def register(cycle: str, unit: str, number: int) -> str:
     """Show a page of the opinions that match."""
+    return _register_page(cycle, unit, number, SelectionForm())
+
+
+def _register_page(cycle: str, unit: str, number: int, form: SelectionForm) -> str:
     with reading() as read:
         round_page = load_round_page(read, cycle, unit, number)
-        criteria = requested_filter()
+        criteria = RegisterQuery().criteria()
         if criteria.state != OpinionState.IN and not round_page.reads_held:
             raise NotAuthorized
         session = read.session
@@ -57,6 +66,7 @@ def register(cycle: str, unit: str, number: int) -> str:
         page = offset_page("page", count)
         return round_page.render(
             "register.html",
+            form=form,
             sought=criteria,
             query=_url_arguments(criteria),
             part=page,
@@ -72,23 +82,24 @@ def register(cycle: str, unit: str, number: int) -> str:
 @blueprint.post(f"{ROUND}/register")
 @signed_in
 @describe_route(_l("Sort selected"), expect.DRAFT_EDITORS.checked)
-def put(cycle: str, unit: str, number: int) -> Response:
+def put(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     """Move the ticked opinions, or all that match, into a group or out of their groups."""
     with reading() as read:
         round_page = load_round_for_editing(read, cycle, unit, number)
-        criteria = requested_filter()
-        return_url = round_page.url("register", page=request.args.get("page"), **_url_arguments(criteria))
+        criteria = RegisterQuery().criteria()
+        return_url = round_page.url("register", page=RegisterQuery().page, **_url_arguments(criteria))
+    form = SelectionForm()
 
     def move_opinions(uow: UnitOfWork) -> tuple[int, str | None, bool, int]:
         """Return the number moved, the topic, whether it has an answer, and how many had another answer."""
         round_ = round_page.round_in(uow)
         lock_round_for_editing(uow, round_)
-        conditions = _selection_conditions(uow, round_, criteria)
-        is_answered_elsewhere = Opinion.disposition.is_not(None) & (Opinion.group_id != submitted_number("into"))
+        conditions = _selection_conditions(uow, round_, criteria, form)
+        is_answered_elsewhere = Opinion.disposition.is_not(None) & (Opinion.group_id != number_or_zero(form.into))
         already_answered = listing.count_opinions(uow.session, round_, is_answered_elsewhere, *conditions)[0]
-        if request.form.get("into") == NONE and not request.form.get("topic", "").strip():
+        if form.into == NONE and not form.topic:
             return move_to_group(uow, round_, None, *conditions), None, False, 0
-        group = chosen_group(uow, round_)
+        group = form.group_in(uow, round_)
         return (
             move_to_group(uow, round_, group.id, *conditions),
             group.topic,
@@ -96,7 +107,9 @@ def put(cycle: str, unit: str, number: int) -> Response:
             already_answered,
         )
 
-    moved, topic, is_answered, already_answered = transact(move_opinions)
+    if not (saved := form.submit(move_opinions)):
+        return _register_page(cycle, unit, number, form), form.status
+    moved, topic, is_answered, already_answered = saved.result
     if already_answered and moved:
         flash(
             _(
@@ -126,18 +139,13 @@ def by_object(cycle: str, unit: str, number: int) -> Response:
         return redirect_to_next_step(read, round_page)
 
 
-def requested_filter() -> OpinionFilter:
-    """Return the filters in the URL."""
-    arguments = {field.name: request.args.get(field.name, "").replace("\0", "") for field in fields(OpinionFilter)}
-    arguments["q"] = validate_text_length(clean_text(arguments["q"]), _MAX_SEARCH_LENGTH)
-    return OpinionFilter(**{name: value for name, value in arguments.items() if value})
-
-
 def _url_arguments(criteria: OpinionFilter) -> dict[str, str]:
     return {name: value for name, value in asdict(criteria).items() if value != getattr(OpinionFilter(), name)}
 
 
-def _selection_conditions(uow: UnitOfWork, round_: Round, criteria: OpinionFilter) -> list[ColumnElement[bool]]:
+def _selection_conditions(
+    uow: UnitOfWork, round_: Round, criteria: OpinionFilter, form: SelectionForm
+) -> list[ColumnElement[bool]]:
     """Return the conditions for the selected opinions, without any that arrived after the page was shown.
 
     The value of each checkbox consists of an opinion's ID and its group's ID.
@@ -146,14 +154,11 @@ def _selection_conditions(uow: UnitOfWork, round_: Round, criteria: OpinionFilte
         NothingChosen: No opinion is ticked.
         GroupChanged: A colleague has moved some of the opinions.
     """
-    if request.form.get("all"):
-        conditions = [*criteria.conditions(uow.session, round_), Opinion.id <= submitted_number("newest")]
-        expected_count = submitted_number("all")
+    if form.select_all:
+        conditions = [*criteria.conditions(uow.session, round_), Opinion.id <= form.newest]
+        expected_count = number_or_zero(form.select_all)
     else:
-        ticks = {
-            tuple(as_id(part_text) or 0 for part_text in tick.partition(":")[::2])
-            for tick in request.form.getlist("opinion")
-        }
+        ticks = {tuple(as_id(part_text) or 0 for part_text in tick.partition(":")[::2]) for tick in form.ticks}
         if not 0 < len(ticks) <= PAGE_SIZE:
             raise NothingChosen
         conditions = [tuple_(Opinion.id, func.coalesce(Opinion.group_id, 0)).in_(ticks)]

@@ -1,14 +1,10 @@
-"""The page on which moderators read opinions and release a whole page of texts to the public at once.
-
-For each opinion, the form sends the decision (`do-<id>`), the public text (`text-<id>`), the version of the opinion
-that was read (`seen-<id>`) and a hash of the text that was proposed (`was-<id>`).
-"""
+"""The page on which moderators read opinions and release a whole page of texts to the public at once."""
 
 from __future__ import annotations
 
 from typing import Final
 
-from flask import flash, redirect, request
+from flask import flash, redirect
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import and_, select
@@ -16,16 +12,17 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, transact
 from web.core.http.request_limits import takes_long_form
+from web.core.inputs import Action, ByKey, Many, OneOf, Parameter
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.core.text.typed_text import clean_text
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_for_editing
+from web.participation.opinions.inputs import RegisterQuery, number_or_zero
 from web.participation.opinions.moderation import MODERATION_PAGE_SIZE, moderation_helpers
 from web.participation.opinions.queue import redirect_to_next_step
-from web.participation.opinions.register import requested_filter
-from web.participation.opinions.topics.forms import submitted_number, submitted_text
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.opinions import listing
 from workflows.participation.opinions.intake import public_text
@@ -33,6 +30,23 @@ from workflows.participation.opinions.intake.public_text import UNREAD, TextRele
 from workflows.plans.models import Opinion
 
 _VIEWS: Final = {"unread": UNREAD, "shown": Opinion.public_text != "", "hidden": Opinion.public_text == ""}
+
+
+class ReleaseQuery(RegisterQuery):
+    """The page, the search and the kind of texts to show."""
+
+    view = OneOf(_VIEWS, default="unread")
+
+
+class ReleaseDecisions(Action):
+    """The rows of the page, by the ID of their opinion."""
+
+    opinion_ids = Many(number_or_zero, name="opinion")
+    choices = ByKey("do-")
+    texts = ByKey("text-")
+    versions = ByKey("seen-")  # of the opinions that were read
+    proposed = ByKey("was-")  # the hashes of the proposed texts
+    newest = Parameter(number_or_zero, default=0)
 
 
 @blueprint.get(f"{ROUND}/release")
@@ -53,23 +67,21 @@ def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, i
     with reading() as read:
         round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
         return_url = round_page.url(
-            "release", view=_requested_view(), q=requested_filter().q or None, page=request.args.get("page")
+            "release", view=ReleaseQuery().view, q=ReleaseQuery().q or None, page=ReleaseQuery().page
         )
+    sent = ReleaseDecisions()
     decisions = []
     problems = {}
-    for opinion_id in filter(None, map(listing.as_id, request.form.getlist("opinion")[:MODERATION_PAGE_SIZE])):
-        choice = submitted_text(f"do-{opinion_id}")
-        text = submitted_text(f"text-{opinion_id}")
+    for opinion_id in filter(None, sent.opinion_ids[:MODERATION_PAGE_SIZE]):
+        key = str(opinion_id)
+        choice = sent.choices.get(key, "")
+        text = clean_text(sent.texts.get(key, ""))
         if choice == "hide" or (choice == "show" and text):
-            decisions.append(
-                TextRelease(opinion_id, submitted_text(f"seen-{opinion_id}"), text if choice == "show" else "")
-            )
-        elif choice == "show" or (not choice and digest_of(text) != submitted_text(f"was-{opinion_id}")):
+            decisions.append(TextRelease(opinion_id, sent.versions.get(key, ""), text if choice == "show" else ""))
+        elif choice == "show" or (not choice and digest_of(text) != sent.proposed.get(key, "")):
             problems[opinion_id] = "empty" if choice else "undecided"
     result = transact(
-        lambda uow: public_text.release_texts(
-            uow, round_page.round_in(uow), decisions, Opinion.id <= submitted_number("newest")
-        )
+        lambda uow: public_text.release_texts(uow, round_page.round_in(uow), decisions, Opinion.id <= sent.newest)
     )
     message = _(
         "Published: %(shown)s. Reviewed and hidden: %(hidden)s.", shown=f"{result.shown:,}", hidden=f"{result.hidden:,}"
@@ -83,26 +95,24 @@ def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, i
                 read, load_round_for_editing(read, cycle, unit, number, allow_ended=True), problems
             ), 422
     with reading() as read:
-        is_done = _requested_view() == "unread" and not public_text.count_texts(read.session, round_page.round, UNREAD)
+        is_done = ReleaseQuery().view == "unread" and not public_text.count_texts(
+            read.session, round_page.round, UNREAD
+        )
         return redirect_to_next_step(read, round_page) if is_done else redirect(return_url, 303)
-
-
-def _requested_view() -> str:
-    return view if (view := request.args.get("view", "")) in _VIEWS else "unread"
 
 
 def _render_texts(read: Reading, round_page: RoundPage, problems: dict[int, str]) -> str:
     session = read.session
     round_ = round_page.round
-    criteria = listing.OpinionFilter(q=requested_filter().q)
-    conditions = [*criteria.conditions(session, round_), _VIEWS[_requested_view()]]
+    criteria = listing.OpinionFilter(q=ReleaseQuery().q)
+    conditions = [*criteria.conditions(session, round_), _VIEWS[ReleaseQuery().view]]
     if problems:
         conditions = [Opinion.digest.in_(select(Opinion.digest).where(Opinion.id.in_(problems)).correlate(None))]
     newest = listing.count_opinions(session, round_)[1]
     page = offset_page("page", public_text.count_texts(session, round_, *conditions), size=MODERATION_PAGE_SIZE)
     return round_page.render(
         "release.html",
-        view=_requested_view(),
+        view=ReleaseQuery().view,
         q=criteria.q,
         views=listing.count_each(
             session,
@@ -115,7 +125,7 @@ def _render_texts(read: Reading, round_page: RoundPage, problems: dict[int, str]
             session, round_, *conditions, Opinion.id <= newest, skip=page.offset, limit=MODERATION_PAGE_SIZE
         ),
         wrong=problems,
-        typed=submitted_text,
+        decisions=ReleaseDecisions(),
         stamp_of=public_text.text_version_of,
         digest_of=digest_of,
         **moderation_helpers(read, round_),

@@ -258,3 +258,14 @@ def _target_label(target: CommitmentTarget) -> str:
     if target.is_issue:
         return f"{_('Development issue')}: {target.name}"
     return f"{target.name} ({format_fiscal_year(target.fiscal_year)})" if target.fiscal_year else target.name
+
+
+class ReasonForm(Form):
+    """Explains a change. `subject` is the agreement's transition, or the ID of a delivery to withdraw."""
+
+    reason = LongText(_l("Reason"), limit=4000, height=2)
+
+    def __init__(self, subject: str | int) -> None:
+        super().__init__(instance=subject)
+        if subject == "close":
+            self.change("reason", label=_("Result of the partnership"))

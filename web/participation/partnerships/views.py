@@ -19,6 +19,7 @@ from sqlalchemy.orm import selectinload
 from engine import UnitOfWork
 from web.core.composition import Reading, current_access, directory, present_user, reading, transact
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Flag, Many, Parameter, Query, QueryOrAction, RecordId
 from web.core.pagination import PAGE_SIZE, CursorPage, cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -27,7 +28,13 @@ from web.core.record_forms import Form
 from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.core.users.current_user import Capacity
 from web.participation.partnerships import labels
-from web.participation.partnerships.forms import DeliveryForm, EditAgreementForm, NewAgreementForm, SignatureForm
+from web.participation.partnerships.forms import (
+    DeliveryForm,
+    EditAgreementForm,
+    NewAgreementForm,
+    ReasonForm,
+    SignatureForm,
+)
 from web.participation.stakeholders.layout import add_tab, unit_frame
 from web.processes.tasks.inbox_page.other_positions import position_for
 from web.processes.tasks.waiting_block import waiting_block, waiting_blocks
@@ -49,6 +56,29 @@ set_access_heading(blueprint, "participation")
 blueprint.add_app_template_global(lambda: labels, "partnership_words")
 blueprint.add_app_template_global(queries.may_deliver, "may_deliver")
 add_tab("partnerships.index", _l("Partnerships"), 50)
+
+
+class CommitmentFilter(Query):
+    """The filters of a unit's commitments."""
+
+    year = RecordId()
+    about = Many(str)
+    late = Flag()
+
+
+class AgreementSource(QueryOrAction):
+    """What a new agreement starts from, and whether it is only proposed."""
+
+    offer = Parameter(int)
+    about = Parameter(str)
+    propose = Flag()
+
+
+class OfferInputs(QueryOrAction):
+    """Which offers are listed, and the newest held offer to decline."""
+
+    decided = Flag()
+    up_to = Parameter(int, default=0)
 
 
 @blueprint.get(_UNIT_PATH)
@@ -83,19 +113,22 @@ def index(unit: str) -> str:
 def commitments(unit: str) -> str:
     """List the commitments behind a total: all, the late ones, or those of a fiscal year or a project."""
     frame = unit_frame(unit)
-    year = int_cursor("year")
+    filters = CommitmentFilter()
+    year = filters.year
     if year and not 1 < to_common_year(year) <= dt.MAXYEAR:
         abort(404)
     with reading() as read:
-        condition = queries.in_signed_agreement(unit, request.args.getlist("about")[:1] or None)
+        condition = queries.in_signed_agreement(unit, filters.about[:1] or None)
         today = day_of(read.now)
         if year:
             condition &= queries.in_year(unit, year)
-        if request.args.get("late"):
+        if filters.late:
             condition &= queries.is_late(today)
         rows, page = _paginate(read, Commitment, queries.commitments_query(condition))
         context = {"rows": rows, "page": page, "totals": queries.totals_of(read.session, condition)}
-        return render_template("partnerships/commitments.html", frame=frame, today=today, year=year, **context)
+        return render_template(
+            "partnerships/commitments.html", frame=frame, today=today, year=year, filters=filters, **context
+        )
 
 
 @blueprint.route(f"{_UNIT_PATH}/new", methods=["GET", "POST"])
@@ -105,15 +138,16 @@ def commitments(unit: str) -> str:
 def new(unit: str) -> ResponseReturnValue:
     """Record a signed agreement or, with `propose`, propose a new one."""
     _require_planner(unit)
-    offer_id = request.values.get("offer", type=int)
-    is_signed = not request.values.get("propose")
+    source = AgreementSource()
+    offer_id = source.offer
+    is_signed = not source.propose
     with reading() as read:
         offer = (
             offers.readable_offer(read.session, unit, offer_id, current_access(PlanningOfficeAccess))
             if offer_id
             else None
         )
-        form = NewAgreementForm(read, unit, offer, request.args.get("about"), is_signed=is_signed)
+        form = NewAgreementForm(read, unit, offer, source.about, is_signed=is_signed)
 
     def create(uow: UnitOfWork) -> int:
         signature = form.signature() if is_signed else None
@@ -134,10 +168,14 @@ def new(unit: str) -> ResponseReturnValue:
 @describe_route(_l("Partnerships"), expect.UNIT_READERS)
 def show(partnership_id: int) -> str:
     """Show an agreement with its commitments, deliveries and history."""
+    return _agreement_page(partnership_id)
+
+
+def _agreement_page(partnership_id: int, refused_form: ReasonForm | None = None) -> str:
     with reading() as read:
         session = read.session
         access = current_access(PlanningOfficeAccess)
-        partnership = queries.readable_partnership(session, partnership_id, access)
+        partnership = _load_partnership(read, partnership_id)
         events, page = _paginate(
             read, PartnershipEvent, select(PartnershipEvent).filter_by(partnership_id=partnership_id)
         )
@@ -147,6 +185,8 @@ def show(partnership_id: int) -> str:
             "partnerships/show.html",
             partnership=partnership,
             access=access,
+            reason_form=ReasonForm,
+            refused_form=refused_form,
             today=day_of(read.now),
             events=events,
             page=page,
@@ -174,7 +214,7 @@ def _delivering_position(read: Reading, partnership: Partnership) -> Capacity | 
 def edit(partnership_id: int) -> ResponseReturnValue:
     """Correct a signed agreement, or propose changed terms again."""
     with reading() as read:
-        partnership = _writable_partnership(read, partnership_id)
+        partnership = _load_partnership(read, partnership_id, write=True)
         form = EditAgreementForm(read, partnership)
 
     def change(uow: UnitOfWork) -> None:
@@ -195,7 +235,7 @@ def edit(partnership_id: int) -> ResponseReturnValue:
 def sign(partnership_id: int) -> ResponseReturnValue:
     """Record the signature of an approved agreement."""
     with reading() as read:
-        partnership = queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
+        partnership = _load_partnership(read, partnership_id)
         if not commands.may_sign(read, partnership, present_user().actor.id, current_access(PlanningOfficeAccess)):
             current_access(PlanningOfficeAccess).require_write(partnership.unit)
         approval = queries.approval_of(read.session, partnership)
@@ -212,7 +252,7 @@ def sign(partnership_id: int) -> ResponseReturnValue:
 def deliver(partnership_id: int, commitment_id: int) -> ResponseReturnValue:
     """Record a delivery with its proof."""
     with reading() as read:
-        partnership = queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
+        partnership = _load_partnership(read, partnership_id)
         commitment = deliveries.owned_commitment(partnership, commitment_id, current_access(PlanningOfficeAccess))
         form = DeliveryForm(read, commitment)
 
@@ -229,8 +269,14 @@ def deliver(partnership_id: int, commitment_id: int) -> ResponseReturnValue:
 @describe_route(_l("Withdraw this delivery"), expect.UNIT_PLANNERS.checked)
 def withdraw_delivery(partnership_id: int, entry_id: int) -> ResponseReturnValue:
     """Withdraw a delivery that was recorded wrongly."""
-    transact(lambda uow: deliveries.withdraw_delivery(uow, partnership_id, entry_id, request.form.get("reason", "")))
-    return _redirect_after_save(partnership_id)
+    with reading() as read:
+        deliveries.find_delivery(
+            _load_partnership(read, partnership_id), entry_id, current_access(PlanningOfficeAccess)
+        )
+    form = ReasonForm(entry_id)
+    if form.submit(lambda uow: deliveries.withdraw_delivery(uow, partnership_id, entry_id, form.reason)):
+        return _redirect_after_save(partnership_id)
+    return _agreement_page(partnership_id, form), form.status
 
 
 @blueprint.post(f"{_PARTNERSHIP_PATH}/<any(close, reopen, withdraw):transition>")
@@ -239,8 +285,12 @@ def withdraw_delivery(partnership_id: int, entry_id: int) -> ResponseReturnValue
 def change_state(partnership_id: int, transition: str) -> ResponseReturnValue:
     """Close an agreement with its result, or reopen or withdraw it with a reason."""
     command = {"close": commands.close, "reopen": commands.reopen, "withdraw": commands.withdraw}[transition]
-    transact(lambda uow: command(uow, partnership_id, request.form.get("reason", "")))
-    return _redirect_after_save(partnership_id)
+    with reading() as read:
+        _load_partnership(read, partnership_id, write=True)
+    form = ReasonForm(transition)
+    if form.submit(lambda uow: command(uow, partnership_id, form.reason)):
+        return _redirect_after_save(partnership_id)
+    return _agreement_page(partnership_id, form), form.status
 
 
 @blueprint.get(f"{_PARTNERSHIP_PATH}/files/<int:proof_id>")
@@ -249,7 +299,7 @@ def change_state(partnership_id: int, transition: str) -> ResponseReturnValue:
 def download(partnership_id: int, proof_id: int) -> ResponseReturnValue:
     """Send the signed agreement or a proof."""
     with reading() as read:
-        queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
+        _load_partnership(read, partnership_id)
         file = read.session.scalar(select(ProofFile).filter_by(id=proof_id, partnership_id=partnership_id))
         if file is None:
             abort(404)
@@ -263,16 +313,18 @@ def download(partnership_id: int, proof_id: int) -> ResponseReturnValue:
 def offer_list(unit: str) -> ResponseReturnValue:
     """List the offers from the public site, and decline the held ones together."""
     _require_planner(unit)
+    inputs = OfferInputs()
     if request.method == "POST":
-        transact(lambda uow: offers.decline_held(uow, unit, request.form.get("up_to", 0, type=int)))
+        transact(lambda uow: offers.decline_held(uow, unit, inputs.up_to))
         flash(_("The record is saved."), "done")
         return redirect(url_for(".offer_list", unit=unit), code=303)
     with reading() as read:
-        condition = Offer.decided_at.is_not(None) if request.args.get("decided") else Offer.decided_at.is_(None)
+        condition = Offer.decided_at.is_not(None) if inputs.decided else Offer.decided_at.is_(None)
         rows, page = _paginate(read, Offer, select(Offer).filter_by(unit=unit).where(condition))
         return render_template(
             "partnerships/offers.html",
             frame=unit_frame(unit),
+            decided=inputs.decided,
             rows=rows,
             page=page,
             blocks=waiting_blocks(read, offers.OFFER, rows),
@@ -292,9 +344,11 @@ def _require_planner(unit: str) -> None:
     current_access(PlanningOfficeAccess).require_write(unit_frame(unit).unit)
 
 
-def _writable_partnership(read: Reading, partnership_id: int) -> Partnership:
-    partnership = queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
-    current_access(PlanningOfficeAccess).require_write(partnership.unit)
+def _load_partnership(read: Reading, partnership_id: int, *, write: bool = False) -> Partnership:
+    access = current_access(PlanningOfficeAccess)
+    partnership = queries.readable_partnership(read.session, partnership_id, access)
+    if write:
+        access.require_write(partnership.unit)
     return partnership
 
 

@@ -6,22 +6,35 @@ permission and returns the unit's page header.
 
 from __future__ import annotations
 
-from flask import Blueprint, abort, flash, redirect, request, url_for
+from flask import Blueprint, abort, flash, redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading, unit_of_work
+from web.core.composition import reading
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.participation.stakeholders.forms import EditOrganisationForm, MergeForm, NewOrganisationForm, QuotasForm
+from web.participation.stakeholders.forms import (
+    EditOrganisationForm,
+    MergeForm,
+    NewOrganisationForm,
+    QuotasForm,
+    RemovalForm,
+)
 from web.participation.stakeholders.layout import writable_frame
 from workflows.participation.office_merging import merge_offices
 from workflows.participation.stakeholders import commands
 from workflows.participation.stakeholders.queries import provinces_of
 from workflows.participation.stakeholders.quotas import quotas_of, set_quotas
+
+
+class MergeQuery(Query):
+    """The entry from which the merge was started."""
+
+    office = Code()
 
 
 def add_routes(blueprint: Blueprint) -> None:
@@ -63,11 +76,18 @@ def save(unit: str, office: str) -> ResponseReturnValue:
 
 @signed_in
 @describe_route(_l("Remove from the register"), expect.UNIT_PLANNERS_AND_SECRETARY.checked)
-def remove(unit: str, office: str) -> Response:
+def remove(unit: str, office: str) -> ResponseReturnValue:
     """Remove an organisation from the register."""
-    with unit_of_work() as uow:
-        commands.remove(uow, unit, office, reason=request.form.get("reason", ""))
-    return _redirect_to_register(unit, _("Removed from the register"))
+    frame = writable_frame(unit)
+    with reading() as read:
+        form = EditOrganisationForm(read, unit, commands.get_editable_entry(read.session, unit, office))
+    removal_form = RemovalForm()
+    if removal_form.submit(lambda uow: commands.remove(uow, unit, office, reason=removal_form.reason)):
+        return _redirect_to_register(unit, _("Removed from the register"))
+    page = render_template(
+        "stakeholders/entry.html", frame=frame, form=form, entry=form.record, removal_form=removal_form
+    )
+    return page, removal_form.status
 
 
 @signed_in
@@ -78,7 +98,7 @@ def merge(unit: str) -> ResponseReturnValue:
     if not frame.access.plans_for(unit):
         abort(403)
     with reading() as read:
-        form = MergeForm(read, unit, request.args.get("office", ""))
+        form = MergeForm(read, unit, MergeQuery().office)
     if form.submit(lambda uow: merge_offices(uow, unit, form.duplicate, form.kept)):
         return _redirect_to_register(unit, _("The two entries are merged."))
     return form.render("stakeholders/merge.html", frame=frame)
@@ -113,7 +133,7 @@ def _edit_entry(unit: str, office: str) -> ResponseReturnValue:
         form = EditOrganisationForm(read, unit, commands.get_editable_entry(read.session, unit, office))
     if form.submit(lambda uow: commands.edit(uow, unit, office, form.values, shown=form.version)):
         return _redirect_to_register(unit, _("Saved."))
-    return form.render("stakeholders/entry.html", frame=frame, entry=form.record)
+    return form.render("stakeholders/entry.html", frame=frame, entry=form.record, removal_form=RemovalForm())
 
 
 def _edit_quotas(unit: str) -> ResponseReturnValue:

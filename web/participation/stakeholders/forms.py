@@ -151,3 +151,9 @@ class QuotasForm(EditForm[Mapping[str, int]]):
     def quotas(self) -> dict[str, int]:
         """Return the quotas for the command."""
         return {key: minimum or 0 for key, minimum in self.values.items()}
+
+
+class RemovalForm(Form):
+    """The reason for removing an organisation from the register."""
+
+    reason = Text(_l("Reason"), limit=MAX_LENGTH)

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Self
 
-from flask import Blueprint, abort, request, url_for
+from flask import Blueprint, abort, url_for
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.wrappers import Response
@@ -14,6 +14,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, current_access
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Action, ByKey
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -32,6 +33,14 @@ from workflows.participation.stakeholders import imports
 from workflows.participation.stakeholders.import_review import REJECTED, STATUSES, StakeholderImportReview
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.participation.stakeholders.register import StakeholderRegister
+
+
+class ListChoices(Action):
+    """The user's choices on the preview."""
+
+    fingerprint = Code()
+    sector = Code()
+    same_as = ByKey("same-")  # the existing office for each row with a similar name
 
 
 class StakeholderImporter(TableImporter):
@@ -74,6 +83,7 @@ class StakeholderImporter(TableImporter):
         rows = sorted(review.rows, key=lambda row: STATUSES.index(row.status))
         context = {
             "review": review,
+            "choices": ListChoices(),
             "rows": rows,
             "page": offset_page("page", len(rows)),
             "describe_row_location": describe_row_location,
@@ -86,13 +96,14 @@ class StakeholderImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        # The existing office that the user chose for each row with a similar name.
-        same_as = {index: code for index in range(self.max_rows) if (code := request.form.get(f"same-{index}"))}
+        choices = ListChoices()
+        offices = choices.same_as
+        same_as = {index: code for index in range(self.max_rows) if (code := offices.get(str(index)))}
         imports.apply_list(
             uow,
             stored,
-            shown=request.form.get("fingerprint", ""),
-            default_sector=request.form.get("sector", ""),
+            shown=choices.fingerprint,
+            default_sector=choices.sector,
             same_as=same_as,
         )
 
@@ -155,4 +166,4 @@ def read_file(unit: str) -> Response | tuple[str, int]:
 @describe_route(_l("Import a stakeholder list"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def apply(unit: str, import_id: int) -> Response | tuple[str, int]:
     """Import a previewed list."""
-    return flow.apply(StakeholderImporter(writable_frame(unit).unit), import_id)
+    return flow.apply_or_show_error(StakeholderImporter(writable_frame(unit).unit), import_id)

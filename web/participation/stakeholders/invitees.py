@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask import Blueprint, abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -17,13 +17,14 @@ from werkzeug.wrappers import Response
 from engine import Task, TaskFilter
 from web.core.composition import Reading, composition, current_access, present_user, reading, unit_of_work
 from web.core.http.request_limits import takes_long_form
+from web.core.inputs import Action, Many, Parameter, RecordId
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.participation.stakeholders.layout import unit_frame, writable_frame
-from web.processes.tasks.form_drafts.store import StaleDraft, find_draft, save_draft, sent_version
+from web.processes.tasks.form_drafts.store import StaleDraft, find_draft, save_draft
 from web.processes.tasks.page import read_form
 from workflows.core.database.ids import MAX_ID
 from workflows.core.form_values import mapping, rows, text
@@ -40,6 +41,15 @@ from workflows.processes.claiming import can_work_on, claim_for_work
 
 # A task form names the inputs of a list "v:<list>:<row>:<field>", and lists its row IDs under "row".
 _INVITATIONS_PREFIX: Final = "v:invitations:"
+
+
+class InviteeSelection(Action):
+    """The ticked organisations, and the sector whose organisations are all selected or cleared."""
+
+    offices = Many(str, name="office")
+    selected_sector = Parameter(str, name="all")
+    cleared_sector = Parameter(str, name="none")
+    draft_version = RecordId()
 
 
 def add_routes(blueprint: Blueprint) -> None:
@@ -91,9 +101,10 @@ def choose(unit: str, consultation_id: int) -> Response:
             raise InviteesFixed
         task = claim_for_work(uow, task.id)
         matcher = InviteeMatcher(uow.session, unit, uow.now)
-        ticked = set(request.form.getlist("office"))
-        select_all_sector = request.form.get("all")
-        cleared_sector = request.form.get("none")
+        selection = InviteeSelection()
+        ticked = set(selection.offices)
+        select_all_sector = selection.selected_sector
+        cleared_sector = selection.cleared_sector
         chosen = (
             entry
             for entry in matcher.entries
@@ -101,14 +112,14 @@ def choose(unit: str, consultation_id: int) -> Response:
         )
         others = {name: sector for name, sector in _invitees_of_task(uow, task).items() if not matcher.find(name)}
         invited = {entry.name: entry.sector for entry in chosen} | others
-        _save_invitees_in_draft(uow, task, invited)
+        _save_invitees_in_draft(uow, task, invited, selection.draft_version or 0)
     flash(_("Invitees: %(count)s", count=len(invited)), "done")
     if sector := select_all_sector or cleared_sector:
         return redirect(url_for(".invitees", unit=unit, consultation_id=consultation_id, _anchor=sector[:20]), 303)
     return redirect(url_for("tasks.show", task_id=task.id), 303)
 
 
-def _save_invitees_in_draft(uow: Reading, task: Task, invited: Mapping[str, str]) -> None:
+def _save_invitees_in_draft(uow: Reading, task: Task, invited: Mapping[str, str], version: int) -> None:
     form = read_form(uow, task)
     draft = find_draft(uow.session, task.id)
     if form is None:
@@ -132,7 +143,7 @@ def _save_invitees_in_draft(uow: Reading, task: Task, invited: Mapping[str, str]
             task.id,
             draft_values,
             person_id=uow.actor.id,
-            version=sent_version(request.form),
+            version=version,
             force=False,
             now=uow.now,
         )

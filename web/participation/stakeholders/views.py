@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Final
 
-from flask import Blueprint, abort, redirect, render_template, request, url_for
+from flask import Blueprint, abort, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -15,6 +15,7 @@ from engine import fold
 from web.budget.ledger.reader_roles import READERS
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
+from web.core.inputs import Code, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -36,6 +37,20 @@ editing.add_routes(blueprint)
 imports.add_routes(blueprint)
 invitees.add_routes(blueprint)
 add_tab("stakeholders.register", _l("Stakeholders"), 10)
+
+
+class RegisterFilter(Query):
+    """The filters of the register and its export."""
+
+    q = Code(limit=100)
+    sector = Code()
+    kind = Code()
+    district = Code()
+    removed = Code()
+
+    def active(self, *names: str) -> dict[str, str]:
+        """Return those of the named filters that are set."""
+        return {name: value for name in names if (value := getattr(self, name))}
 
 
 @blueprint.get("")
@@ -69,9 +84,7 @@ def register(unit: str) -> str:
         options=labels.options(provinces),
         is_province=unit in provinces,
         counts=Counter(value for entry in entries for value in (entry.sector, entry.kind, entry.district)),
-        filters={
-            key: request.args[key] for key in ("q", "sector", "kind", "district", "removed") if request.args.get(key)
-        },
+        filters=RegisterFilter().active("q", "sector", "kind", "district", "removed"),
     )
 
 
@@ -91,12 +104,12 @@ def export(unit: str, form: str) -> Response:
 
 
 def _entries(read: Reading, unit: str) -> list[Stakeholder]:
-    return list_stakeholders(read.session, unit, read.now, removed=bool(request.args.get("removed")))
+    return list_stakeholders(read.session, unit, read.now, removed=bool(RegisterFilter().removed))
 
 
 def _filtered(entries: Sequence[Stakeholder]) -> list[Stakeholder]:
-    search_terms = fold(expand_abbreviations(request.args.get("q", "")[:100])).split()
-    filters = {field: value for field in ("sector", "kind", "district") if (value := request.args.get(field))}
+    search_terms = fold(expand_abbreviations(RegisterFilter().q)).split()
+    filters = RegisterFilter().active("sector", "kind", "district")
     return [
         entry
         for entry in entries

@@ -12,8 +12,19 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Button, Parameter
-from web.core.record_forms import Checkbox, Choice, Day, EditForm, LegacyRevision, Lines, LongText, Text, WholeNumber
+from web.core.inputs import Button, Code, Parameter, RecordId
+from web.core.record_forms import (
+    Checkbox,
+    Choice,
+    Day,
+    EditForm,
+    Form,
+    LegacyRevision,
+    Lines,
+    LongText,
+    Text,
+    WholeNumber,
+)
 from web.participation.surveys.labels import KINDS
 from workflows.core.calendar import day_of
 from workflows.core.thai import tidy
@@ -133,3 +144,18 @@ class PeriodForm(SurveyForm):
     @override
     def state_of(self, survey: Survey, /) -> object:
         return survey.is_open(self.now)
+
+
+class NeedForm(Form):
+    """Adds a result, or one written answer, to the plan as a need."""
+
+    name = Text(
+        _l("Problem or need"),
+        limit=MAX_LABEL_LENGTH,
+        required=False,
+        hint=_l("The survey, the question and the figures are added as its source."),
+    )
+    district = Code()
+    answer = Code()
+    option = RecordId()
+    invited = Parameter(lambda text: text == "1", default=False)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Self
 
-from flask import abort, request, url_for
+from flask import abort, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
@@ -14,7 +14,8 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.http.request_limits import takes_files
-from web.core.pagination import PAGE_SIZE, int_cursor
+from web.core.inputs import Action, Button, ByKey, Parameter, QueryOrAction, RecordId
+from web.core.pagination import PAGE_SIZE
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -30,6 +31,24 @@ from workflows.imports.store import ParsedFile, outcome_of
 from workflows.participation.surveys.imports.applying import ReplyImportPreview, apply_replies, read_file, save_choices
 from workflows.participation.surveys.imports.mapping import DISTRICT, SECTOR, ColumnUse
 from workflows.participation.surveys.queries import surveys_of
+
+
+class TargetSurvey(QueryOrAction):
+    """The survey that gets the replies, unless it is a new one."""
+
+    survey = RecordId()
+
+
+class ColumnChoices(Action):
+    """The entries of the preview, which has a use and further options for each column of the file."""
+
+    title = Parameter(str)
+    invited = Button()
+    with_known = Button()
+    targets = ByKey("use-")
+    options = ByKey("options-")
+    survey_revision = Parameter(int)
+    only_checks = Button(name="check")
 
 
 class ReplyImporter(Importer):
@@ -55,11 +74,11 @@ class ReplyImporter(Importer):
     @override
     def form(self, read: Reading, /) -> ImportPage:
         surveys = read.session.scalars(surveys_of(self.scope).limit(PAGE_SIZE)).all()
-        return ImportPage("surveys/upload.html", {"surveys": surveys, "chosen": int_cursor("survey", request.values)})
+        return ImportPage("surveys/upload.html", {"surveys": surveys, "chosen": TargetSurvey().survey})
 
     @override
     def read(self, read: Reading, _name: str, file: bytes, /) -> ParsedFile:
-        survey_id = int_cursor("survey", request.form)
+        survey_id = TargetSurvey().survey
         survey = None
         if survey_id:
             survey = read.session.scalar(surveys_of(self.scope).filter_by(id=survey_id)) or abort(404)
@@ -75,21 +94,22 @@ class ReplyImporter(Importer):
         targets |= {kind.value: f"{_('Add a question')}: {name}" for kind, name in labels.KINDS.items()}
         for number, question in enumerate(preview.survey.questions if preview.survey else (), 1):
             targets[str(question.key)] = f"{_('Question number')} {number}: {shortened(question.text, 80)}"
-        return ImportPage("surveys/preview.html", {"preview": preview, "draft": draft, "targets": targets})
+        return ImportPage(
+            "surveys/preview.html", {"preview": preview, "draft": draft, "targets": targets, "choices": ColumnChoices()}
+        )
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        form = request.form
+        choices = ColumnChoices()
         uses = [
-            ColumnUse(form[f"use-{index}"], _lines(form.get(f"options-{index}", "")))
-            if f"use-{index}" in form
+            ColumnUse(choices.targets[str(index)], _lines(choices.options.get(str(index), "")))
+            if str(index) in choices.targets
             else ColumnUse(**saved)
             for index, saved in enumerate(draft_of(stored)["uses"])
         ]
-        save_choices(stored, uses, title=form.get("title", ""), invited="invited" in form)
-        # The "check" button only updates the preview.
-        if "check" not in form:
-            apply_replies(uow, stored, revision=form.get("survey_revision", type=int), with_known="with_known" in form)
+        save_choices(stored, uses, title=choices.title or "", invited=choices.invited)
+        if not choices.only_checks:
+            apply_replies(uow, stored, revision=choices.survey_revision, with_known=choices.with_known)
 
     @override
     def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
@@ -116,9 +136,9 @@ def read_upload(unit: str) -> Response | tuple[str, int]:
 @blueprint.post(f"{UNIT_SURVEYS_PATH}/import/<int:import_id>")
 @signed_in
 @describe_route(_l("Import survey replies"), expect.UNIT_PLANNERS_AND_SECRETARY)
-def apply(unit: str, import_id: int) -> Response:
+def apply(unit: str, import_id: int) -> Response | tuple[str, int]:
     """Import the new replies, or only update the preview."""
-    return flow.apply(ReplyImporter(unit), import_id)
+    return flow.apply_or_show_error(ReplyImporter(unit), import_id)
 
 
 def _lines(text: str) -> tuple[str, ...]:

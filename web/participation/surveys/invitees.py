@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import Final
 
-from flask import flash, render_template, request, url_for
+from flask import flash, render_template, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -14,7 +14,8 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import composition, reading, transact
 from web.core.http.downloads import download, download_sheet
-from web.core.pagination import int_cursor, offset_page, page_number
+from web.core.inputs import Action, Many, RecordId
+from web.core.pagination import offset_page, page_number
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -30,6 +31,14 @@ from workflows.participation.surveys.invitees import change_link, invite, invite
 from workflows.participation.surveys.models import SurveyInvitee
 
 _PAGE_SIZE: Final = 100
+
+
+class InviteeAction(Action):
+    """The sectors to invite, or the invitee whose link is revoked or replaced."""
+
+    sectors = Many(str, name="sector")
+    revoke = RecordId()
+    reissue = RecordId()
 
 
 @blueprint.get(f"{SURVEY_PATH}/invitees")
@@ -63,12 +72,12 @@ def invitees(survey_id: int) -> str:
 @describe_route(_l("Create personal links"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def change_invitees(survey_id: int) -> Response:
     """Invite sectors, or revoke or replace one link."""
-    form = request.form
-    if invitee_id := int_cursor("revoke", form) or int_cursor("reissue", form):
-        transact(lambda uow: change_link(uow, survey_id, invitee_id, revoke="revoke" in form))
+    action = InviteeAction()
+    if invitee_id := action.revoke or action.reissue:
+        transact(lambda uow: change_link(uow, survey_id, invitee_id, revoke=bool(action.revoke)))
         flash(_("The previous link no longer works."), "done")
     else:
-        count = transact(lambda uow: invite(uow, survey_id, form.getlist("sector")))
+        count = transact(lambda uow: invite(uow, survey_id, action.sectors))
         flash(_("Personal links created: %(count)s.", count=count), "done")
     return redirect_to_survey("invitees", survey_id)
 

@@ -6,18 +6,18 @@ can copy a result into the plan as a "need", which is an entry in its list of pe
 
 from __future__ import annotations
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, transact
+from web.core.inputs import Action, Button, Code, Parameter, Query, RecordId
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.text.typed_text import validate_text_length
 from web.participation.stakeholders.layout import unit_frame
 from web.participation.surveys import labels
 from web.participation.surveys.blueprint import (
@@ -27,16 +27,31 @@ from web.participation.surveys.blueprint import (
     load_survey,
     redirect_to_survey,
 )
-from web.participation.surveys.forms import PeriodForm
+from web.participation.surveys.forms import NeedForm, PeriodForm
 from web.plans.working_copy import plan_url_arguments
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.participation.surveys import commands, queries
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.plan_input import add_need, adopt_written_answer, plan_for_needs, written_need_uid
-from workflows.participation.surveys.questions import MAX_LABEL_LENGTH
+from workflows.participation.surveys.questions import QuestionKind
 from workflows.participation.surveys.replies import review_held
 from workflows.participation.surveys.results import SurveyResults
 from workflows.plans.content.editing.agency_needs import need_uids
+
+
+class ResultQuery(Query):
+    """Whose replies are shown, and which option."""
+
+    invited = Parameter(lambda text: text == "1")
+    option = RecordId()
+
+
+class ReviewAction(Action):
+    """A batch of held replies, its size on the page, and the decision."""
+
+    batch = Code()
+    shown = Parameter(int)
+    delete = Button()
 
 
 @blueprint.get(UNIT_SURVEYS_PATH)
@@ -91,11 +106,8 @@ def set_period(survey_id: int) -> Response | tuple[str, int]:
 @describe_route(_l("Count these replies"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def review(survey_id: int) -> Response:
     """Accept or delete a batch of held replies."""
-    form = request.form
-    shown_count = form.get("shown", type=int)
-    transact(
-        lambda uow: review_held(uow, survey_id, form.get("batch", ""), accept="delete" not in form, shown=shown_count)
-    )
+    action = ReviewAction()
+    transact(lambda uow: review_held(uow, survey_id, action.batch, accept=not action.delete, shown=action.shown))
     return redirect_to_survey("show", survey_id)
 
 
@@ -104,8 +116,11 @@ def review(survey_id: int) -> Response:
 @describe_route(_l("Survey results"), expect.UNIT_READERS)
 def result(survey_id: int, key: int) -> str:
     """Show one question's results by district and sector, and its written answers."""
-    invited = request.args.get("invited") == "1"
-    option = int_cursor("option")
+    query = ResultQuery()
+    return _result_page(survey_id, key, query.option, invited=bool(query.invited))
+
+
+def _result_page(survey_id: int, key: int, option: int | None, *, invited: bool, form: NeedForm | None = None) -> str:
     with reading() as read:
         survey, frame = load_survey(read, survey_id)
         question = queries.get_question(survey, key)
@@ -132,28 +147,35 @@ def result(survey_id: int, key: int) -> str:
             existing_need_uids=need_uids(read.session, plan) if plan else (),
             need_uid=written_need_uid,
             districts=queries.districts_of(survey.unit),
-            longest=MAX_LABEL_LENGTH,
+            form=form
+            or NeedForm(
+                {"name": question.label(option) if tally and option and question.kind != QuestionKind.RATING else ""}
+            ),
         )
 
 
 @blueprint.post(f"{SURVEY_PATH}/results/<int:key>")
 @signed_in
 @describe_route(_l("Add to the plan as a need"), expect.UNIT_PLANNERS)
-def make_need(survey_id: int, key: int) -> Response:
+def make_need(survey_id: int, key: int) -> Response | tuple[str, int]:
     """Add a result to the plan as a need and open it there. After a written answer, return to the other answers."""
-    form = request.form
-    if answer := form.get("answer"):
-        invited = form.get("invited") == "1"
+    form = NeedForm()
+    if answer := form.answer:
+        invited = form.invited
         transact(lambda uow: adopt_written_answer(uow, survey_id, key, answer, invited=invited))
         page = int_cursor("page")
         back = url_for(".result", survey_id=survey_id, key=key, invited=int(invited), page=page, _anchor=answer)
         return redirect(back, code=303)
-    texts = {"district": form.get("district", ""), "name": validate_text_length(form.get("name", ""), MAX_LABEL_LENGTH)}
-    plan_key, uid = transact(
+    with reading() as read:
+        load_survey(read, survey_id, write=True)
+    saved = form.submit(
         lambda uow: add_need(
-            uow, survey_id, key, int_cursor("option", form), invited=form.get("invited") == "1", **texts
+            uow, survey_id, key, form.option, invited=form.invited, district=form.district, name=form.name
         )
     )
+    if not saved:
+        return _result_page(survey_id, key, form.option, invited=form.invited, form=form), form.status
+    plan_key, uid = saved.result
     flash(_("The need is in the plan, with the survey as its source."), "done")
     place = plan_url_arguments(plan_key)
     return redirect(url_for("writing.part", uid=uid, cycle=place["cycle"], unit=place["unit"]), code=303)
@@ -162,7 +184,8 @@ def make_need(survey_id: int, key: int) -> Response:
 def _overview(read: Reading, survey_id: int, form: PeriodForm | None = None) -> str:
     survey, frame = load_survey(read, survey_id)
     counts = queries.reply_counts(read.session, [survey.id])
-    invited = request.args.get("invited", "1" if list(counts) == [(survey.id, True)] else "0") == "1"
+    if (invited := ResultQuery().invited) is None:
+        invited = list(counts) == [(survey.id, True)]
     return render_template(
         "surveys/show.html",
         frame=frame,

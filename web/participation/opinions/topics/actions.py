@@ -16,20 +16,22 @@ from web.core.composition import reading, transact
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.text.typed_text import validate_text_length
+from web.core.record_forms import Form
 from web.participation.opinions.blueprint import blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_for_editing
 from web.participation.opinions.topics.answers import GROUP_PATH, group_page
 from web.participation.opinions.topics.forms import (
     AnswerForm,
     AssignmentForm,
-    chosen_group,
+    OfficeReplyForm,
+    RedactionForm,
+    TargetTopicForm,
+    TopicAction,
+    UnfinishedAnswer,
     flash_moved_opinions,
-    submitted_number,
-    submitted_text,
 )
 from workflows.participation.opinions.answers import agency_tasks, group_commands, groups, redaction
-from workflows.participation.opinions.register import MAX_OPINION_LENGTH
+from workflows.participation.opinions.errors import GroupRefused
 from workflows.plans.models import Opinion
 
 
@@ -40,7 +42,7 @@ def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Rename a topic."""
     round_page = _load_editable_round(cycle, unit, number)
     form = AnswerForm.from_request()
-    name = submitted_text("topic")
+    name = UnfinishedAnswer().topic
     try:
         transact(
             lambda uow: group_commands.rename_group(uow, round_page.round_in(uow), group_id, name, seen=form.seen_name)
@@ -49,6 +51,10 @@ def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
         form.show_other_name(conflict.name)
         with reading() as read:
             return make_response(group_page(read, round_page, group_id, form), 409)
+    except GroupRefused as error:
+        form.show_refusal(error)
+        with reading() as read:
+            return make_response(group_page(read, round_page, group_id, form), 422)
     flash(_("The topic has been renamed."), "done")
     return return_with_unsaved_answer(round_page, group_id, is_renamed=True)
 
@@ -59,7 +65,9 @@ def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Redact personal data in an answer, even if it is published."""
     round_page = _load_editable_round(cycle, unit, number, or_ended=True)
-    transact(lambda uow: redaction.redact_phrase(uow, round_page.round_in(uow), group_id, submitted_text("words")))
+    form = RedactionForm()
+    if not form.submit(lambda uow: redaction.redact_phrase(uow, round_page.round_in(uow), group_id, form.words)):
+        return _show_refused(round_page, group_id, "redaction_form", form)
     flash(_("The words have been redacted. Public pages will update within a minute."), "done")
     return _redirect_to_group(round_page, group_id)
 
@@ -70,8 +78,7 @@ def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Remove the opinions with a particular text from a topic."""
     round_page = _load_editable_round(cycle, unit, number)
-    # The field "same" holds the hash of the text.
-    conditions = (Opinion.group_id == group_id, Opinion.digest == submitted_text("same"))
+    conditions = (Opinion.group_id == group_id, Opinion.digest == TopicAction().same)
     flash_moved_opinions(
         transact(lambda uow: groups.move_to_group(uow, round_page.round_in(uow), None, *conditions)), None
     )
@@ -84,16 +91,17 @@ def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def merge(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Merge a topic into another."""
     round_page = _load_editable_round(cycle, unit, number)
+    form = TargetTopicForm()
 
     def merge_groups(uow: UnitOfWork) -> tuple[int, int, str, bool]:
         round_ = round_page.round_in(uow)
-        target = chosen_group(uow, round_)
-        moved = group_commands.dissolve_group(
-            uow, round_, group_id, into=target.id, revision=submitted_number("revision")
-        )
+        target = form.group_in(uow, round_)
+        moved = group_commands.dissolve_group(uow, round_, group_id, into=target.id, revision=TopicAction().revision)
         return moved, target.id, target.topic, target.disposition is not None
 
-    moved, target_id, topic, is_answered = transact(merge_groups)
+    if not (saved := form.submit(merge_groups)):
+        return _show_refused(round_page, group_id, "merge_form", form)
+    moved, target_id, topic, is_answered = saved.result
     flash_moved_opinions(moved, topic, is_answered=is_answered)
     return _redirect_to_group(round_page, target_id)
 
@@ -104,7 +112,7 @@ def merge(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def remove(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Remove a topic; its opinions stay."""
     round_page = _load_editable_round(cycle, unit, number)
-    revision = submitted_number("revision")
+    revision = TopicAction().revision
     moved = transact(
         lambda uow: group_commands.dissolve_group(uow, round_page.round_in(uow), group_id, into=None, revision=revision)
     )
@@ -127,8 +135,7 @@ def give(cycle: str, unit: str, number: int, group_id: int) -> Response:
         )
 
     if not form.submit(assign):
-        with reading() as read:
-            return make_response(group_page(read, round_page, group_id, assignment_form=form), form.status)
+        return _show_refused(round_page, group_id, "giving", form)
     flash(_("The office has this topic in its task now."), "done")
     return _redirect_to_group(round_page, group_id)
 
@@ -141,7 +148,7 @@ def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
     round_page = _load_editable_round(cycle, unit, number)
     transact(
         lambda uow: agency_tasks.unassign_group(
-            uow, round_page.round_in(uow), group_id, position=submitted_text("position")
+            uow, round_page.round_in(uow), group_id, position=TopicAction().position
         )
     )
     flash(_("The topic is with the plan's writers again."), "done")
@@ -154,9 +161,12 @@ def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def reply(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Record the reply of the office to which a topic was forwarded."""
     round_page = _load_editable_round(cycle, unit, number, or_ended=True)
-    text = validate_text_length(submitted_text("reply"), MAX_OPINION_LENGTH)
-    revision = submitted_number("revision")
-    transact(lambda uow: group_commands.record_reply(uow, round_page.round_in(uow), group_id, text, revision=revision))
+    form = OfficeReplyForm()
+    revision = TopicAction().revision
+    if not form.submit(
+        lambda uow: group_commands.record_reply(uow, round_page.round_in(uow), group_id, form.reply, revision=revision)
+    ):
+        return _show_refused(round_page, group_id, "reply_form", form)
     flash(_("The office's reply is saved."), "done")
     return _redirect_to_group(round_page, group_id)
 
@@ -183,3 +193,9 @@ def return_with_unsaved_answer(
 
 def _redirect_to_group(round_page: RoundPage, group_id: int) -> Response:
     return redirect(round_page.url("group", group_id=group_id), 303)
+
+
+def _show_refused(round_page: RoundPage, group_id: int, name: str, form: Form) -> Response:
+    """Show a topic's page with a refused form, which the template knows as `name`."""
+    with reading() as read:
+        return make_response(group_page(read, round_page, group_id, None, **{name: form}), form.status)

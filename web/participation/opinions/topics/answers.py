@@ -16,15 +16,24 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.field_errors import specific_error_message
+from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.core.record_forms import Form
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
 from web.participation.opinions.queue import open_task_of_round, redirect_to_next_step, topics_left, with_due_date
-from web.participation.opinions.topics.forms import AnswerForm, AssignmentForm, submitted_number, topic_choices
+from web.participation.opinions.topics.forms import (
+    AnswerForm,
+    AssignmentForm,
+    OfficeReplyForm,
+    RedactionForm,
+    TargetTopicForm,
+    TopicAction,
+    topic_choices,
+)
 from web.plans.writing.offices import office_names
 from workflows.participation.opinions import listing
 from workflows.participation.opinions.answers import groups, reason_templates
@@ -37,7 +46,7 @@ from workflows.participation.opinions.answers.group_commands import (
 )
 from workflows.participation.opinions.answers.report import answer_rows
 from workflows.participation.opinions.classification.near_duplicates import cluster_near_group
-from workflows.participation.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged
+from workflows.participation.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged, GroupRefused
 from workflows.participation.opinions.listing import AWAITS_ANSWER
 from workflows.participation.opinions.masking import masked_row
 from workflows.participation.opinions.models import OpinionHistoryEntry
@@ -72,14 +81,18 @@ def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
         round_page = load_round_page(read, cycle, unit, number, allow_assigned_office=True)
         form = AnswerForm.from_request()
         _readable_group(read, round_page, group_id)
+        if not (round_page.is_drafter or round_page.owner):
+            raise NotAuthorized
         if not round_page.may_answer:
-            raise AnswersFinal if round_page.is_drafter or round_page.owner else NotAuthorized
+            refusal = AnswersFinal()
+            form.show_refusal(refusal)
+            return make_response(group_page(read, round_page, group_id, form), http_status_for_error(refusal))
 
     def save_answer(uow: UnitOfWork, group_answer: groups.GroupAnswer) -> int:
         round_ = round_page.round_in(uow)
         if form.renames:
             rename_group(uow, round_, group_id, form.topic, seen=form.seen_name)
-        return groups.answer_group(uow, round_, group_id, group_answer, revision=submitted_number("revision"))
+        return groups.answer_group(uow, round_, group_id, group_answer, revision=TopicAction().revision)
 
     status = _save(round_page, form, save_answer)
     with reading() as read:
@@ -154,18 +167,16 @@ def group_page(
     round_page: RoundPage,
     group_id: int,
     submitted_form: AnswerForm | None = None,
-    assignment_form: AssignmentForm | None = None,
+    **refused_forms: Form,
 ) -> str:
     """Render the page of a topic. With a `submitted_form`, also show what has changed since it was loaded."""
     session = read.session
     round_ = round_page.round
     opinion_group = _readable_group(read, round_page, group_id)
     counts = listing.count_members(session, group_id)
-    is_outdated = (
-        submitted_form is not None
-        and (submitted_form.revision or submitted_number("revision")) != opinion_group.revision
-    )
-    newest_seen_id = submitted_number("newest") if is_outdated else 0
+    shown = TopicAction()
+    is_outdated = submitted_form is not None and (submitted_form.revision or shown.revision) != opinion_group.revision
+    newest_seen_id = shown.newest if is_outdated else 0
     page = offset_page("page", counts.distinct_text_count, size=_TEXTS_PER_PAGE)
     unanswered_count = (
         listing.count_topics(session, round_, AWAITS_ANSWER, *round_page.readable_group_conditions)
@@ -186,6 +197,13 @@ def group_page(
     }
     may_assign = round_page.may_edit_round and round_.takes_opinions
     published = answer_rows(session, round_, OpinionGroup.id == group_id) if round_.consultation.published_at else []
+    masked_group = masked_row(round_, opinion_group)
+    forms: dict[str, Form | None] = {
+        "giving": AssignmentForm(read, round_page, opinion_group) if may_assign else None,
+        "merge_form": TargetTopicForm(),
+        "reply_form": OfficeReplyForm({"reply": masked_group.reply}),
+        "redaction_form": RedactionForm(),
+    }
     return round_page.render(
         "group.html",
         lost=next((row for row in published if row.losses), None),
@@ -193,7 +211,7 @@ def group_page(
         if unanswered_count
         else "",
         done=round_page.progress(read),
-        group=masked_row(round_, opinion_group),
+        group=masked_group,
         counted=counts,
         lines=listing.list_group_texts(
             session, round_, group_id, after=newest_seen_id, skip=page.offset, limit=_TEXTS_PER_PAGE
@@ -208,12 +226,12 @@ def group_page(
         or name_version(opinion_group),
         is_overtaken=is_outdated,
         seen=newest_seen_id,
-        joined=counts.opinions - submitted_number("size"),
+        joined=counts.opinions - shown.size,
         acts=actions,
         names=directory().names_of(session, {action.actor for action in actions} | {opinion_group.answered_by or ""}),
         owner=directory().group_title(session, opinion_group.owner) if opinion_group.owner else "",
         choices=topic_choices(read, round_page) if round_page.may_edit_round else [],
-        giving=assignment_form or (AssignmentForm(read, round_page, opinion_group) if may_assign else None),
+        **(forms | refused_forms),
         **_form_suggestions(read, round_page),
     )
 
@@ -254,8 +272,8 @@ def _save(
         return 409
     except GroupChanged:
         return 409
-    except (AnswerRefused, reason_templates.OnlyATemplate) as error:
-        form.add_error(str(error.facts["field"]), specific_error_message(error))
+    except (AnswerRefused, GroupRefused, reason_templates.OnlyATemplate) as error:
+        form.show_refusal(error)
         return 422
     flash(_("The answer is saved. Opinions covered: %(count)s.", count=f"{opinion_count:,}"), "done")
     if not round_page.owner:  # A partner must not learn whether a name is on record.

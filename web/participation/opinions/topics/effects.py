@@ -8,14 +8,15 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import flash, redirect, request
+from flask import flash, make_response, redirect
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug import Response
 
-from engine import TaskFilter, fold, sought_words
+from engine import TaskFilter, UnitOfWork, fold, sought_words
 from web.core.composition import Reading, reading, transact
+from web.core.inputs import Button, Code, QueryOrAction, RecordId
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -24,7 +25,7 @@ from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_for_editing
 from web.participation.opinions.queue import open_task_of_round, redirect_to_next_step
 from web.participation.opinions.topics.answers import GROUP_PATH
-from web.participation.opinions.topics.forms import submitted_number, submitted_text
+from web.participation.opinions.topics.effect_forms import EffectForm, LossForm
 from workflows.participation.opinions.answers.effect_status import current_edition
 from workflows.participation.opinions.answers.effects import (
     ConsultationDiff,
@@ -36,17 +37,24 @@ from workflows.participation.opinions.answers.effects import (
 from workflows.participation.opinions.answers.groups import get_group
 from workflows.participation.opinions.answers.lost_effects import explain_losses, list_lost_effects, losses_revision
 from workflows.participation.opinions.answers.report import answer_row_index, answer_rows
-from workflows.participation.opinions.listing import as_id
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.editions.lifecycle import last_edition
 from workflows.plans.editions.required_files import PUBLISH_ANSWERS_STEP
 from workflows.plans.handover.seal_on_send import last_submitted_number
-from workflows.plans.models import Effect, OpinionGroup
-from workflows.plans.states import FINAL_STATES, EffectKind
+from workflows.plans.models import OpinionGroup
+from workflows.plans.states import FINAL_STATES
 
 _MAX_CHOICES: Final = 20
+
+
+class EffectInputs(QueryOrAction):
+    """The search among the changes, and the edition whose losses are explained."""
+
+    search_text = Code(name="q")
+    edition = RecordId()
+    explains_loss = Button(name="reason")
 
 
 @blueprint.get(f"{ROUND}/effects")
@@ -92,48 +100,7 @@ def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
     """
     with reading() as read:
         round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
-        group = get_group(read.session, round_page.round, group_id)
-        diff = ConsultationDiff(read.session, round_page.round)
-        if edition := _edition_to_explain(read, round_page.round):
-            is_this_group = OpinionGroup.id == group.id
-            losses = [
-                loss
-                for loss in list_lost_effects(read.session, round_page.round, is_this_group, edition=edition)
-                if loss.is_editable
-            ]
-            task_filter = TaskFilter(business_key=round_page.round.document.plan_key, actor=current_user.actor)
-            return round_page.render(
-                "published_effect.html",
-                tasks=read.tasks.find(task_filter, limit=_MAX_CHOICES),
-                group=group,
-                rows=answer_rows(read.session, round_page.round, is_this_group, edition=edition),
-                edition=edition,
-                losses=losses,
-                revision=losses_revision(losses),
-            )
-        recorded_effects = effects_of(read.session, round_page.round, OpinionGroup.id == group.id)
-        search_terms = sought_words(request.args.get("q", ""))
-        content = diff.new
-
-        def matches_search(name: str) -> bool:
-            return all(word in fold(name) for word in search_terms)
-
-        changed = [change for change in diff.changed().items() if matches_search(change[1].name)]
-        projects = [
-            (project.uid, project.body.name, years)
-            for project in (content.every(Project) if content else ())
-            if matches_search(project.body.name) and (years := diff.changed_budgets(project.uid))
-        ]
-        return round_page.render(
-            "effect.html",
-            group=group,
-            drafts=diff,
-            named=[(recorded.id, diff.proof_of(recorded)) for recorded in recorded_effects],
-            changed=sorted(changed, key=lambda change: change[0] != group.about)[:_MAX_CHOICES],
-            projects=sorted(projects, key=lambda project: project[0] != group.about)[:_MAX_CHOICES],
-            has_more=max(len(changed), len(projects)) > _MAX_CHOICES,
-            may_name=group.disposition in ACCEPTING_DISPOSITIONS and not round_page.round.consultation.published_at,
-        )
+        return _effect_page(read, round_page, group_id, EffectForm())
 
 
 @blueprint.post(f"{GROUP_PATH}/effects")
@@ -143,12 +110,15 @@ def change_effects(cycle: str, unit: str, number: int, group_id: int) -> Respons
     """Add an effect to a topic, remove one, or explain why one was lost."""
     with reading() as read:
         round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
-    if "reason" in request.form:
+    if EffectInputs().explains_loss:
         return _save_loss_reason(round_page, group_id)
-    if dropped := submitted_number("drop"):
+    form = EffectForm()
+    if dropped := form.drop:
         transact(lambda uow: drop_effect(uow, round_page.round_in(uow), group_id, dropped))
         return redirect(round_page.url("effect", group_id=group_id), 303)
-    transact(lambda uow: add_effect(uow, round_page.round_in(uow), _submitted_effect(group_id)))
+    if not form.submit(lambda uow: add_effect(uow, round_page.round_in(uow), form.effect(group_id))):
+        with reading() as read:
+            return make_response(_effect_page(read, round_page, group_id, form), form.status)
     flash(_("The effect is saved."), "done")
     with reading() as read:
         session = read.session
@@ -168,11 +138,14 @@ def change_effects(cycle: str, unit: str, number: int, group_id: int) -> Respons
 def _save_loss_reason(round_page: RoundPage, group_id: int) -> Response:
     with reading() as read:
         edition = _edition_to_explain(read, round_page.round) or 0
-    reason = submitted_text("reason")
-    revision = submitted_text("revision")
-    transact(
-        lambda uow: explain_losses(uow, round_page.round_in(uow), group_id, reason, edition=edition, revision=revision)
-    )
+    form = LossForm(edition)
+
+    def explain(uow: UnitOfWork) -> None:
+        explain_losses(uow, round_page.round_in(uow), group_id, form.reason, edition=edition, revision=form.revision)
+
+    if not form.submit(explain):
+        with reading() as read:
+            return make_response(_effect_page(read, round_page, group_id, EffectForm(), form), form.status)
     flash(_("The reason is saved."), "done")
     with reading() as read:
         remaining_ids = _unexplained_group_ids(read, round_page.round, edition)
@@ -190,7 +163,7 @@ def _edition_to_explain(read: Reading, round_: Round) -> int | None:
     document = round_.document
     if not round_.consultation.published_at or (newest := last_edition(session, document)) is None:
         return None
-    if (requested := as_id(request.values.get("edition", ""))) and requested <= newest.number:
+    if (requested := EffectInputs().edition) and requested <= newest.number:
         return requested
     is_settled = document.state in FINAL_STATES
     return (
@@ -208,10 +181,52 @@ def _unexplained_group_ids(read: Reading, round_: Round, edition: int | None) ->
     ]
 
 
-def _submitted_effect(group_id: int) -> Effect:
-    kind = next((candidate for candidate in EffectKind if candidate in request.form), EffectKind.CHANGED)
-    value = request.form.get(kind, "")
-    if kind in {EffectKind.BOOK, EffectKind.OBSERVATION}:
-        return Effect(group_id=group_id, kind=kind, text=value)
-    uid, _blank, year = value.partition(" ")
-    return Effect(group_id=group_id, kind=kind, uid=uid, year=as_id(year) if kind is EffectKind.PROJECT else None)
+def _effect_page(
+    read: Reading, round_page: RoundPage, group_id: int, form: EffectForm, loss_form: LossForm | None = None
+) -> str:
+    group = get_group(read.session, round_page.round, group_id)
+    diff = ConsultationDiff(read.session, round_page.round)
+    if edition := _edition_to_explain(read, round_page.round):
+        is_this_group = OpinionGroup.id == group.id
+        losses = [
+            loss
+            for loss in list_lost_effects(read.session, round_page.round, is_this_group, edition=edition)
+            if loss.is_editable
+        ]
+        task_filter = TaskFilter(business_key=round_page.round.document.plan_key, actor=current_user.actor)
+        return round_page.render(
+            "published_effect.html",
+            tasks=read.tasks.find(task_filter, limit=_MAX_CHOICES),
+            group=group,
+            rows=answer_rows(read.session, round_page.round, is_this_group, edition=edition),
+            edition=edition,
+            losses=losses,
+            effect_form=form,
+            loss_form=loss_form or LossForm(edition, losses[0].status.reason if losses else ""),
+            revision=losses_revision(losses),
+        )
+    recorded_effects = effects_of(read.session, round_page.round, OpinionGroup.id == group.id)
+    search_terms = sought_words(EffectInputs().search_text)
+    content = diff.new
+
+    def matches_search(name: str) -> bool:
+        return all(word in fold(name) for word in search_terms)
+
+    changed = [change for change in diff.changed().items() if matches_search(change[1].name)]
+    projects = [
+        (project.uid, project.body.name, years)
+        for project in (content.every(Project) if content else ())
+        if matches_search(project.body.name) and (years := diff.changed_budgets(project.uid))
+    ]
+    return round_page.render(
+        "effect.html",
+        group=group,
+        drafts=diff,
+        effect_form=form,
+        search_text=EffectInputs().search_text,
+        named=[(recorded.id, diff.proof_of(recorded)) for recorded in recorded_effects],
+        changed=sorted(changed, key=lambda change: change[0] != group.about)[:_MAX_CHOICES],
+        projects=sorted(projects, key=lambda project: project[0] != group.about)[:_MAX_CHOICES],
+        has_more=max(len(changed), len(projects)) > _MAX_CHOICES,
+        may_name=group.disposition in ACCEPTING_DISPOSITIONS and not round_page.round.consultation.published_at,
+    )

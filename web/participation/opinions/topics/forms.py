@@ -1,4 +1,4 @@
-"""The forms for answering and assigning a topic, and helpers that read submitted fields.
+"""The forms for answering, assigning and changing a topic.
 
 A topic is a group of opinions that share one answer.
 """
@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from flask import flash, request
+from flask import flash
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
@@ -16,13 +16,14 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Button, Parameter
+from web.core.inputs import Action, Button, Code, Parameter
 from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text, conflict_message
 from web.core.record_forms.field_set import declared_fields
 from web.core.task_forms.date_limits import TODAY
 from web.core.text.labels import DISPOSITIONS
 from web.core.text.typed_text import clean_text
 from web.participation.opinions.current_round import RoundPage
+from web.participation.opinions.inputs import number_or_zero
 from workflows.participation.opinions import listing
 from workflows.participation.opinions.answers.group_commands import get_or_create_named_group
 from workflows.participation.opinions.answers.groups import MAX_NAME_LENGTH, GroupAnswer, get_group
@@ -34,6 +35,25 @@ from workflows.plans.models import OpinionGroup
 from workflows.plans.states import Disposition
 
 MAX_CHOICES: Final = 300
+
+
+class TopicAction(Action):
+    """The topic as its page showed it, and the values of that page's buttons."""
+
+    revision = Parameter(number_or_zero, default=0)
+    size = Parameter(number_or_zero, default=0)
+    newest = Parameter(number_or_zero, default=0)
+    same = Parameter(clean_text, default="")  # the hash of a text
+    position = Parameter(clean_text, default="")
+
+
+class UnfinishedAnswer(Action):
+    """The entries of an `AnswerForm` before they are validated."""
+
+    topic = Parameter(clean_text, default="")
+    disposition = Parameter(clean_text, default="")
+    passed_to = Parameter(clean_text, default="")
+    reason = Parameter(clean_text, default="")
 
 
 class AnswerForm(Form):
@@ -86,7 +106,8 @@ class AnswerForm(Form):
 
         The page's other buttons also submit the unfinished answer, so that it is not lost.
         """
-        return cls({key: submitted_text(key) for key in declared_fields(cls)}, is_new_topic=is_new_topic)
+        entries = UnfinishedAnswer()
+        return cls({key: getattr(entries, key) for key in declared_fields(cls)}, is_new_topic=is_new_topic)
 
     def show_other_name(self, name: str) -> None:
         """Report that a colleague has renamed the topic. Submitting the form again replaces that name."""
@@ -99,32 +120,46 @@ class AnswerForm(Form):
         return GroupAnswer(Disposition(self.disposition), self.reason, self.passed_to)
 
 
-def submitted_text(name: str) -> str:
-    """Return the cleaned text of a submitted field."""
-    return clean_text(request.form.get(name, ""))
+class TargetTopicForm(Form):
+    """The topic into which opinions are moved."""
+
+    into = Code()
+    topic = Text(_l("Or enter a new or existing name"), limit=MAX_NAME_LENGTH, required=False, one_of=True)
+
+    def __init__(self) -> None:
+        super().__init__(instance="named")
+
+    def group_in(self, uow: UnitOfWork, round_: Round) -> OpinionGroup:
+        """Return the group whose name was typed, or else the selected one. Raises `NothingChosen`."""
+        if self.topic:
+            return get_or_create_named_group(uow, round_, self.topic)
+        if not (group_id := number_or_zero(self.into)):
+            raise NothingChosen(field="topic")
+        return get_group(uow.session, round_, group_id)
 
 
-def submitted_number(name: str) -> int:
-    """Return the number in a submitted field, or 0 if it has none. No row has the ID 0."""
-    return listing.as_id(request.form.get(name, "")) or 0
+class OfficeReplyForm(Form):
+    """The reply of the office to which a topic was referred."""
+
+    reply = LongText(
+        _l("Reply of that office"),
+        limit=MAX_OPINION_LENGTH,
+        required=False,
+        one_of=True,
+        height=3,
+        hint=_l("Record it when it comes, also after publication. It is public with the answer."),
+    )
+
+
+class RedactionForm(Form):
+    """The words to remove from a topic and its answer."""
+
+    words = Text(_l("Words in this topic or answer that the public must not read, such as a name"), limit=100)
 
 
 def topic_choices(read: Reading, round_page: RoundPage) -> list[listing.TopicListRow]:
     """Return the topics for a drop-down list, sorted by name. Users select any others by typing their name."""
     return sorted(listing.list_topics(read.session, round_page.round, limit=MAX_CHOICES), key=lambda topic: topic.topic)
-
-
-def chosen_group(uow: UnitOfWork, round_: Round) -> OpinionGroup:
-    """Return the group whose name was typed, or else the group that was selected.
-
-    Raises:
-        NothingChosen: No name was typed and no group was selected.
-    """
-    if topic := submitted_text("topic"):
-        return get_or_create_named_group(uow, round_, topic)
-    if not (group_id := submitted_number("into")):
-        raise NothingChosen(field="into")
-    return get_group(uow.session, round_, group_id)
 
 
 def flash_moved_opinions(moved: int, topic: str | None, *, is_answered: bool = False) -> None:

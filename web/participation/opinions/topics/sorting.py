@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Callable, Sequence
 from typing import Final
 
-from flask import flash, make_response, redirect, request
+from flask import flash, make_response, redirect
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import ColumnElement, select
@@ -20,19 +20,21 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
+from web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.core.text.typed_text import clean_text
 from web.participation.opinions.blueprint import ROUND, blueprint
 from web.participation.opinions.current_round import RoundPage, load_round_for_editing
+from web.participation.opinions.inputs import number_or_zero, without_nul
 from web.participation.opinions.queue import redirect_to_next_step
 from web.participation.opinions.topics.actions import return_with_unsaved_answer
 from web.participation.opinions.topics.answers import GROUP_PATH
 from web.participation.opinions.topics.forms import (
+    TopicAction,
     flash_moved_opinions,
-    submitted_number,
-    submitted_text,
     topic_choices,
 )
 from workflows.participation.opinions import listing
@@ -58,6 +60,44 @@ _COMPARISON_LOCK: Final = threading.Lock()
 _SortAction = Callable[[UnitOfWork, Round], tuple[str, list[int]]]  # returns a message and the IDs for undoing it
 
 
+class SortingQuery(Query):
+    """The page, and the cluster that is expanded."""
+
+    page = Parameter(str)
+    cluster = Parameter(without_nul, name="of")
+
+
+class SortingChoices(Action):
+    """The texts or the cluster that the page showed, and the topic for each row."""
+
+    digests = Many(without_nul, name="wording")
+    chosen_topics = ByKey("into-")
+    named_topics = ByKey("topic-")
+    newest = Parameter(number_or_zero, default=0)
+    cluster = Parameter(clean_text, default="", name="set")
+    cluster_size = Parameter(number_or_zero, default=0, name="set-size")
+    cluster_newest = Parameter(number_or_zero, default=0, name="set-newest")
+    rest = Parameter(clean_text, default="")
+    apart = Button()
+
+    def topic_name(self, row_key: str) -> str:
+        """Return the name that was typed for a row, or that of the new topic that was chosen."""
+        chosen = self.chosen_topics.get(row_key, "")
+        suggested = chosen.removeprefix(_NEW_TOPIC_PREFIX) if chosen.startswith(_NEW_TOPIC_PREFIX) else ""
+        return clean_text(self.named_topics.get(row_key, "")) or clean_text(suggested)
+
+    def topic_id(self, row_key: str) -> int:
+        """Return the existing topic that was chosen for a row, or 0."""
+        return number_or_zero(self.chosen_topics.get(row_key, ""))
+
+
+class UndoAction(Action):
+    """The history entries to undo, and the page to return to."""
+
+    acts = Code()
+    back = Code()
+
+
 @blueprint.get(f"{ROUND}/sort")
 @signed_in
 @describe_route(_l("Sort into topics"), expect.DRAFT_EDITORS)
@@ -81,7 +121,7 @@ def sort_page(cycle: str, unit: str, number: int) -> Response:
 def undo_sorting(cycle: str, unit: str, number: int) -> Response:
     """Undo the most recent sorting."""
     round_page = _load_editable_round(cycle, unit, number)
-    action_ids = [listing.as_id(action_id) or 0 for action_id in submitted_text("acts").split(".")]
+    action_ids = [listing.as_id(action_id) or 0 for action_id in UndoAction().acts.split(".")]
     flash_moved_opinions(
         transact(
             lambda uow: topic_assignment.undo_topic_assignment(
@@ -90,7 +130,7 @@ def undo_sorting(cycle: str, unit: str, number: int) -> Response:
         ),
         None,
     )
-    return redirect(round_page.url("near_copies" if submitted_text("back") == "near_copies" else "sort"), 303)
+    return redirect(round_page.url("near_copies" if UndoAction().back == "near_copies" else "sort"), 303)
 
 
 @blueprint.get(f"{ROUND}/copies")
@@ -121,7 +161,7 @@ def join_group(cycle: str, unit: str, number: int, group_id: int) -> Response:
         round_ = round_page.round_in(uow)
         lock_round_for_editing(uow, round_)
         group = get_group(uow.session, round_, group_id)
-        was_current = group.revision == submitted_number("revision")
+        was_current = group.revision == TopicAction().revision
         return _join_cluster(uow, round_, group_id)[0], group.revision if was_current else None
 
     try:
@@ -184,7 +224,7 @@ def _topic_suggestions(
         ]
         proposals.append([*existing, *new_topics][:3])
     choices = topic_choices(read, round_page)
-    return {"proposals": proposals, "choices": choices, "starting_topics": starting.names, "typed": submitted_text}
+    return {"proposals": proposals, "choices": choices, "starting_topics": starting.names, "sorting": SortingChoices()}
 
 
 def _sort_page(read: Reading, round_page: RoundPage, error_message: str = "") -> str:
@@ -208,7 +248,7 @@ def _sort_page(read: Reading, round_page: RoundPage, error_message: str = "") ->
 def _copies_page(read: Reading, round_page: RoundPage, error_message: str = "") -> str:
     session = read.session
     round_ = round_page.round
-    label = request.args.get("of", "").replace("\0", "")
+    label = SortingQuery().cluster
     page = offset_page("page", near_duplicates.count_clusters(session, round_), size=_CLUSTERS_PER_PAGE)
     expanded = (
         near_duplicates.list_clusters(
@@ -253,8 +293,8 @@ def _save(
         count_left = topic_assignment.count_wordings if endpoint == "sort" else near_duplicates.count_clusters
         if not count_left(read.session, round_page.round):
             return redirect_to_next_step(read, round_page, undo=undo)
-    url_arguments = {key: request.args.get(key) for key in ("page", "of")}
-    return redirect(round_page.url(endpoint, undo=undo or None, **url_arguments), 303)
+    query = SortingQuery()
+    return redirect(round_page.url(endpoint, undo=undo or None, page=query.page, of=query.cluster), 303)
 
 
 def _error_message(error: Exception) -> str:
@@ -265,32 +305,21 @@ def _error_message(error: Exception) -> str:
     return str(_("Some of these opinions have changed in the meantime, so nothing was done. Look again."))
 
 
-def _submitted_digests(limit: int) -> list[str]:
-    return [digest.replace("\0", "") for digest in request.form.getlist("wording")[:limit]]
-
-
-def _topic_name(row_key: str) -> str:
-    chosen = submitted_text(f"into-{row_key}")
-    return submitted_text(f"topic-{row_key}") or (
-        chosen.removeprefix(_NEW_TOPIC_PREFIX) if chosen.startswith(_NEW_TOPIC_PREFIX) else ""
-    )
-
-
 def _topic_for(uow: UnitOfWork, round_: Round, row_key: str) -> int:
-    name = _topic_name(row_key)
-    return get_or_create_named_group(uow, round_, name).id if name else submitted_number(f"into-{row_key}")
+    sorting = SortingChoices()
+    name = sorting.topic_name(row_key)
+    return get_or_create_named_group(uow, round_, name).id if name else sorting.topic_id(row_key)
 
 
 def _sort_texts(uow: UnitOfWork, round_: Round) -> tuple[str, list[int]]:
     lock_round_for_editing(uow, round_)
+    sorting = SortingChoices()
     digests = [
-        digest
-        for digest in _submitted_digests(_TEXTS_PER_PAGE)
-        if _topic_name(digest) or submitted_number(f"into-{digest}")
+        digest for digest in sorting.digests[:_TEXTS_PER_PAGE] if sorting.topic_name(digest) or sorting.topic_id(digest)
     ]
     if not digests:
         raise NothingChosen
-    was_shown = Opinion.id <= submitted_number("newest")
+    was_shown = Opinion.id <= sorting.newest
     digests_by_group = defaultdict(list)
     still_unsorted = topic_assignment.list_unsorted(
         uow.session, round_, was_shown, Opinion.digest.in_(digests), limit=_TEXTS_PER_PAGE
@@ -311,18 +340,19 @@ def _sort_texts(uow: UnitOfWork, round_: Round) -> tuple[str, list[int]]:
 
 def _join_cluster(uow: UnitOfWork, round_: Round, group_id: int = 0) -> tuple[str, list[int]]:
     lock_round_for_editing(uow, round_)
-    label = submitted_text("set")
-    digests = _submitted_digests(_TEXTS_IN_EXPANDED_CLUSTER)
-    was_shown = (Opinion.alike == label) & (Opinion.id <= submitted_number("set-newest"))
+    sorting = SortingChoices()
+    label = sorting.cluster
+    digests = sorting.digests[:_TEXTS_IN_EXPANDED_CLUSTER]
+    was_shown = (Opinion.alike == label) & (Opinion.id <= sorting.cluster_newest)
     selection = was_shown & Opinion.digest.in_(digests)
     # The checkbox "rest" selects the texts that the page did not list. Its value holds the listed digests.
-    if submitted_text("rest"):
-        selection |= was_shown & Opinion.digest.not_in(submitted_text("rest").split()[:_TEXTS_IN_EXPANDED_CLUSTER])
+    if sorting.rest:
+        selection |= was_shown & Opinion.digest.not_in(sorting.rest.split()[:_TEXTS_IN_EXPANDED_CLUSTER])
     elif not digests:
         raise NothingChosen
-    if listing.count_opinions(uow.session, round_, UNSORTED, was_shown)[0] != submitted_number("set-size"):
+    if listing.count_opinions(uow.session, round_, UNSORTED, was_shown)[0] != sorting.cluster_size:
         raise GroupChanged
-    if "apart" in request.form:
+    if sorting.apart:
         count = near_duplicates.keep_apart(uow, round_, selection)
         return str(_("Opinions kept apart, to be sorted one by one: %(count)s.", count=f"{count:,}")), []
     if not (group_id := group_id or _topic_for(uow, round_, label)):
