@@ -16,6 +16,7 @@ from werkzeug.wrappers import Response
 
 from engine import Task, TaskFilter
 from web.core.composition import Reading, composition, current_access, present_user, reading, unit_of_work
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.http.request_limits import takes_long_form
 from web.core.inputs import Action, Many, Parameter, RecordId
 from web.core.permissions import expect
@@ -68,6 +69,10 @@ def install_panels(panels: Panels) -> None:
 @describe_route(_l("Who is missing"), expect.UNIT_READERS)
 def invitees(unit: str, consultation_id: int) -> str:
     """Compare the invitees with the register. The person who plans the meeting can also choose them."""
+    return _invitees_page(unit, consultation_id)
+
+
+def _invitees_page(unit: str, consultation_id: int) -> str:
     frame = unit_frame(unit)
     with reading() as read:
         consultation, task = _find_consultation_and_task(read, unit, consultation_id)
@@ -92,9 +97,17 @@ def invitees(unit: str, consultation_id: int) -> str:
 @signed_in
 @takes_long_form
 @describe_route(_l("Choose from the register"), expect.UNIT_PLANNERS_AND_SECRETARY.conflict)
-def choose(unit: str, consultation_id: int) -> Response:
+def choose(unit: str, consultation_id: int) -> Response | tuple[str, int]:
     """Put the ticked organisations into the task's draft. Invitees from outside the register stay."""
     writable_frame(unit)
+    try:
+        return _save_selection(unit, consultation_id)
+    except StakeholderChanged as error:
+        flash(specific_error_message(error), "due")
+        return _invitees_page(unit, consultation_id), 409
+
+
+def _save_selection(unit: str, consultation_id: int) -> Response:
     with unit_of_work() as uow:
         task = _find_consultation_and_task(uow, unit, consultation_id)[1]
         if task is None or task.element_id == SIGN_INVITATION_STEP:

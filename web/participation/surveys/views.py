@@ -13,6 +13,7 @@ from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, transact
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.inputs import Action, Button, Code, Parameter, Query, RecordId
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
@@ -31,6 +32,7 @@ from web.participation.surveys.forms import NeedForm, PeriodForm
 from web.plans.working_copy import plan_url_arguments
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.participation.surveys import commands, queries
+from workflows.participation.surveys.errors import HeldRepliesChanged
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.plan_input import add_need, adopt_written_answer, plan_for_needs, written_need_uid
 from workflows.participation.surveys.questions import QuestionKind
@@ -104,10 +106,15 @@ def set_period(survey_id: int) -> Response | tuple[str, int]:
 @blueprint.post(f"{SURVEY_PATH}/held")
 @signed_in
 @describe_route(_l("Count these replies"), expect.UNIT_PLANNERS_AND_SECRETARY)
-def review(survey_id: int) -> Response:
+def review(survey_id: int) -> Response | tuple[str, int]:
     """Accept or delete a batch of held replies."""
     action = ReviewAction()
-    transact(lambda uow: review_held(uow, survey_id, action.batch, accept=not action.delete, shown=action.shown))
+    try:
+        transact(lambda uow: review_held(uow, survey_id, action.batch, accept=not action.delete, shown=action.shown))
+    except HeldRepliesChanged as error:
+        flash(specific_error_message(error), "due")
+        with reading() as read:
+            return _overview(read, survey_id), 409
     return redirect_to_survey("show", survey_id)
 
 
