@@ -5,20 +5,24 @@ The database and the URLs call a remark an observation.
 
 from __future__ import annotations
 
-from flask import Blueprint, flash, make_response, redirect, request, url_for
+from collections.abc import Collection
+
+from flask import Blueprint, flash, make_response, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
+from typing_extensions import override
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, UnitOfWork
-from web.core.composition import Reading, reading, transact
-from web.core.http.uploads import UploadProblem
+from web.core.composition import Reading, reading
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.text.typed_text import clean_text, validate_text_length
-from web.plans.plan_page.page import PlanView, RemarkClosingInput, may_draft, render_page, visible_document
+from web.core.record_forms import Choice, Form, LongText
+from web.core.record_forms.field_set import Submission
+from web.core.text import labels
+from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
 from workflows.plans import commands
 from workflows.plans.errors import ObservationClosed, PlanNotFound
 from workflows.plans.models import Document, Observation
@@ -30,40 +34,69 @@ remarks = Blueprint("observations", __name__)
 MAX_PROOF_LENGTH = 5_000
 
 
+@remarks.app_template_global()
+class RemarkClosingForm(Form):
+    """The edition that answers a remark, and the evidence."""
+
+    edition = Choice[str](_l("Answered in edition"))
+    proof = LongText(
+        _l("Where and how it is answered"),
+        limit=MAX_PROOF_LENGTH,
+        name="answer",
+        hint=_l("For example: page 42, indicator 3 has a baseline now"),
+    )
+
+    def __init__(self, remark_id: int, view: PlanView, eligible: Collection[int]) -> None:
+        choices = {}
+        for edition in view.editions_submitted_first:
+            if edition.number in eligible:
+                title = _("Edition %(number)s", number=edition.number)
+                choices[str(edition.number)] = f"{title} · {labels.label(labels.EDITION_STATES, edition.verdict)}"
+        super().__init__({"edition": next(iter(choices), None)}, instance=remark_id)
+        self.change("edition", choices=choices)
+
+    @override
+    def submission(self) -> Submission:
+        """Accept `proof`, which is the name of the answer in earlier releases."""
+        submission = super().submission()
+        if not any(submission.get("answer", ())):
+            submission["answer"] = submission.get("proof", [""])
+        return submission
+
+
+@remarks.app_template_global()
+class RemarkCarryingForm(Form):
+    """The reason for carrying a remark over to the next edition."""
+
+    reason = LongText(
+        _l("Why this edition does not answer it"),
+        limit=MAX_PROOF_LENGTH,
+        hint=_l("Everybody who decides on this edition reads it."),
+    )
+
+
 @remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/close")
 @signed_in
 @describe_route(_l("Close a remark with evidence"), expect.REMARK_EDITORS)
 def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     """Close a remark."""
     key = plan_key(cycle, unit)
-    # Earlier releases named the field `proof`.
-    answer = request.form.get("answer") or request.form.get("proof", "")
-    closing = RemarkClosingInput(
-        observation_id, request.form.get("edition", "")[:10], validate_text_length(clean_text(answer), MAX_PROOF_LENGTH)
-    )
     with reading() as read:
         document = _plan_for_remark(read, key, observation_id)
         remark = read.session.get_one(Observation, observation_id)
-        allowed_editions = {str(number) for number in find_answering_editions(read.session, document).of(remark)}
-        problems = _validate_closing(closing, allowed_editions)
-        if problems:
-            view = PlanView(read, current_user, document)
-            page = render_page(read, document, view, tab="observations", closing=closing, problems=problems)
-            return make_response(page, 422)
+        eligible = find_answering_editions(read.session, document).of(remark)
+        form = RemarkClosingForm(observation_id, PlanView(read, current_user, document), eligible)
 
     def close_remark(uow: UnitOfWork) -> None:
-        commands.close_observation(uow, observation_id, plan_key=key, edition=int(closing.edition), proof=closing.proof)
+        commands.close_observation(uow, observation_id, plan_key=key, edition=int(form.edition), proof=form.proof)
 
-    try:
-        transact(close_remark)
-    except ObservationClosed:
-        with reading() as read:
-            if read.session.get_one(Observation, observation_id).proof != closing.proof:
-                raise  # A colleague closed it first. The error page shows the user's text again.
+    if form.submit(close_remark):
+        flash(_("The remark is closed, answered in edition %(edition)s.", edition=form.edition), "done")
+    elif isinstance(form.refusal, ObservationClosed) and _stored_proof(observation_id) == form.proof:
         # "due" is the warning style.
         flash(_("Someone has already closed this remark. Their evidence is kept."), "due")
     else:
-        flash(_("The remark is closed, answered in edition %(edition)s.", edition=closing.edition), "done")
+        return _refused_page(key, form)
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
 
 
@@ -73,18 +106,11 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
 def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     """Carry a remark forward to the next edition."""
     key = plan_key(cycle, unit)
-    reason = validate_text_length(clean_text(request.form.get("reason", "")), MAX_PROOF_LENGTH)
     with reading() as read:
-        document = _plan_for_remark(read, key, observation_id)
-        if not reason:
-            problems = [
-                UploadProblem(f"reason-{observation_id}", _("Say why this edition does not answer the remark."))
-            ]
-            view = PlanView(read, current_user, document)
-            closing = RemarkClosingInput(observation_id, carries=True)
-            page = render_page(read, document, view, tab="observations", closing=closing, problems=problems)
-            return make_response(page, 422)
-    transact(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=reason))
+        _plan_for_remark(read, key, observation_id)
+    form = RemarkCarryingForm(instance=f"carry-{observation_id}")
+    if not form.submit(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=form.reason)):
+        return _refused_page(key, form)
     flash(_("The remark is carried over to the next edition; decision makers read your reason."), "done")
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
 
@@ -100,15 +126,15 @@ def _plan_for_remark(read: Reading, key: str, observation_id: int) -> Document:
     return document
 
 
-def _validate_closing(closing: RemarkClosingInput, allowed_editions: set[str]) -> list[UploadProblem]:
-    problems = []
-    if closing.edition not in allowed_editions:
-        problems.append(
-            UploadProblem(
-                f"edition-{closing.observation}",
-                _("Choose an edition that was written after the remark and was not sent back."),
-            )
+def _stored_proof(observation_id: int) -> str | None:
+    with reading() as read:
+        return read.session.get_one(Observation, observation_id).proof
+
+
+def _refused_page(key: str, form: Form) -> AnyResponse:
+    with reading() as read:
+        document = visible_document(read, current_user, key)
+        page = render_page(
+            read, document, PlanView(read, current_user, document), tab="observations", refused_form=form
         )
-    if not closing.proof:
-        problems.append(UploadProblem(f"proof-{closing.observation}", _("Say where and how the remark is answered.")))
-    return problems
+    return make_response(page, form.status)

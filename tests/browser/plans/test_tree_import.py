@@ -21,7 +21,7 @@ def test_a_tree_is_corrected_and_imported(site, phone):
     page.goto(site + TREE_URL)
     page.locator("#file").set_input_files({"name": "tree.xlsx", "mimeType": "application/zip", "buffer": file})
     for name in ("title", "source", "year"):
-        page.locator(f"#tree-{name}").fill(TREE_FORM[name])
+        page.locator(f"#{name}-tree").fill(TREE_FORM[name])
     assert flaws(page) == []
     page.locator("main .btn-primary").click()
     page.locator("main input.form-control:visible").first.fill("1.10")

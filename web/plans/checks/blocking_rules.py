@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -17,18 +17,19 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
 from web.core.forms.change_commands import register_value_kind, submit_change
-from web.core.forms.repair_fields import reason_problem
+from web.core.inputs import Code, QueryOrAction
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.text.plan_content import GAPS
 from web.plans.checks.blueprint import blueprint
+from web.plans.required_files.forms import RulesForm
 from web.plans.required_files.views import step_titles
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS, rules_at
 from workflows.plans.content.checks.findings import Gap
-from workflows.plans.editions.required_files import STEPS_WITH_FILE_RULES, Demand, RuleChanged, SendingStep
+from workflows.plans.editions.required_files import STEPS_WITH_FILE_RULES, Demand, SendingStep
 from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, RuleChange
 from workflows.plans.references.shipped import shipped_trees
 from workflows.plans.references.trees import all_versions
@@ -47,12 +48,18 @@ register_value_kind("findings", lambda _read, code: GAPS[Gap(code)])
 register_value_kind("findings_demand", lambda _read, code: DEMANDS[Demand(code)])
 
 
+class StepSelection(QueryOrAction):
+    """The step whose rules are shown."""
+
+    step = Code()
+
+
 @blueprint.get("/finding-rules")
 @requires_admin_or_auditor
 @describe_route(_l("Findings that block a step"), expect.ADMINS_AND_AUDITORS, heading="administration")
 def rules() -> str:
     """Show which findings block one step."""
-    return _page({})
+    return _page({}, _rules_form())
 
 
 @blueprint.post("/finding-rules")
@@ -60,21 +67,17 @@ def rules() -> str:
 @describe_route(_l("Change which findings block a step"), expect.ADMINS, heading="administration")
 def save_rules() -> Response | tuple[str, int]:
     """Change which findings block a step, or every submission step. Only changed choices are saved."""
-    step = _step(request.values)
+    step = _step(StepSelection().step)
+    form = _rules_form()
     with reading() as read:
-        command = _command(read, step, request.form)
+        command = _command(read, step, form.entries)
     chosen_demands = {Gap(rule.code): rule.demand for rule in command.rules}
-    reason = command.reason
-    if (command.relaxes or reason) and (problem := reason_problem(reason)):
-        return _page(chosen_demands, reason=reason, problem=problem), 422
-    try:
-        changed = submit_change(command)
-    except RuleChanged:
-        # The category "late" is styled as an error.
-        flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
-        return _page(chosen_demands, reason=reason), 409
+    form.is_needed = command.relaxes
+    outcome = form.attempt(lambda: submit_change(command))
+    if outcome is None:
+        return _page(chosen_demands, form), form.status
     saved = _("Saved. It applies to every edition that is submitted from now on.")
-    flash(saved if changed else _("Nothing was changed."), "done")
+    flash(saved if outcome.result else _("Nothing was changed."), "done")
     return redirect(url_for("findings.rules", step="/".join(step)), code=303)
 
 
@@ -100,15 +103,19 @@ def _command(read: Reading, step: SendingStep, form: Mapping[str, str]) -> Chang
 @converts("findings.save_rules")
 def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeBlockingFindings:
     """Rebuild the command of an approval request that was stored as form fields."""
-    return _command(read, _step(stored_form.fields), stored_form.fields)
+    return _command(read, _step(stored_form.fields.get("step", "")), stored_form.fields)
 
 
-def _step(values: Mapping[str, str]) -> SendingStep:
-    return _STEPS.get(values.get("step", ""), STEPS_WITH_FILE_RULES[0])
+def _step(code: str) -> SendingStep:
+    return _STEPS.get(code, STEPS_WITH_FILE_RULES[0])
 
 
-def _page(chosen_demands: Mapping[Gap, Demand], *, reason: str = "", problem: str = "") -> str:
-    step = _step(request.values)
+def _rules_form() -> RulesForm:
+    return RulesForm(_("Required if you make a rule less strict."))
+
+
+def _page(chosen_demands: Mapping[Gap, Demand], form: RulesForm) -> str:
+    step = _step(StepSelection().step)
     with reading() as read:
         step_rules = rules_at(read.session, step)
         names = describe_authors(
@@ -125,7 +132,6 @@ def _page(chosen_demands: Mapping[Gap, Demand], *, reason: str = "", problem: st
             demands=DEMANDS,
             names=names,
             chosen_demands=chosen_demands,
-            reason=reason,
-            problem=problem,
+            form=form,
             trees=[*(tree.version for tree in shipped_trees().values()), *all_versions(read.session)],
         )

@@ -12,7 +12,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
-from flask import flash, make_response, redirect, render_template, request, url_for
+from flask import flash, make_response, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -20,13 +20,15 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, Task, UnitOfWork
 from web.core.composition import Reading, reading, transact
+from web.core.inputs import Action, Code, Parameter, Query, SearchText
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
+from web.core.record_forms import Form, LongText
 from web.core.text.plan_content import KINDS
-from web.core.text.typed_text import clean_text, close_bidi_controls, normalize_line_endings, too_long_message
+from web.core.text.typed_text import close_bidi_controls, normalize_line_endings
 from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.read_permissions import readable_file
 from web.plans.checks.blueprint import blueprint
@@ -49,15 +51,49 @@ from workflows.plans.content.storage.sealing import content_files_by_plan, read_
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Pin, PlanFile
-from workflows.plans.review.pinned_remarks import NothingToPin, add_pin, find_pending_pins
+from workflows.plans.review.pinned_remarks import NothingToPin, add_pin, find_pending_pins, remove_pin
 from workflows.plans.states import NATIONAL_BODIES
 from workflows.processes.claiming import can_work_on, claim_for_work
 
-FILTER_PARAMETERS: Final = ("q", "kind", "area", "least", "most", "about")
-
 MAX_REMARK_LENGTH: Final = 2_000
 _MAX_NAME_LENGTH: Final = 200
-_URL_PARAMETERS: Final = ("plan", *FILTER_PARAMETERS, "page")
+
+
+class PinQuery(Query):
+    """The plan under review, and the filters of its objects."""
+
+    plan = Parameter(str)
+    page = Parameter(str)
+    text = SearchText(name="q")
+    kind = SearchText()
+    area = SearchText()
+    least = SearchText()
+    most = SearchText()
+    about = SearchText()
+
+    def filters(self) -> dict[str, str]:
+        """Return the filters by their names in the URL."""
+        return {
+            "q": self.text,
+            "kind": self.kind,
+            "area": self.area,
+            "least": self.least,
+            "most": self.most,
+            "about": self.about,
+        }
+
+
+class PinAction(Action):
+    """The object that gets a remark, or the remark to remove."""
+
+    uid = Code()
+    removed_id = Parameter(str, name="remove")
+
+
+class PinForm(Form):
+    """A remark on one object."""
+
+    text = LongText(_l("What the unit should improve here"), limit=MAX_REMARK_LENGTH, height=2)
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,23 +134,20 @@ def pins(task_id: str) -> Response:
 @describe_route(_l("Pin a remark to a part of a plan"), expect.TASK_VIEWERS.conflict, heading="tasks")
 def pin(task_id: str) -> Response:
     """Pin a remark to an object, or remove one."""
-    uid = request.form.get("uid", "")
-    text = normalize_line_endings(clean_text(request.form.get("text", ""))).strip()
-    removes = request.form.get("remove")
-    if removes is None and not 0 < len(text) <= MAX_REMARK_LENGTH:
-        problem = too_long_message(len(text), MAX_REMARK_LENGTH) if text else _("Write the observation.")
-        return _page(task_id, rejected_uid=uid, text=text, problem=problem)
+    with reading() as read:
+        _reviewed_edition(read, visible_task(read, current_user, task_id))
+    action = PinAction()
+    uid = action.uid
+    removes = action.removed_id
+    form = PinForm(instance=uid)
 
     def save(uow: UnitOfWork) -> None:
-        _reviewed_edition(uow, visible_task(uow, current_user, task_id))
         if not can_work_on(uow, uow.tasks.hold(task_id), uow.actor):  # locked, so that the decision includes the remark
             raise NotAuthorized
         task = claim_for_work(uow, task_id)
         reviewed = _reviewed_edition(uow, task)
         if removes is not None:
-            for pending_pin in find_pending_pins(uow.session, reviewed.document, reviewed.edition, reviewed.body):
-                if str(pending_pin.id) == removes:
-                    uow.session.delete(pending_pin)
+            remove_pin(uow.session, reviewed.document, reviewed.edition, reviewed.body, removes)
             return
         if (content_object := content_from_file(read_content_bytes(uow.session, reviewed.file)).items.get(uid)) is None:
             raise PlanNotFound(f"Expected an object of edition {reviewed.edition}, but {uid!r} is not one.")
@@ -125,14 +158,17 @@ def pin(task_id: str) -> Response:
             task_id=task.id,
             uid=uid,
             name=shortened(name_of(content_object), _MAX_NAME_LENGTH),
-            text=close_bidi_controls(text),
+            text=close_bidi_controls(normalize_line_endings(form.text)),
             actor=uow.actor.id,
             capacity=uow.actor.capacity,
             at=uow.now,
         )
         add_pin(uow.session, reviewed.document, new_pin)
 
-    transact(save)
+    if removes is not None:
+        transact(save)
+    elif not form.submit(save):
+        return _page(task_id, form)
     flash(
         _("The remark is pinned. It goes to the unit with your decision.")
         if removes is None
@@ -145,7 +181,7 @@ def pin(task_id: str) -> Response:
 def _reviewed_edition(read: Reading, task: Task) -> ReviewedEdition:
     body = pinning_body(task)
     editions = editions_for_task(read.session, task) if body else {}
-    key = request.args.get("plan", next(iter(editions), ""))
+    key = PinQuery().plan or next(iter(editions), "")
     file = content_files_by_plan(read.session, {key: editions[key]}).get(key) if key in editions else None
     if file is None:
         raise NothingToPin
@@ -153,13 +189,14 @@ def _reviewed_edition(read: Reading, task: Task) -> ReviewedEdition:
 
 
 def _pins_url(task_id: str, **extra: Any) -> str:
-    return url_for(
-        "findings.pins", task_id=task_id, **{name: request.args.get(name) for name in _URL_PARAMETERS} | extra
-    )
+    query = PinQuery()
+    filters: dict[str, Any] = {name: text for name, text in query.filters().items() if text}
+    return url_for("findings.pins", task_id=task_id, plan=query.plan, **filters, page=query.page, **extra)
 
 
-def _page(task_id: str, *, rejected_uid: str = "", text: str = "", problem: str = "") -> Response:
-    filters = {name: clean_text(request.args.get(name, ""))[:_MAX_NAME_LENGTH] for name in FILTER_PARAMETERS}
+def _page(task_id: str, refused_form: PinForm | None = None) -> Response:
+    rejected_uid = refused_form.instance if refused_form else ""
+    filters = PinQuery().filters()
     with reading() as read:
         task = visible_task(read, current_user, task_id)
         reviewed = _reviewed_edition(read, task)
@@ -204,13 +241,12 @@ def _page(task_id: str, *, rejected_uid: str = "", text: str = "", problem: str 
             invalid_limits=[filters[name] for name, satang in parse_budget_limits(filters).items() if satang is None],
             may_pin=can_work_on(read, task, current_user.actor),
             refused=rejected_uid,
-            text=text,
-            problem=problem,
-            max_length=MAX_REMARK_LENGTH,
+            refused_form=refused_form,
+            pin_form=PinForm,
             action=_pins_url(task_id),
         )
     log_file_access(reviewed.file, FileAccessMethod.SHOWN, is_continuation=True)
-    return make_response(page, 422 if problem else 200)
+    return make_response(page, refused_form.status if refused_form else 200)
 
 
 def parse_budget_limits(filters: Mapping[str, str]) -> dict[str, int | None]:

@@ -10,26 +10,28 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
+from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading, transact
-from web.core.forms.repair_fields import reason_problem
+from web.core.composition import Reading, reading, transact
+from web.core.inputs import Action, Button, Code, Parameter, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.core.record_forms import Choice
 from web.core.text.finding_kinds import FindingGroup
 from web.core.text.formatting import number
 from web.core.text.plan_content import LIKENESSES
-from web.core.text.typed_text import clean_text
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.display import FindingView, kinds_among, working_copy_findings
 from web.plans.checks.unreleased_data import NEEDS_RELEASE
 from web.plans.editions.object_descriptions import describe_object
+from web.plans.reason_form import ReasonForm
 from web.plans.working_copy import content_edit_url, load_workspace, plan_to_write, plan_url_arguments
 from workflows.plans.content.checks import finding_responses
 from workflows.plans.content.checks.causes import by_seriousness
@@ -39,6 +41,48 @@ from workflows.plans.content.commands import version_digest
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
 from workflows.plans.content.objects.values import Likeness
+
+
+class FindingQuery(Query):
+    """The findings to list, or the object to go to."""
+
+    about = Code()
+    kind = Code()
+    page = Parameter(str)
+    target = Code(name="to")
+
+
+class FindingAction(Action):
+    """The finding that is answered or reopened."""
+
+    key = Code(name="finding")
+    is_duplicate = Button(name="likeness")
+    reopen = Button()
+    seen = Parameter(str)
+
+
+class AnswerForm(ReasonForm):
+    """The reason for dismissing a finding, or the verdict on two similar projects."""
+
+    likeness = Choice[str](
+        _l("These projects are"), {str(code): label for code, label in LIKENESSES.items()}, required=False, one_of=True
+    )
+
+    def __init__(self, key: str, *, is_duplicate: bool, likely: str | None = None) -> None:
+        super().__init__(_("It is sealed with the edition under your name; all reviewers can read it."), instance=key)
+        if is_duplicate:
+            self.initial["likeness"] = str(likely or next(iter(LIKENESSES)))
+        self.change("reason", one_of=not is_duplicate)
+
+    @property
+    def verdict(self) -> Likeness | None:
+        """The verdict of a valid form, if it has one."""
+        return Likeness(self.likeness) if self.likeness else None
+
+    @override
+    def check(self, read: Reading, /) -> None:
+        self.is_needed = self.verdict is None
+        super().check(read)
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +126,7 @@ def _fix_of(group: FindingGroup[FindingView], tables: FixTableBuilder, names: Ma
 @describe_route(_l("The findings of a working copy"), expect.PLAN_STAFF)
 def index(cycle: str, unit: str) -> str | Response:
     """List the findings. With `to`, redirect to that object, for pages that know only its uid."""
-    if uid := request.args.get("to"):
+    if uid := FindingQuery().target:
         with reading() as read:
             return redirect(content_edit_url(load_workspace(read, cycle, unit).content, uid))
     return _page(cycle, unit)
@@ -95,18 +139,18 @@ def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Dismiss a finding, record whether two projects are duplicates, or undo either."""
     with reading() as read:
         plan = plan_to_write(read, cycle, unit).plan_key
-        key = request.form.get("finding", "")
-    reason = clean_text(request.form.get("reason", "")).strip()
-    likeness_code = request.form.get("likeness", "")
-    likeness = Likeness(likeness_code) if likeness_code in set(Likeness) else None
-    if "reopen" in request.form:
-        transact(lambda uow: finding_responses.reopen_finding(uow, plan, key, seen_version=request.form.get("seen")))
+    action = FindingAction()
+    key = action.key
+    if action.reopen:
+        transact(lambda uow: finding_responses.reopen_finding(uow, plan, key, seen_version=action.seen))
         flash(_("The finding is open again."), "done")
-    elif (reason or likeness is None) and (problem := reason_problem(reason)):
-        return _page(cycle, unit, rejected_key=key, reason=reason, problem=problem), 422
     else:
-        transact(lambda uow: finding_responses.answer_finding(uow, plan, key, reason=reason, likeness=likeness))
-        if likeness is Likeness.SAME:
+        form = AnswerForm(key, is_duplicate=action.is_duplicate)
+        if not form.submit(
+            lambda uow: finding_responses.answer_finding(uow, plan, key, reason=form.reason, likeness=form.verdict)
+        ):
+            return _page(cycle, unit, form), form.status
+        if form.verdict is Likeness.SAME:
             message = _(
                 "Saved under your name. Both projects are still in the plan, and the budget counts twice until you "
                 "press “Remove this project” under one of them."
@@ -114,13 +158,17 @@ def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
         else:
             message = _("Saved under your name. The edition's reviewers can read it.")
         flash(message, "done")
-    parameters = {name: request.args.get(name) for name in ("about", "kind", "page")}
-    return redirect(url_for("findings.index", cycle=cycle, unit=unit, **parameters), code=303)  # type: ignore[arg-type]
+    query = FindingQuery()
+    url = url_for(
+        "findings.index", cycle=cycle, unit=unit, about=query.about or None, kind=query.kind or None, page=query.page
+    )
+    return redirect(url, code=303)
 
 
-def _page(cycle: str, unit: str, *, rejected_key: str = "", reason: str = "", problem: str = "") -> str:
-    about = request.args.get("about", "")
-    kind = request.args.get("kind", "")
+def _page(cycle: str, unit: str, refused_form: AnswerForm | None = None) -> str:
+    rejected_key = refused_form.instance if refused_form else ""
+    about = FindingQuery().about
+    kind = FindingQuery().kind
     with reading() as read:
         workspace = load_workspace(read, cycle, unit)
         findings = working_copy_findings(read, workspace.content)
@@ -157,6 +205,6 @@ def _page(cycle: str, unit: str, *, rejected_key: str = "", reason: str = "", pr
             describe_project=lambda uid: describe_object(workspace.content, workspace.content.items[uid]),
             refused=rejected_key,
             is_listed=any(view.finding.key == rejected_key for view in page_findings),
-            reason=reason,
-            problem=problem,
+            refused_form=refused_form,
+            answer_form=AnswerForm,
         )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
@@ -13,12 +13,12 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading, transact
 from web.core.forms.people_picker import heads_country
+from web.core.inputs import Many, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms import BoundForm
 from web.core.text.translated_names import translated
-from web.plans.cycles.forms import joining_form
+from web.plans.cycles.forms import JoiningForm
 from web.plans.cycles.unit_picker import UNITS_ID, Country, no_units_error, read_country
 from web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by_cluster
 from web.plans.cycles.views import blueprint, may_manage
@@ -28,6 +28,12 @@ from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
 from workflows.plans.models import Cycle
 from workflows.plans.process.join_open_cycle import ensure_joinable, proposed_dates
 from workflows.plans.schedule.cycles import get_cycle, units_of
+
+
+class JoiningQuery(Query):
+    """The units that a link selects."""
+
+    units = Many(str, name="unit")
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,8 +53,8 @@ def ask_joining(code: str) -> str:
     """Show the form for choosing the units that join a cycle, and their due dates."""
     with reading() as read:
         joinable = _joinable(read, code)
-        chosen = joinable.country.chosen(request.args.getlist("unit"), ())
-        return _page(joinable, joining_form(read).open(joinable.variables), chosen)
+        chosen = joinable.country.chosen(JoiningQuery().units, ())
+        return _page(joinable, JoiningForm(joinable.variables), chosen)
 
 
 @blueprint.post("/<code>/units")
@@ -56,31 +62,31 @@ def ask_joining(code: str) -> str:
 @describe_route(_l("Add units to the cycle"), expect.CYCLE_MANAGERS.checked)
 def join(code: str) -> str | tuple[str, int] | Response:
     """Preview the effects of adding the chosen units, or add them if exactly these were previewed."""
-    form_data = request.form.to_dict(flat=False)
     with reading() as read:
         joinable = _joinable(read, code)
-        chosen = joinable.country.chosen(form_data.get("unit", ()), form_data.get("area", ()))
-        bound = joining_form(read).submit(joinable.variables, form_data)
-        previewed = request.form.get("seen", "").split()
+        form = JoiningForm(joinable.variables)
+        form.validate()
+        chosen = joinable.country.chosen(form.units, form.areas)
+        previewed = form.previewed.split()
         if previewed and not chosen and joinable.country.codes.isdisjoint(previewed):
             flash(_("These units are in the cycle already."), "done")
             return redirect(url_for("cycles.cycle", code=code), code=303)
         if joinable.refusal:
-            return _page(joinable, bound, chosen), 409
+            return _page(joinable, form, chosen), 409
         if not chosen:
-            bound.errors = (no_units_error(), *bound.errors)
-        if bound.errors:
-            return _page(joinable, bound, chosen), 422
+            form.bound.errors = (no_units_error(), *form.bound.errors)
+        if form.errors:
+            return _page(joinable, form, chosen), 422
         if previewed != chosen:
-            return _page(joinable, bound, chosen, **_joining_preview(read, joinable, chosen))
+            return _page(joinable, form, chosen, **_joining_preview(read, joinable, chosen))
         units = units_for_cycle(read.session, chosen, read.now)
     try:
-        transact(lambda uow: add_to_cycle(uow, code, units, bound.values.get("calendar")))
+        transact(lambda uow: add_to_cycle(uow, code, units, form.calendar))
     except (CycleRefused, CycleOutdated, CalendarRefused):
         # The category "due" is styled as a warning.
         flash(_("The cycle has changed in the meantime, and no unit was added. Review it and submit again."), "due")
         with reading() as read:
-            return _page(_joinable(read, code), bound, chosen), 409
+            return _page(_joinable(read, code), form, chosen), 409
     flash(ngettext("%(num)d unit has joined the cycle.", "%(num)d units have joined the cycle.", len(units)), "done")
     return redirect(url_for("cycles.cycle", code=code), code=303)
 
@@ -118,14 +124,14 @@ def _joining_preview(read: Reading, joinable: Joinable, chosen: Sequence[str]) -
     }
 
 
-def _page(joinable: Joinable, bound: BoundForm, chosen: Collection[str], **preview: object) -> str:
+def _page(joinable: Joinable, form: JoiningForm, chosen: Collection[str], **preview: object) -> str:
     return render_template(
         "cycles/join.html",
         cycle=joinable.cycle,
         country=joinable.country,
         refusal=joinable.refusal,
         starts_at_once=bool(joinable.variables["calendar"]),
-        form=bound,
+        form=form,
         chosen=frozenset(chosen),
         units_id=UNITS_ID,
         **preview,

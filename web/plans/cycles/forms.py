@@ -1,32 +1,28 @@
-"""The forms for opening and rescheduling planning cycles, in the same schema as task forms.
-
-The key "saanphaen" holds this application's extensions, where "folded" puts a field into a collapsed section. The
-schemas contain translated text, so `_locale` is a parameter only to key their caches.
-"""
+"""The forms that open a planning cycle, add units to it and reschedule its steps."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from functools import cache
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
 
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
 
 from web.core.composition import Reading
-from web.core.forms.date_ranges import DUE_DATE_LIMITS, limit_years_from_today
+from web.core.forms.confirm_questions import Questions, read_answers
+from web.core.forms.date_ranges import DUE_DATE_LIMITS, DateRange, limit_years_from_today
 from web.core.forms.page_forms import (
-    choice_field,
-    choices,
     date_field,
-    page_form,
-    reason_field,
-    schema,
     text_field,
     with_extensions,
 )
-from web.core.http.preferences import select_locale
-from web.core.task_forms import TaskForm
+from web.core.inputs import Code, Many
+from web.core.record_forms import Choice, Day, Form, LongText, Text, WholeNumber
+from web.core.record_forms.field_set import DisplayText, FormField
+from web.core.task_forms import Field, FieldType
+from web.core.task_forms.checks import Check
 from web.core.task_forms.date_limits import TODAY
-from web.core.task_forms.schema import FormSchema
 from web.core.text import labels
 from web.core.text.translated_names import translated
 from workflows.organization.geography import NATION
@@ -46,86 +42,161 @@ DRAFTED = "drafted"
 """The two sources of a cycle's criteria."""
 
 
-def opening_form(read: Reading) -> TaskForm:
-    """Return the form for a new cycle's settings. The units are chosen in a separate picker."""
-    return page_form(read, _opening_schema(select_locale(), served_unit_code(read.session)))
+_YEARS = range(MIN_FISCAL_YEAR, MAX_FISCAL_YEAR + 1)
+_REASON_HINT = _l("It is kept permanently and shown with the date.")
 
 
-def withdrawal_form(read: Reading) -> TaskForm:
-    """Return the form that undoes a rescheduling."""
-    return page_form(read, _withdrawal_schema(select_locale()))
+class CalendarDates(FormField[object]):
+    """A due date for each row of the initial value. Each row has a `step`, a `label`, a `due` and an `after`."""
+
+    control_type = FieldType.LIST
+
+    def __init__(self, label: DisplayText, *, within: DateRange) -> None:
+        super().__init__(label, required=False)
+        self.within = within
+
+    @override
+    def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
+        field = super().schema_field(numbers, name_prefix)
+        # `after` is the name of the step that must come first.
+        too_early = Check(
+            f"some other in {self.key} satisfies other.label = after and other.due > due",
+            _("This date must not come before that of “%(step)s”. Change one of the two.", step="{{after}}"),
+            refuses=True,
+        )
+        step = Text(_l("Step"), limit=300).schema_field(numbers, name_prefix)
+        due = Day(_l("Due date"), within=self.within, checks=[too_early]).schema_field(numbers, name_prefix)
+        cells = (replace(step, key="label", shown=True), replace(due, key="due"))
+        return replace(
+            field, children=cells, source=f"={self.key}", fixed_rows=True, keep=("step", "after"), pasted=True
+        )
 
 
-def joining_form(read: Reading) -> TaskForm:
-    """Return the form for the due dates of joining units. Its variable `calendar` holds the proposed dates."""
-    return page_form(read, _joining_schema(select_locale()))
+class UnitsForm(Form):
+    """A form with the picker for units, which its page draws."""
+
+    name_prefix = "v:"
+
+    units = Many(str, name="unit")
+    areas = Many(str, name="area")
 
 
-def build_reschedule_form(read: Reading) -> TaskForm:
-    """Return the form that reschedules a step. The lists of steps and units are form variables."""
-    return page_form(read, _reschedule_schema(select_locale()))
+class OpeningForm(UnitsForm):
+    """The settings of a new cycle. An installation for one unit needs no period and drafts no criteria."""
 
-
-@cache
-def _opening_schema(_locale: str, unit: str) -> FormSchema:
-    """Build the form for a new cycle. `unit` is the nation, province or cluster that the installation serves."""
-    return schema(
-        "cycle-opening",
-        {
-            "type": "radio",
-            "key": "kind",
-            "label": _("Cycle type"),
-            "values": choices(
-                [(kind.value, str(labels.CYCLE_KINDS[kind])) for kind in (CycleKind.NEW_PLAN, CycleKind.REVISION)]
-            ),
-            "validate": {"required": True},
-        },
-        year_field("fiscal_year", _("Fiscal year (C.E. or B.E.)")),
-        _period_year("plan_from", _("First year of the plan"), unit),
-        _period_year("plan_to", _("Last year of the plan"), unit),
-        _first_step(unit)
-        if unit != NATION
-        else {
-            "type": "radio",
-            "key": "criteria",
-            "label": _("Criteria and calendar"),
-            "values": choices(
-                [
-                    (
-                        ANNOUNCED,
-                        _("Already announced: record them from the circular and start the plans immediately"),
-                    ),
-                    (DRAFTED, _("Not yet announced: draft them here for the policy committee and cabinet")),
-                ]
-            ),
-        },
-        {
-            "type": "select",
-            "key": "cabinet_verb",
-            "label": _("Default cabinet resolution"),
-            "description": _("Proposed when cabinet's resolution is recorded; it can be changed there for each plan."),
-            "saanphaen": {"folded": "always"},
-            "values": choices([(verb.value, str(labels.CABINET_OUTCOMES[verb])) for verb in CABINET_VERBS]),
-            "validate": {"required": True},
-        },
-        {
-            "type": "select",
-            "key": "ending_body",
-            "label": _("Who can end a plan by not approving it"),
-            "description": _("All other bodies send back, or pass on with a negative opinion."),
-            "saanphaen": {"folded": "always"},
-            "values": choices([(body.value, str(labels.BODIES[body])) for body in ENDING_BODIES]),
-        },
-        {
-            "type": "number",
-            "key": "notice_days",
-            "label": _("Minimum notice for the consultative meeting"),
-            "saanphaen": {"folded": "always"},
-            "validate": {"required": True, "min": 0, "max": MAX_NOTICE_DAYS},
-            "decimalDigits": 0,
-            "appearance": {"suffixAdorner": _("days")},
-        },
+    kind = Choice[str](
+        _l("Cycle type"),
+        {kind.value: labels.CYCLE_KINDS[kind] for kind in (CycleKind.NEW_PLAN, CycleKind.REVISION)},
+        radio=True,
     )
+    fiscal_year = WholeNumber(_l("Fiscal year (C.E. or B.E.)"), within=_YEARS)
+    plan_from = WholeNumber(_l("First year of the plan"), required=True, within=_YEARS)
+    plan_to = WholeNumber(_l("Last year of the plan"), required=True, within=_YEARS)
+    first_step = Choice[str](
+        _l("Next step, if the work has already started"),
+        required=False,
+        empty="",
+        hint=_l("The calendar asks for no dates of earlier steps. Leave this empty to start at the beginning."),
+    )
+    criteria = Choice[str](
+        _l("Criteria and calendar"),
+        {
+            ANNOUNCED: _l("Already announced: record them from the circular and start the plans immediately"),
+            DRAFTED: _l("Not yet announced: draft them here for the policy committee and cabinet"),
+        },
+        required=False,
+        radio=True,
+    )
+    cabinet_verb = Choice[str](
+        _l("Default cabinet resolution"),
+        {verb.value: labels.CABINET_OUTCOMES[verb] for verb in CABINET_VERBS},
+        hint=_l("Proposed when cabinet's resolution is recorded; it can be changed there for each plan."),
+        folded=True,
+        stays_folded=True,
+    )
+    ending_body = Choice[str](
+        _l("Who can end a plan by not approving it"),
+        {body.value: labels.BODIES[body] for body in ENDING_BODIES},
+        required=False,
+        hint=_l("All other bodies send back, or pass on with a negative opinion."),
+        folded=True,
+        stays_folded=True,
+    )
+    notice_days = WholeNumber(
+        _l("Minimum notice for the consultative meeting"),
+        within=range(MAX_NOTICE_DAYS + 1),
+        unit=_l("days"),
+        folded=True,
+        stays_folded=True,
+    )
+    act = Code()
+
+    def __init__(self, read: Reading, initial: Mapping[str, object] | None = None) -> None:
+        super().__init__(initial)
+        unit = served_unit_code(read.session)
+        if unit == NATION:
+            self.omit("first_step")
+            return
+        self.omit("criteria")
+        steps = [step for step in local_calendar_steps(unit, CycleKind.NEW_PLAN)[1:] if step.code != "cluster_inputs"]
+        self.change("first_step", choices={step.code: translated(step.name) for step in steps})
+        hint = _("If this is empty, a revision keeps the years of its plan and a new plan runs for five.")
+        for key in ("plan_from", "plan_to"):
+            self.change(key, required=False, hint=hint, folded=True, stays_folded=True)
+
+    def reopen(self, read: Reading) -> None:
+        """Show the entries that come back from the preview, without validating them."""
+        self.bound = self._task_form(read).open({}, self.submission())
+
+    def entries(self, read: Reading) -> dict[str, list[str]]:
+        """Return the inputs that the preview carries."""
+        return self._task_form(read).keep_declared(self.submission())
+
+
+class JoiningForm(UnitsForm):
+    """The units that join a cycle, with their due dates."""
+
+    calendar = CalendarDates(
+        _l("Dates for these units"), within={"earliest": TODAY, "latest": limit_years_from_today(2)}
+    )
+    previewed = Code(name="seen")
+
+
+class ReschedulingForm(Form):
+    """The new date of a step, for one unit or for all."""
+
+    name_prefix = "v:"
+
+    step = Choice[str](_l("Step"))
+    unit = Choice[str](_l("Applies to"))
+    due = Day(_l("New date"), within=DUE_DATE_LIMITS)
+    order_ref = Text(
+        _l("Authorising order or resolution"),
+        limit=300,
+        hint=_l("For example: cabinet resolution of 19 August 2025, or the number of a circular."),
+    )
+    reason = LongText(_l("Reason"), limit=2000, hint=_REASON_HINT)
+
+    @property
+    def unit_code(self) -> str:
+        """The chosen unit, or "" for all units."""
+        return "" if self.unit == ALL_UNITS else self.unit
+
+    def validate_for_preview(self, read: Reading) -> Questions:
+        """Validate the entries and return their questions, which the preview asks together with the effects."""
+        self.is_submitted = True
+        self.bound, questions = read_answers(self._task_form(read), {}, self.submission())
+        self.values = dict(self.bound.values)
+        return questions
+
+
+class WithdrawalForm(Form):
+    """The rescheduling to undo."""
+
+    name_prefix = "v:"
+
+    reissue = Choice[str](_l("Reschedule"))
+    reason = LongText(_l("Reason"), limit=2000, hint=_REASON_HINT)
 
 
 def calendar_field(label: str, within: Mapping[str, object]) -> Mapping[str, object]:
@@ -150,76 +221,7 @@ def calendar_field(label: str, within: Mapping[str, object]) -> Mapping[str, obj
     }
 
 
-@cache
-def _joining_schema(_locale: str) -> FormSchema:
-    within = {"earliest": TODAY, "latest": limit_years_from_today(2)}
-    return schema("cycle-joining", calendar_field(_("Dates for these units"), within))
-
-
-@cache
-def _withdrawal_schema(_locale: str) -> FormSchema:
-    return schema(
-        "cycle-withdrawal",
-        choice_field("reissue", _("Reschedule"), valuesKey="reissues"),
-        reason_field(_("Reason"), hint=_("It is kept permanently and shown with the date.")),
-    )
-
-
-@cache
-def _reschedule_schema(_locale: str) -> FormSchema:
-    return schema(
-        "cycle-reissue",
-        {"type": "select", "key": "step", "label": _("Step"), "valuesKey": "steps", "validate": {"required": True}},
-        {
-            "type": "select",
-            "key": "unit",
-            "label": _("Applies to"),
-            "valuesKey": "units",
-            "validate": {"required": True},
-        },
-        date_field("due", _("New date"), within=DUE_DATE_LIMITS),
-        {
-            "type": "textfield",
-            "key": "order_ref",
-            "label": _("Authorising order or resolution"),
-            "description": _("For example: cabinet resolution of 19 August 2025, or the number of a circular."),
-            "validate": {"required": True, "maxLength": 300},
-        },
-        {
-            "type": "textarea",
-            "key": "reason",
-            "label": _("Reason"),
-            "description": _("It is kept permanently and shown with the date."),
-            "validate": {"required": True, "maxLength": 2000},
-        },
-    )
-
-
 def year_field(key: str, label: str) -> Mapping[str, object]:
     """Return a required year, which is typed in either era and stored in the Buddhist Era."""
     limits = {"required": True, "min": MIN_FISCAL_YEAR, "max": MAX_FISCAL_YEAR}
     return {"type": "number", "key": key, "label": label, "validate": limits, "decimalDigits": 0}
-
-
-def _period_year(key: str, label: str, unit: str) -> Mapping[str, object]:
-    if unit == NATION:
-        return year_field(key, label)
-    return {
-        **year_field(key, label),
-        "description": _("If this is empty, a revision keeps the years of its plan and a new plan runs for five."),
-        "validate": {"min": MIN_FISCAL_YEAR, "max": MAX_FISCAL_YEAR},
-        "saanphaen": {"folded": "always"},
-    }
-
-
-def _first_step(unit: str) -> Mapping[str, object]:
-    steps = [step for step in local_calendar_steps(unit, CycleKind.NEW_PLAN)[1:] if step.code != "cluster_inputs"]
-    return {
-        "type": "select",
-        "key": "first_step",
-        "label": _("Next step, if the work has already started"),
-        "description": _(
-            "The calendar asks for no dates of earlier steps. Leave this empty to start at the beginning."
-        ),
-        "values": choices([(step.code, translated(step.name)) for step in steps]),
-    }

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
@@ -18,20 +18,23 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
-from engine import TaskFilter, UnitOfWork
-from web.core.composition import Reading, reading, transact
-from web.core.forms.page_forms import add_error
+from engine import TaskFilter
+from web.core.composition import Reading, reading
 from web.core.forms.people_picker import heads_country
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms import BoundForm
 from web.core.text import labels
 from web.core.text.formatting import fiscal_year
 from web.core.text.translated_names import translated
 from web.core.text.years import format_year
-from web.plans.cycles.forms import ANNOUNCED, DRAFTED, opening_form
+from web.plans.cycles.forms import (
+    ANNOUNCED,
+    DRAFTED,
+    OpeningForm,
+)
 from web.plans.cycles.unit_picker import UNITS_ID, Country, no_units_error, read_country
 from web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by_cluster
 from web.plans.cycles.views import blueprint
@@ -61,6 +64,12 @@ NO_SOURCE_CYCLE = "nothing"
 """The value of the `from` parameter that starts without copying an earlier cycle."""
 
 
+class OpeningQuery(Query):
+    """The cycle from which the form takes its defaults."""
+
+    source_code = Code(name="from")
+
+
 @dataclass(frozen=True, slots=True)
 class CycleDefaults:
     """The form's initial values, and the cycle from which they were taken."""
@@ -78,9 +87,8 @@ def new() -> str:
     with reading() as read:
         _ensure_may_open(read)
         country = read_country(read.session, read.now)
-        defaults = _form_defaults(read, request.args.get("from", ""))
-        bound = opening_form(read).open(defaults.values)
-        return _page(country, bound, chosen=defaults.units, defaults=defaults)
+        defaults = _form_defaults(read, OpeningQuery().source_code)
+        return _page(country, OpeningForm(read, defaults.values), chosen=defaults.units, defaults=defaults)
 
 
 @blueprint.post("/new")
@@ -88,41 +96,36 @@ def new() -> str:
 @describe_route(_l("Open a cycle"), expect.CYCLE_OPENERS)
 def create() -> str | tuple[str, int] | Response:
     """Validate the form and show the preview, or open the cycle."""
-    form_data = request.form.to_dict(flat=False)
     with reading() as read:
         _ensure_may_open(read)
         country = read_country(read.session, read.now)
-        chosen = country.chosen(form_data.get("unit", ()), [NATION] if own_unit() else form_data.get("area", ()))
-        form = opening_form(read)
-        if request.form.get("act") == "edit":
-            return _page(country, form.open({}, form_data), chosen=frozenset(chosen))
-        bound = form.submit({}, form_data)
-        values = _validated_values(read.session, bound, chosen)
-        if values is None:
+        form = OpeningForm(read)
+        chosen = country.chosen(form.units, [NATION] if own_unit() else form.areas)
+        if form.act == "edit":
+            form.reopen(read)
+            return _page(country, form, chosen=frozenset(chosen))
+        new_cycle = _validated_cycle(read, form, chosen)
+        if new_cycle is None:
             return _page(
-                country, bound, chosen=frozenset(chosen), joinable_code=_joinable_cycle_code(read.session, bound)
+                country, form, chosen=frozenset(chosen), joinable_code=_joinable_cycle_code(read.session, form)
             ), 422
-        new_cycle = _new_cycle(read, values, chosen)
-        if request.form.get("act") != "open":
-            return _review(read, country, new_cycle, form.keep_declared(form_data))
-    return _open(country, new_cycle, chosen, form_data)
+        if form.act != "open":
+            return _review(read, country, new_cycle, form.entries(read))
+    return _open(country, new_cycle, chosen, form)
 
 
 def _open(
-    country: Country, new_cycle: NewCycle, chosen: Sequence[str], form_data: Mapping[str, list[str]]
+    country: Country, new_cycle: NewCycle, chosen: Sequence[str], form: OpeningForm
 ) -> tuple[str, int] | Response:
-    def save(uow: UnitOfWork) -> str:
-        return commands.open_cycle(uow, new_cycle)
-
-    try:
-        code = transact(save)
-    except CycleRefused:
-        with reading() as read:  # somebody else has opened it meanwhile
-            bound = opening_form(read).submit({}, form_data)
-            _validated_values(read.session, bound, chosen)
-            return _page(
-                country, bound, chosen=frozenset(chosen), joinable_code=_joinable_cycle_code(read.session, bound)
-            ), 409
+    saved = form.submit(lambda uow: commands.open_cycle(uow, new_cycle))
+    if saved is None:
+        with reading() as read:  # Somebody else may have opened it meanwhile.
+            _check_uniqueness(read.session, form)
+            page = _page(
+                country, form, chosen=frozenset(chosen), joinable_code=_joinable_cycle_code(read.session, form)
+            )
+        return page, 409 if isinstance(form.refusal, CycleRefused) else form.status
+    code = saved.result
     flash(_success_message(code, new_cycle), "done")
     with reading() as read:
         if plans_for_served_unit(read.session, current_user.actor.groups):
@@ -197,10 +200,12 @@ def _period_of(session: Session, year: int) -> tuple[int, int]:
     return nearest_period(session, own_unit(), year) or (first, first + PLAN_YEARS - 1)
 
 
-def _chosen_period(session: Session, bound: BoundForm) -> tuple[int, int]:
+def _chosen_period(session: Session, form: OpeningForm) -> tuple[int, int]:
     """Return the period that was typed. Years left empty follow from the kind of cycle and its fiscal year."""
-    year, first, last = (int(str(bound.values.get(key) or 0)) for key in ("fiscal_year", "plan_from", "plan_to"))
-    if first or bound.values["kind"] == CycleKind.NEW_PLAN:
+    year = form.fiscal_year
+    first = form.plan_from or 0
+    last = form.plan_to or 0
+    if first or form.kind == CycleKind.NEW_PLAN:
         first = first or year
         return first, last or first + PLAN_YEARS - 1
     first, known_last = _period_of(session, year)
@@ -211,7 +216,7 @@ def _chosen_period(session: Session, bound: BoundForm) -> tuple[int, int]:
             first=format_year(first),
             last=format_year(last),
         )
-        add_error(bound, "fiscal_year", message)
+        form.add_error("fiscal_year", message)
     return first, last
 
 
@@ -232,60 +237,57 @@ def _default_values(year: int, kind: CycleKind, first: int, last: int) -> dict[s
     }
 
 
-def _validated_values(session: Session, bound: BoundForm, chosen: Sequence[str]) -> dict[str, object] | None:
-    """Return the validated values, or None after adding errors to the form."""
-    values = dict(bound.values)
-    if values:
-        first, last = _chosen_period(session, bound)
-        values |= {"plan_from": first, "plan_to": last}
-        if last < first:
-            add_error(bound, "plan_to", _("The last year of the plan must not be before the first one."))
-        existing = _same_cycle(session, values)
-        if existing is not None:
-            add_error(
-                bound,
-                "fiscal_year",
-                _(
-                    "There is already a cycle of this kind for this fiscal year: %(name)s (%(code)s).",
-                    name=translated(existing.name),
-                    code=existing.code,
-                ),
-            )
+def _validated_cycle(read: Reading, form: OpeningForm, chosen: Sequence[str]) -> NewCycle | None:
+    """Return the cycle to open, or None after adding errors to the form."""
+    period = None
+    if form.validate():
+        period = _chosen_period(read.session, form)
+        if period[1] < period[0]:
+            form.add_error("plan_to", _("The last year of the plan must not be before the first one."))
+        _check_uniqueness(read.session, form)
     if not chosen:
-        bound.errors = (*bound.errors, no_units_error())
-    return values if values and not bound.errors else None
+        form.bound.errors = (*form.bound.errors, no_units_error())
+    if period is None or form.errors:
+        return None
+    return NewCycle(
+        fiscal_year=form.fiscal_year,
+        kind=CycleKind(form.kind),
+        plan_from=period[0],
+        plan_to=period[1],
+        units=units_for_cycle(read.session, chosen, read.now),
+        cabinet_verb=DecisionOutcome(form.cabinet_verb),
+        notice_days=form.notice_days,
+        ending_body=DecisionBody(form.ending_body or DecisionBody.CABINET),
+        announced=form.criteria == ANNOUNCED or bool(own_unit()),
+        first_step=form.first_step,
+    )
 
 
-def _same_cycle(session: Session, values: Mapping[str, object]) -> Cycle | None:
-    year = int(str(values["fiscal_year"]))
-    kind = CycleKind(str(values["kind"]))
+def _check_uniqueness(session: Session, form: OpeningForm) -> None:
+    if (existing := _same_cycle(session, form)) is not None:
+        message = _(
+            "There is already a cycle of this kind for this fiscal year: %(name)s (%(code)s).",
+            name=translated(existing.name),
+            code=existing.code,
+        )
+        form.add_error("fiscal_year", message)
+
+
+def _same_cycle(session: Session, form: OpeningForm) -> Cycle | None:
+    year = form.fiscal_year
+    kind = CycleKind(form.kind)
     return find_cycle(session, NewCycle(fiscal_year=year, kind=kind, plan_from=year, plan_to=year, units=()).code)
 
 
-def _joinable_cycle_code(session: Session, bound: BoundForm) -> str:
+def _joinable_cycle_code(session: Session, form: OpeningForm) -> str:
     """Return the code of an existing cycle of the same year and kind that units can still join, or ""."""
-    existing = _same_cycle(session, bound.values) if bound.values else None
+    existing = _same_cycle(session, form) if form.values else None
     return existing.code if existing is not None and not own_unit() and existing.state != CycleState.CLOSED else ""
-
-
-def _new_cycle(read: Reading, values: Mapping[str, object], chosen: Sequence[str]) -> NewCycle:
-    return NewCycle(
-        fiscal_year=int(str(values["fiscal_year"])),
-        kind=CycleKind(str(values["kind"])),
-        plan_from=int(str(values["plan_from"])),
-        plan_to=int(str(values["plan_to"])),
-        units=units_for_cycle(read.session, chosen, read.now),
-        cabinet_verb=DecisionOutcome(str(values["cabinet_verb"])),
-        notice_days=int(str(values["notice_days"])),
-        ending_body=DecisionBody(str(values.get("ending_body") or DecisionBody.CABINET)),
-        announced=values.get("criteria") == ANNOUNCED or bool(own_unit()),
-        first_step=str(values.get("first_step") or ""),
-    )
 
 
 def _page(
     country: Country,
-    bound: BoundForm,
+    form: OpeningForm,
     *,
     chosen: Collection[str],
     defaults: CycleDefaults | None = None,
@@ -294,7 +296,7 @@ def _page(
     return render_template(
         "cycles/new.html",
         country=country,
-        form=bound,
+        form=form,
         chosen=chosen,
         defaults=defaults,
         units_id=UNITS_ID,

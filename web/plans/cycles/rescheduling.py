@@ -6,10 +6,9 @@ The first submission is a trial run. It is rolled back with `NotShown`, and its 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 from functools import partial
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
@@ -18,17 +17,18 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.forms.confirm_effects import NotShown, told_effects, transact_with_what_follows
-from web.core.forms.confirm_questions import confirmation_context, read_answers
-from web.core.forms.page_forms import add_error, choices
+from web.core.forms.confirm_questions import confirmation_context
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms import BoundForm
 from web.core.text.formatting import long_date, short_date
 from web.core.text.translated_names import translated
-from web.plans.cycles.forms import ALL_UNITS, build_reschedule_form
+from web.plans.cycles.forms import (
+    ALL_UNITS,
+    ReschedulingForm,
+)
 from web.plans.cycles.views import blueprint, may_manage
-from workflows.core.form_values import as_day
 from workflows.plans import commands
 from workflows.plans.models import Cycle
 from workflows.plans.process.action_preview import rescheduling_effects
@@ -38,17 +38,11 @@ from workflows.plans.schedule.rescheduling import ReschedulingPreview, preview
 from workflows.plans.states import CycleState
 
 
-@dataclass(frozen=True, slots=True)
-class RequestedDateChange:
-    """The validated values of the rescheduling form, with their preview."""
+class ReschedulingQuery(Query):
+    """The step and the unit that a link selects."""
 
-    values: Mapping[str, object]
-    preview: ReschedulingPreview
-
-    @property
-    def unit(self) -> str:
-        """The unit to which the change applies, or "" for all units."""
-        return _unit(self.values)
+    step = Code()
+    unit = Code()
 
 
 @blueprint.get("/<code>/calendar/reissue")
@@ -58,9 +52,8 @@ def reissue(code: str) -> str:
     """Show the form for rescheduling a step."""
     with reading() as read:
         cycle, page = load_reschedulable_cycle(read, code)
-        initial = {"step": request.args.get("step", ""), "unit": request.args.get("unit") or ALL_UNITS}
-        bound = build_reschedule_form(read).open(_choices(page) | initial)
-        return _page(cycle, page, bound)
+        query = ReschedulingQuery()
+        return _page(cycle, page, _form(page, {"step": query.step, "unit": query.unit or ALL_UNITS}))
 
 
 @blueprint.post("/<code>/calendar/reissue")
@@ -68,15 +61,15 @@ def reissue(code: str) -> str:
 @describe_route(_l("Reschedule a step"), expect.CYCLE_MANAGERS)
 def reissue_submit(code: str) -> str | tuple[str, int] | Response:
     """Preview the rescheduling, or apply it once it is confirmed."""
-    form_data = request.form.to_dict(flat=False)
     with reading() as read:
         cycle, page = load_reschedulable_cycle(read, code)
-        bound, questions = read_answers(build_reschedule_form(read), _choices(page), form_data)
-        change = _validated_change(read, cycle, bound)
+        form = _form(page)
+        questions = form.validate_for_preview(read)
+        change = _validated_change(read, cycle, form)
         if change is None:
-            return _page(cycle, page, bound), 422
+            return _page(cycle, page, form), 422
     try:
-        moved = _apply_change(code, change)
+        saved = form.attempt(lambda: _apply_change(code, form))
     except NotShown as unseen:
         with reading() as read:
             cycle, page = load_reschedulable_cycle(read, code)
@@ -84,38 +77,36 @@ def reissue_submit(code: str) -> str | tuple[str, int] | Response:
             confirmation = render_template(
                 "cycles/confirm_reissue.html",
                 cycle=page.summary,
-                form=bound,
-                change=change,
-                seen=change.preview,
+                form=form.bound,
+                unit_code=form.unit_code,
+                seen=change,
                 shown=effects,
                 unit_titles={unit.unit: translated(unit.title) for unit in page.units},
-                **confirmation_context(bound, questions),
+                **confirmation_context(form.bound, questions),
             )
             if effects.changed:
                 return confirmation, 409
             return confirmation, 422 if questions.are_open else 200
-    flash(_success_message(change.preview, moved), "done")
-    anchor = f"due-{change.preview.step}-{change.unit}" if change.unit else f"due-{change.preview.step}"
+    if saved is None:
+        return _page(cycle, page, form), form.status
+    flash(_success_message(change, len(change.moved)), "done")
+    anchor = f"due-{change.step}-{form.unit_code}" if form.unit_code else f"due-{change.step}"
     return redirect(url_for("cycles.calendar", code=code, _anchor=anchor), code=303)
 
 
-def _apply_change(code: str, change: RequestedDateChange) -> int:
-    """Reschedule the step and return how many tasks moved.
+def _apply_change(code: str, form: ReschedulingForm) -> None:
+    """Reschedule the step.
 
     Raises:
         NotShown: The user has not seen the effects, or the effects have changed since.
     """
-    values = change.values
-    step = change.preview.step
-    due = as_day(change.values["due"])
 
     def reschedule(uow: UnitOfWork) -> None:
-        reason = str(values["reason"])
-        order = str(values["order_ref"])
-        commands.reissue_due(uow, code, step=step, due=due, reason=reason, order_ref=order, unit=change.unit)
+        commands.reissue_due(
+            uow, code, step=form.step, due=form.due, reason=form.reason, order_ref=form.order_ref, unit=form.unit_code
+        )
 
     transact_with_what_follows(reschedule, further=partial(rescheduling_effects, code), always=True)
-    return len(change.preview.moved)
 
 
 def load_reschedulable_cycle(read: Reading, code: str) -> tuple[Cycle, CyclePage]:
@@ -128,46 +119,34 @@ def load_reschedulable_cycle(read: Reading, code: str) -> tuple[Cycle, CyclePage
     return cycle, cycle_page(read.session, code, now=read.now, working_days=directory().working_days)
 
 
-def _choices(page: CyclePage) -> dict[str, object]:
-    general = [due for due in page.calendar if not due.unit]
-    return {
-        "steps": choices(
-            [
-                (due.step, _("%(step)s, now %(date)s", step=translated(due.name), date=short_date(due.due)))
-                for due in general
-            ]
-        ),
-        "units": choices(
-            [
-                (ALL_UNITS, _("all units without a date of their own")),
-                *((unit.unit, translated(unit.title)) for unit in page.units),
-            ]
-        ),
+def _form(page: CyclePage, initial: Mapping[str, object] | None = None) -> ReschedulingForm:
+    steps = {
+        due.step: _("%(step)s, now %(date)s", step=translated(due.name), date=short_date(due.due))
+        for due in page.calendar
+        if not due.unit
     }
+    units = {unit.unit: translated(unit.title) for unit in page.units}
+    form = ReschedulingForm(initial)
+    form.change("step", choices=steps)
+    form.change("unit", choices={ALL_UNITS: _("all units without a date of their own"), **units})
+    return form
 
 
-def _validated_change(read: Reading, cycle: Cycle, bound: BoundForm) -> RequestedDateChange | None:
-    """Return the requested change, or None if the form has errors."""
-    if bound.errors:
+def _validated_change(read: Reading, cycle: Cycle, form: ReschedulingForm) -> ReschedulingPreview | None:
+    """Return the preview of the requested change, or None if the form has errors."""
+    if form.errors:
         return None
-    values = bound.values
-    result = preview(
-        read.session, cycle, step=str(values["step"]), due=as_day(values["due"]), now=read.now, unit=_unit(values)
-    )
+    result = preview(read.session, cycle, step=form.step, due=form.due, now=read.now, unit=form.unit_code)
     if result.new_due == result.old_due:
-        add_error(
-            bound, "due", _("The new date is the same as the current one: %(date)s.", date=long_date(result.old_due))
+        form.add_error(
+            "due", _("The new date is the same as the current one: %(date)s.", date=long_date(result.old_due))
         )
         return None
-    return RequestedDateChange(values, result)
+    return result
 
 
-def _unit(values: Mapping[str, object]) -> str:
-    return "" if values["unit"] == ALL_UNITS else str(values["unit"])
-
-
-def _page(cycle: Cycle, page: CyclePage, bound: BoundForm) -> str:
-    return render_template("cycles/reissue.html", cycle=page.summary, code=cycle.code, form=bound)
+def _page(cycle: Cycle, page: CyclePage, form: ReschedulingForm) -> str:
+    return render_template("cycles/reissue.html", cycle=page.summary, code=cycle.code, form=form)
 
 
 def _success_message(result: ReschedulingPreview, moved: int) -> str:

@@ -12,14 +12,13 @@ import io
 from collections.abc import Sequence
 from typing import Final
 
-from flask import Blueprint, abort, flash, make_response, redirect, render_template, request
+from flask import Blueprint, abort, flash, make_response, redirect, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, composition, current_or_new_reading, reading, transact
-from web.core.forms.repair_fields import reason_problem
 from web.core.inputs import Action, Code, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -29,6 +28,7 @@ from web.plans.attachments.read_permissions import readable_content, readable_co
 from web.plans.documents.page import GeneratedDocuments, describe_rendering_error, load_generated_documents, troubles_of
 from web.plans.documents.reports import RENDERING_LOCK, requested_format
 from web.plans.plan_page.page import may_draft
+from web.plans.reason_form import ReasonForm
 from web.plans.seals.office_seal import office_seal
 from workflows.core.calendar import day_of
 from workflows.plans.access.edition_access import Reader, classify_reader
@@ -78,7 +78,7 @@ class PrintAction(Action):
 @describe_route(_l("The printed forms of an edition"), expect.EDITION_READERS)
 def show(cycle: str, unit: str, file_id: int) -> str:
     """Show the book and the forms, or why there are none and what can be done."""
-    return _page(cycle, unit, file_id)
+    return _page(cycle, unit, file_id, _waiver_form())
 
 
 @blueprint.get(f"{_GENERATED_DOCUMENTS_URL}/progress")
@@ -194,10 +194,9 @@ def mend(cycle: str, unit: str, file_id: int) -> Response:
         _document, file = readable_content(read, cycle, unit, file_id)
         return_url = load_generated_documents(read.session, cycle, unit, file_id).url()
     if PrintAction().act == "waive":
-        reason = request.form.get("reason", "").strip()
-        if problem := reason_problem(reason):
-            return make_response(_page(cycle, unit, file_id, reason=reason, problem=problem), 422)
-        transact(lambda uow: print_orders.waive(uow, file, reason))
+        form = _waiver_form()
+        if not form.submit(lambda uow: print_orders.waive(uow, file, form.reason)):
+            return make_response(_page(cycle, unit, file_id, form), form.status)
         flash(_("The edition continues without printed forms. Add your own to the plan as a whole."), "done")
     else:
         transact(lambda uow: print_orders.retry_printing(uow, file))
@@ -274,7 +273,13 @@ def _earlier_books(read: Reading, file: PlanFile) -> Sequence[EarlierBook]:
     return earlier_books(read.session, file) if reader in {Reader.OWN, Reader.WATCHER} else ()
 
 
-def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str = "") -> str:
+def _waiver_form() -> ReasonForm:
+    return ReasonForm(
+        _("The decision opens immediately. The forms count as missing until you add your own to the plan as a whole.")
+    )
+
+
+def _page(cycle: str, unit: str, file_id: int, waiver: ReasonForm) -> str:
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         return render_template(
@@ -286,6 +291,5 @@ def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str
             edition=read.session.get_one(Edition, file.edition_id),
             is_own=classify_reader(current_user.actor.capacity, document) is Reader.OWN,
             may_waive=may_draft(current_user, document),
-            reason=reason,
-            problem=problem,
+            waiver=waiver,
         )

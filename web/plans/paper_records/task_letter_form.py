@@ -6,9 +6,9 @@ confirm the record, and this module also describes the request to them.
 
 from __future__ import annotations
 
-import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from functools import cached_property
+from itertools import count
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -17,10 +17,10 @@ from typing_extensions import override
 from engine import Task
 from web.core.composition import Reading, composition, directory, evaluate
 from web.core.forms.form_dates import task_reference_dates
-from web.core.forms.page_forms import date_field, schema, text_field
 from web.core.inputs import Parameter
-from web.core.record_forms import FileField
-from web.core.task_forms import BoundForm, TaskForm, told
+from web.core.record_forms import Day, FieldSet, FileField, LongText, Text
+from web.core.task_forms import BoundForm, Field, TaskForm, parse_form, told
+from web.core.task_forms.schema import FormSchema
 from web.core.task_forms.translation import translated_form
 from web.core.task_panels.briefing import Concern
 from web.core.task_panels.slots import fill_slots
@@ -36,7 +36,6 @@ from web.plans.paper_records.letter_fields import (
     plan_url,
     scan_field,
 )
-from workflows.core.form_values import rows
 from workflows.plans.documents.official_letters.facts import code_on_letters
 from workflows.plans.editions.lifecycle import get_document, get_edition
 from workflows.plans.handover.shown_content import ShownEdition, parse_shown_editions
@@ -44,6 +43,20 @@ from workflows.plans.paper_records.errors import PaperIncomplete
 from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply, TaskLetter
 from workflows.plans.paper_records.wet_signatures import RecordSignature
+
+
+class LetterFields(FieldSet):
+    """The number and date of a letter, for a task whose own form lacks them."""
+
+    document_number = Text(_l("Letter number"), limit=MAX_NUMBER_LENGTH)
+    document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
+
+
+class ClusterLetterFields(LetterFields):
+    """A province's letter to its cluster."""
+
+    projects = LongText(_l("Projects in the letter, one per line"), limit=MAX_COPIED_TEXT_LENGTH)
+    summary = LongText(_l("Shared benefit and other details"), limit=MAX_COPIED_TEXT_LENGTH, required=False)
 
 
 class TaskLetterForm(ApprovalForm):
@@ -124,21 +137,15 @@ def signer_warnings(read: Reading, task: Task) -> list[Concern]:
 
 def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
     """Return the fields of a task together with those of a letter."""
-    task_fields: Sequence[Mapping[str, object]] = []
-    if kind is RecordClusterLetter:
-        projects = _textarea_field("projects", _("Projects in the letter, one per line"), required=True)
-        task_fields = [projects, _textarea_field("summary", _("Shared benefit and other details"))]
-    elif task.form_id:
-        task_fields = rows(json.loads(read.deployments.form(task.definition_id, task.form_id)).get("components"))
-    task_field_keys = set(_field_keys(task_fields))
-    letter_fields = [
-        text_field(LETTER_NUMBER_FIELD, _("Letter number"), longest=MAX_NUMBER_LENGTH),
-        date_field(LETTER_DATE_FIELD, _("Date of the letter"), within=RECENT_PAST),
-    ]
+    own = FormSchema("letter", ())
+    if task.form_id and kind is not RecordClusterLetter:
+        own = parse_form(read.deployments.form(task.definition_id, task.form_id))
+    own_keys = {field.key for field in own.walk()}
+    letter = ClusterLetterFields() if kind is RecordClusterLetter else LetterFields()
+    numbers = count(_last_index(own.fields) + 1)
+    added = (field.schema_field(numbers, "v:") for key, field in letter.fields.items() if key not in own_keys)
     return TaskForm(
-        translated_form(
-            schema("letter", *(field for field in letter_fields if field["key"] not in task_field_keys), *task_fields)
-        ),
+        translated_form(FormSchema("letter", (*added, *own.fields))),
         evaluate=evaluate,
         today=bangkok_date(read.now),
         references=lambda reference: composition().panels.references(read, task, reference),
@@ -147,16 +154,8 @@ def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
     )
 
 
-def _textarea_field(key: str, label: str, *, required: bool = False) -> dict[str, object]:
-    return {**text_field(key, label, longest=MAX_COPIED_TEXT_LENGTH, required=required), "type": "textarea"}
-
-
-def _field_keys(components: Sequence[Mapping[str, object]]) -> Iterator[object]:
-    """Yield the keys of form components, including those inside groups."""
-    for component in components:
-        yield component.get("key")
-        if component.get("type") == "group":
-            yield from _field_keys(rows(component.get("components")))
+def _last_index(fields: Sequence[Field]) -> int:
+    return max((max(field.index, _last_index(field.children)) for field in fields), default=0)
 
 
 def _describe_task_letter(read: Reading, command: TaskLetter) -> CommandDescription:

@@ -25,6 +25,7 @@ from web.core.http.uploads import UploadOptions, UploadProblem
 from web.core.inputs import Code, Query
 from web.core.permissions.partner_masking import hides_opinion_author, mask_for_partner
 from web.core.permissions.visibility import visibility_of_user
+from web.core.record_forms import Form
 from web.core.text.translated_names import translated
 from web.core.users.current_user import SignedIn
 from web.core.users.former_names import HistoricalNames
@@ -107,17 +108,6 @@ class PlanQuery(Query):
 
     tab = Code()
     instance_id = Code(name="run")
-
-
-@dataclass(frozen=True, slots=True)
-class RemarkClosingInput:
-    """The values entered to close a remark, which the form shows again after an error."""
-
-    # The ID of the remark.
-    observation: int
-    edition: str = ""
-    proof: str = ""
-    carries: bool = False  # The user chose to carry the remark forward instead of closing it.
 
 
 @dataclass(frozen=True, slots=True)
@@ -440,7 +430,7 @@ def render_page(
     tab: str,
     instance_id: str = "",
     upload_choice: UploadOptions | None = None,
-    closing: RemarkClosingInput | None = None,
+    refused_form: Form | None = None,
     problems: Sequence[UploadProblem] = (),
 ) -> str:
     """Render the page with none, one or all of its parts. Rejected input is shown with its errors."""
@@ -453,6 +443,7 @@ def render_page(
         return render_template(
             "registration/plan.html",
             requested_tab=PlanQuery().tab,
+            refused_form=refused_form,
             document=document,
             view=view,
             problems=problems,
@@ -517,7 +508,7 @@ def render_page(
         limit=composition().settings.upload_limit,
         # the upload form's options
         wanted=upload_choice or view.default_upload_options(),
-        closing=closing or RemarkClosingInput(0),
+        refused_form=refused_form,
         problems=problems,
         # no success message for the documents section
         success_message="",

@@ -12,13 +12,13 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, make_response, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading, transact
+from web.core.composition import Reading, directory, reading
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -33,6 +33,7 @@ from web.plans.projects.grid.listing import GridQuery, ProjectListing, grid_url
 from web.plans.projects.office_notices import describe_change_by_others, similar_projects_of_other_offices
 from web.plans.projects.working_copy import load_project_workspace
 from web.plans.working_copy import Workspace, load_workspace
+from web.plans.writing.name_forms import NewObjectForm, SetForm
 from web.plans.writing.offices import AssignmentForm, submit_assignment_form
 from workflows.core.short_names import short_names
 from workflows.plans.content import commands
@@ -59,7 +60,9 @@ def index(cycle: str, unit: str) -> str:
     return grid_page(cycle, unit, Refused())
 
 
-def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentForm | None = None) -> str:
+def grid_page(
+    cycle: str, unit: str, refused: Refused, assignment: AssignmentForm | None = None, set_form: SetForm | None = None
+) -> str:
     """Render the grid. Edited and ticked projects stay on the page even if a colleague's change has moved them."""
     with reading() as read:
         space, office = load_project_workspace(read, cycle, unit)
@@ -92,6 +95,7 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
             space=space,
             sets=sets,
             selected_set=selected_set,
+            set_form=set_form or SetForm(sets[selected_set].body.name if selected_set in sets else ""),
             pagination=project_page,
             satang=by_year.total(),
             lines=page_projects,
@@ -182,17 +186,21 @@ def _assignment_context(
 @describe_route(_l("Add a project or a set"), expect.DRAFT_EDITORS)
 def add(cycle: str, unit: str) -> Response:
     """Add a project and redirect to its form, or add a set."""
-    name = request.form.get("name", "").strip()
-    is_set = request.form.get("kind") == Kind.PROJECT_SET
+    with reading() as read:
+        space, _office = load_project_workspace(read, cycle, unit, _ONLY_SETS)
+    form = NewObjectForm()
+    is_set = form.kind == Kind.PROJECT_SET
 
     def add_object(uow: UnitOfWork) -> str:
-        space, _office = load_project_workspace(uow, cycle, unit, _ONLY_SETS)
         if is_set:
-            return commands.add(uow, space.key, ProjectSet(name=name)).item.uid
-        parent = request.form.get("set") if request.form.get("set") in space.content.items else None
-        return commands.add(uow, space.key, Project(name=name), parent=parent).item.uid
+            return commands.add(uow, space.key, ProjectSet(name=form.name)).item.uid
+        parent = form.project_set if form.project_set in space.content.items else None
+        return commands.add(uow, space.key, Project(name=form.name), parent=parent).item.uid
 
-    uid = transact(add_object)
+    saved = form.submit(add_object)
+    if saved is None:
+        return make_response(form.render("writing/add.html", back=url_for("projects.index", cycle=cycle, unit=unit)))
+    uid = saved.result
     if is_set:
         return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=uid), code=303)
     return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)
@@ -203,9 +211,10 @@ def add(cycle: str, unit: str) -> Response:
 @describe_route(_l("Rename or remove a set of projects"), expect.DRAFT_EDITORS.not_found)
 def change_set(cycle: str, unit: str) -> Response:
     """Rename a set, or remove one that has no projects."""
-    uid = request.form.get("uid", "")
-    revision = request.form.get("revision", 0, type=int)
-    removes = request.form.get("act") == "remove"
+    form = SetForm()
+    uid = form.uid
+    revision = form.revision
+    removes = form.act == "remove"
 
     def rename_or_remove(uow: UnitOfWork) -> None:
         space = load_workspace(uow, cycle, unit, _ONLY_SETS)
@@ -214,10 +223,11 @@ def change_set(cycle: str, unit: str) -> Response:
         if removes:
             commands.remove(uow, space.key, uid, revision=revision)
         else:
-            body = replace(project_set.body, name=request.form.get("name", "").strip())
+            body = replace(project_set.body, name=form.name)
             commands.change(uow, space.key, uid, body, revision=revision)
 
-    transact(rename_or_remove)
+    if not form.submit(rename_or_remove):
+        return make_response(grid_page(cycle, unit, Refused(), set_form=form), form.status)
     flash(_("The set is removed.") if removes else _("The set has been renamed."), "done")
     return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=None if removes else uid), code=303)
 

@@ -10,7 +10,7 @@ from collections import Counter
 from collections.abc import Mapping
 from typing import Any, Final, Self
 
-from flask import Blueprint, abort, request, url_for
+from flask import Blueprint, abort, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
@@ -19,11 +19,12 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.error_pages.field_errors import specific_error_message
-from web.core.inputs import Action, Parameter
+from web.core.inputs import Action, Code, Parameter
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import opens, requires_role
+from web.core.record_forms import Choice, Form, Text
 from web.core.text.areas import area_name
 from web.core.text.imports.causes import notices
 from web.core.text.imports.spreadsheets import describe_import_finding
@@ -56,6 +57,51 @@ set_access_heading(blueprint, "administration")
 
 _MAX_TEXT_LENGTH: Final = 500
 _REGIONAL: Final = "region"
+
+
+class HeadingForm(Form):
+    """The heading of an uploaded tree."""
+
+    tree = Choice[str](_l("List of goals"), required=False, empty="", one_of=True)
+    title = Text(_l("Title that planners see"), limit=_MAX_TEXT_LENGTH)
+    source = Text(_l("Resolution or announcement"), limit=_MAX_TEXT_LENGTH)
+    year = Text(_l("First fiscal year"), limit=_MAX_TEXT_LENGTH)
+    area = Choice[str](_l("Area"), required=False, empty=NATION, one_of=True)
+    other = Text(_l("Short code, only for another list (such as sdg)"), limit=_MAX_TEXT_LENGTH, required=False)
+    sent_tree = Code(name="tree")  # A client may name a new list here too.
+
+    def __init__(self, kinds: Mapping[str, str]) -> None:
+        super().__init__({"tree": next(iter(kinds), None), "area": NATION}, instance="tree")
+        sent = {self.sent_tree: self.sent_tree} if self.sent_tree else {}
+        self.change("tree", choices={**sent, **kinds})
+        self.change("area", choices={code: area_name(code) for code in (NATION, *regions())})
+
+    @override
+    def check(self, _read: Reading, /) -> None:
+        heading = self.heading()
+        if not TREE_CODE.fullmatch(heading.code):
+            self.add_error("other", _("Give the other list a short code in English letters, such as sdg."))
+        for key, text in (("title", heading.title), ("source", heading.source)):
+            if not (text and text.isprintable()):
+                self.add_error(
+                    key,
+                    _("Enter the title and the source, each with at most %(most)s characters.", most=_MAX_TEXT_LENGTH),
+                )
+        if not heading.from_year:
+            self.add_error("year", _("Enter the first fiscal year, such as 2028."))
+        is_misplaced = heading.code == _REGIONAL if self.area == NATION else heading.code in shipped_trees()
+        if is_misplaced:
+            self.add_error("area", _("Choose a region for regional goals, and the whole country for national goals."))
+
+    def heading(self) -> TreeHeading:
+        """Return the heading that was entered."""
+        return TreeHeading(
+            code=(self.other or self.tree).lower(),
+            title=tidy(self.title),
+            from_year=parse_year(self.year) or 0,
+            source=tidy(self.source),
+            area=self.area,
+        )
 
 
 class PreviewAction(Action):
@@ -101,7 +147,9 @@ class TreeImporter(TableImporter):
         for version, _last in trees:
             kinds.setdefault(version.code, version.title)
         areas = {code: area_name(code) for code in (NATION, *regions())}
-        return ImportPage("references/import.html", {"kinds": kinds, "trees": trees, "areas": areas})
+        form = HeadingForm(kinds)
+        form.validate()  # A refused upload shows its entries again.
+        return ImportPage("references/import.html", {"heading_form": form, "trees": trees, "areas": areas})
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> TreeReader:
@@ -109,7 +157,10 @@ class TreeImporter(TableImporter):
 
     @override
     def read(self, read: Reading, name: str, file: bytes, /) -> ParsedFile:
-        reader = TreeReader(_heading_from_form(request.form))
+        form = HeadingForm({})
+        if not form.validate():
+            raise flow.ReadingRefused(*(error.message for error in form.errors))
+        reader = TreeReader(form.heading())
         try:
             parsed = reader.read_json(name, file)
         except TreeRefused as error:
@@ -182,30 +233,3 @@ def upload_tree() -> Response | tuple[str, int]:
     importer = TreeImporter()
     import_id = PreviewAction().import_id
     return flow.apply(importer, import_id) if import_id else flow.upload(importer)
-
-
-def _heading_from_form(form: Mapping[str, str]) -> TreeHeading:
-    code = (form.get("other", "").strip() or form.get("tree", "")).lower()
-    area = form.get("area", NATION)
-    title = tidy(form.get("title", ""))
-    source = tidy(form.get("source", ""))
-    year = parse_year(form.get("year", ""))
-    errors = []
-    if not TREE_CODE.fullmatch(code):
-        errors.append(_("Give the other list a short code in English letters, such as sdg."))
-    if not all(0 < len(text) <= _MAX_TEXT_LENGTH and text.isprintable() for text in (title, source)):
-        errors.append(
-            _("Enter the title and the source, each with at most %(most)s characters.", most=_MAX_TEXT_LENGTH)
-        )
-    if year is None:
-        errors.append(_("Enter the first fiscal year, such as 2028."))
-    allowed: list[str] = []
-    if code != _REGIONAL:
-        allowed.append(NATION)
-    if code not in shipped_trees():
-        allowed.extend(regions())
-    if area not in allowed:
-        errors.append(_("Choose a region for regional goals, and the whole country for national goals."))
-    if errors or year is None:
-        raise flow.ReadingRefused(*errors)
-    return TreeHeading(code=code, title=title, from_year=year, source=source, area=area)

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from itertools import groupby
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -22,19 +22,18 @@ from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
 from web.core.display.diagrams import steps_of
 from web.core.forms.change_commands import register_value_kind, submit_change
-from web.core.forms.repair_fields import reason_problem
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.text.labels import FILE_ROLES
 from web.core.text.translated_names import translated
+from web.plans.required_files.forms import RulesForm
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.editions.required_files import (
     STEPS_WITH_FILE_RULES,
     Demand,
     FileRequirement,
-    RuleChanged,
     SendingStep,
     file_rules_for_step,
 )
@@ -80,7 +79,7 @@ class StepFileRules:
 @describe_route(_l("View a step's required files"), expect.ADMINS_AND_AUDITORS)
 def index() -> str:
     """Show the files that each step requires."""
-    return _render_page({})
+    return _render_page({}, _rules_form())
 
 
 @blueprint.post("")
@@ -88,18 +87,14 @@ def index() -> str:
 @describe_route(_l("Change a step's required files"), expect.ADMINS)
 def save() -> Response | tuple[str, int]:
     """Save the requirements. Only changed ones are written, so that concurrent edits are not undone."""
-    command = _command_from_form(request.form)
+    form = _rules_form()
+    command = _command_from_form(form.entries)
     unsaved = {(rule.step, FileRole(rule.code)): rule.demand for rule in command.rules}
-    reason = command.reason
-    if (command.relaxes or reason) and (problem := reason_problem(reason)):
-        return _render_page(unsaved, reason=reason, problem=problem), 422
-    try:
-        changed = submit_change(command)
-    except RuleChanged:
-        # "late" is the error style.
-        flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
-        return _render_page(unsaved, reason=reason), 409
-    if changed:
+    form.is_needed = command.relaxes
+    outcome = form.attempt(lambda: submit_change(command))
+    if outcome is None:
+        return _render_page(unsaved, form), form.status
+    if outcome.result:
         flash(_("Saved. It applies to every edition that is submitted from now on."), "done")
     else:
         flash(_("Nothing was changed."), "done")
@@ -123,7 +118,11 @@ def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeRequired
     return _command_from_form(stored_form.fields)
 
 
-def _render_page(unsaved: Mapping[tuple[SendingStep, FileRole], Demand], *, reason: str = "", problem: str = "") -> str:
+def _rules_form() -> RulesForm:
+    return RulesForm(_("Required if you relax a requirement."))
+
+
+def _render_page(unsaved: Mapping[tuple[SendingStep, FileRole], Demand], form: RulesForm) -> str:
     """Render the requirements of each step, with the user's unsaved choices."""
     with reading() as read:
         by_process = [
@@ -135,8 +134,7 @@ def _render_page(unsaved: Mapping[tuple[SendingStep, FileRole], Demand], *, reas
         processes=by_process,
         demands=REQUIREMENT_LABELS,
         typed=typed,
-        reason=reason,
-        problem=problem,
+        form=form,
     )
 
 

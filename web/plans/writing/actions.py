@@ -8,7 +8,7 @@ from __future__ import annotations
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from flask import flash, redirect, request, url_for
+from flask import flash, make_response, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
@@ -20,19 +20,17 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.writing.inputs import ReturnTarget
+from web.plans.writing.name_forms import NewObjectForm
 from web.plans.writing.offices import submit_assignment_form
 from web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
 from web.plans.writing.views import blueprint, part_page, visible_plan_key
 from workflows.plans.content import commands
 from workflows.plans.content.assignments import assign_parts
 from workflows.plans.content.editing import form_fields
-from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.new_plan.copying import carry_over
 from workflows.plans.content.new_plan.default_chapters import begin_with_chapters
-from workflows.plans.content.objects.kinds import BODIES
-from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy_or_share
+from workflows.plans.content.storage.working_copy import derive_uid
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -77,27 +75,23 @@ def begin(cycle: str, unit: str) -> Response:
 def add(cycle: str, unit: str) -> Response:
     """Add an object with a name. Submitting the same form twice adds only one."""
     key = visible_plan_key(cycle, unit)
-    form = request.form
-    kind = next(
-        (editable_kind for editable_kind in form_fields.FIELDS_BY_KIND if editable_kind == form.get("kind")), None
-    )
-    parent = form.get("parent") or None
-    name = form_fields.normalize_input("name", form.get("name", ""))
-    # The form's random `ticket` makes the UID the same for a repeated submission.
-    uid = derive_uid(key, form.get("ticket"), kind, parent, name)
+    form = NewObjectForm()
+    kind = next((editable_kind for editable_kind in form_fields.FIELDS_BY_KIND if editable_kind == form.kind), None)
+    parent = form.parent or None
 
-    def add_once(uow: UnitOfWork) -> None:
-        with edit_working_copy_or_share(uow, key) as copy:
-            if kind is None:
-                raise ContentRefused("Expected a kind that is written here, but got another.", field="kind")
-            if copy.find(uid) is None:
-                copy.add(Item(uid=uid, body=BODIES[kind](name=name), parent=parent))
+    def add_part(uow: UnitOfWork) -> str:
+        name = form_fields.normalize_input("name", form.name)
+        uid = derive_uid(key, form.ticket, kind, parent, name)
+        commands.add_once(uow, key, uid, kind, name, parent=parent)
+        return uid
 
-    transact(add_once)
+    saved = form.submit(add_part)
+    if saved is None:
+        return make_response(form.render("writing/add.html", back=url_for(".index", cycle=cycle, unit=unit)))
     return (
-        _redirect_to_part(cycle, unit, parent, anchor=f"add-{kind}")
+        _redirect_to_part(cycle, unit, parent, anchor=f"name-{kind}")
         if kind is Kind.GUIDELINE
-        else _redirect_to_part(cycle, unit, uid)
+        else _redirect_to_part(cycle, unit, saved.result)
     )
 
 
@@ -138,12 +132,7 @@ def seen(cycle: str, unit: str) -> Response:
     """Mark objects as reviewed without changes, and redirect to the next one."""
     key = visible_plan_key(cycle, unit)
 
-    def mark(uow: UnitOfWork) -> None:
-        with edit_working_copy_or_share(uow, key) as copy:
-            for uid in filter(copy.find, ReviewAction().uids):
-                copy.mark_seen(uid)
-
-    transact(mark)
+    transact(lambda uow: commands.mark_all_seen(uow, key, ReviewAction().uids))
     return _redirect_to_part(cycle, unit, ReturnTarget().part_uid)
 
 

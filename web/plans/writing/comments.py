@@ -6,29 +6,29 @@ A comment's owner is the writer who must deal with it, and its anchor is the tab
 
 from __future__ import annotations
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, make_response, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, directory, reading, transact
+from web.core.composition import Reading, directory, reading
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.text.typed_text import clean_text
 from web.plans.editions.block_labels import place_name
 from web.plans.editions.outline import Outline
-from web.plans.working_copy import load_workspace
+from web.plans.working_copy import Workspace, load_workspace
+from web.plans.writing.comment_forms import CommentForm, CommentTarget, ResolutionForm
 from web.plans.writing.presence import office_share
-from web.plans.writing.views import blueprint, id_from_request
-from workflows.core.thai import shortened
+from web.plans.writing.views import blueprint
 from workflows.plans.content.editing import comments as content_comments
-from workflows.plans.content.editing.anchors import cell_anchor, figures_in, find_anchor
+from workflows.plans.content.editing.anchors import figures_in, find_anchor
 from workflows.plans.content.models import ContentComment
 from workflows.plans.content.objects.kinds import Body, Section
+from workflows.plans.errors import PlanNotFound
 from workflows.plans.states import FINAL_STATES
 
 
@@ -37,8 +37,13 @@ from workflows.plans.states import FINAL_STATES
 @describe_route(_l("Comments on the content"), expect.PLAN_STAFF)
 def comments(cycle: str, unit: str) -> str:
     """List the comments, open ones first. With `about`, list one object's and show the form for a new one."""
+    return _page(cycle, unit, CommentTarget().about)
+
+
+def _page(
+    cycle: str, unit: str, about: str, form: CommentForm | None = None, resolution: ResolutionForm | None = None
+) -> str:
     actor = current_user.actor
-    about = request.args.get("about", "")
     with reading() as read:
         space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
         whole = space.whole
@@ -55,11 +60,8 @@ def comments(cycle: str, unit: str) -> str:
         order = (content_comments.IS_OPEN.desc(), ContentComment.id.desc())
         rows = read.session.scalars(query.order_by(*order).offset(page.offset).limit(PAGE_SIZE)).all()
         is_open = space.document.state not in FINAL_STATES
-        owners = (
-            content_comments.owners_for(read, space.document, whole, about, office_actor=actor if share else None)
-            if item
-            else []
-        )
+        if item and form is None:
+            form = _comment_form(read, space, about, is_office=share is not None)
         people = {person_id for row in rows for person_id in (row.owner, row.asked_by, row.settled_by) if person_id}
         return render_template(
             "writing/comments.html",
@@ -70,21 +72,19 @@ def comments(cycle: str, unit: str) -> str:
             rows=rows,
             pagination=page,
             is_open=is_open,
-            owners=owners,
-            titles=directory().group_titles(read.session, {owner.position for owner in owners}),
+            form=form,
             names=directory().names_of(read.session, people),
             is_office=share is not None,
-            max_comment_length=content_comments.MAX_COMMENT_LENGTH,
+            refused_resolution=resolution,
+            resolution_form=ResolutionForm,
             resolvable_ids={
                 row.id for row in rows if content_comments.may_settle(row, space.document, actor.id, actor.groups)
             },
-            quote=shortened(clean_text(request.args.get("quote", "")), content_comments.MAX_QUOTE_LENGTH),
             anchor_labels={
                 row.id: _anchor_label(visible_objects[row.uid].body, row.anchor)
                 for row in rows
                 if row.uid in visible_objects
             },
-            anchors=_anchor_choices(item.body) if item else {},
         )
 
 
@@ -93,20 +93,15 @@ def comments(cycle: str, unit: str) -> str:
 @describe_route(_l("Write a comment"), expect.PLAN_STAFF.not_found)
 def comment(cycle: str, unit: str) -> Response:
     """Add a comment to an object and assign it to one of the object's writers."""
-    text, quote, uid = (clean_text(request.form.get(name, "")) for name in ("text", "quote", "uid"))
-    position, _gap, owner = request.form.get("owner", "").partition(" ")
-
-    def write(uow: Reading) -> None:
-        space = load_workspace(uow, cycle, unit, allow_assigned_parts=True)
-        anchor = request.form.get("anchor", "")
-        if uid in space.content.items and (request.form.get("row") or request.form.get("column")):
-            body = space.content.items[uid].body
-            anchor = cell_anchor(body, anchor.partition("/")[0], id_from_request("row"), id_from_request("column"))
-        content_comments.add_comment(
-            uow, space.key, uid, text, owner=owner, position=position, quote=quote, anchor=anchor
-        )
-
-    transact(write)
+    uid = CommentTarget().uid
+    with reading() as read:
+        space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
+        share = office_share(read, space)
+        if uid not in space.whole.items or (share and not share.has(space.whole, uid)):
+            raise PlanNotFound(f"Expected an object {uid!r} in {space.key}, but there is none.", uid=uid)
+        form = _comment_form(read, space, uid, is_office=share is not None)
+    if not form.submit(lambda uow: form.save(uow, space.key, space.whole.items[uid])):
+        return make_response(_page(cycle, unit, uid, form), form.status)
     flash(_("The comment is saved, and its owner is notified."), "done")
     return redirect(url_for(".comments", cycle=cycle, unit=unit, about=uid), code=303)
 
@@ -116,15 +111,22 @@ def comment(cycle: str, unit: str) -> Response:
 @describe_route(_l("Resolve this comment"), expect.PLAN_STAFF.not_found)
 def settle(cycle: str, unit: str) -> Response:
     """Resolve a comment, optionally with a reply."""
-    comment_id = id_from_request("comment")
-    answer = clean_text(request.form.get("answer", ""))
-    transact(
-        lambda uow: content_comments.settle_comment(
-            uow, load_workspace(uow, cycle, unit, allow_assigned_parts=True).key, comment_id, answer
-        )
-    )
+    with reading() as read:
+        key = load_workspace(read, cycle, unit, allow_assigned_parts=True).key
+    target = CommentTarget()
+    form = ResolutionForm(instance=target.comment)
+    if not form.submit(lambda uow: content_comments.settle_comment(uow, key, target.comment, form.answer)):
+        return make_response(_page(cycle, unit, target.about, resolution=form), form.status)
     flash(_("The comment is resolved."), "done")
-    return redirect(url_for(".comments", cycle=cycle, unit=unit, about=request.form.get("about") or None), code=303)
+    return redirect(url_for(".comments", cycle=cycle, unit=unit, about=target.about or None), code=303)
+
+
+def _comment_form(read: Reading, space: Workspace, uid: str, *, is_office: bool) -> CommentForm:
+    office_actor = current_user.actor if is_office else None
+    owners = content_comments.owners_for(read, space.document, space.whole, uid, office_actor=office_actor)
+    titles = directory().group_titles(read.session, {owner.position for owner in owners})
+    choices = {f"{owner.position} {owner.person}": f"{owner.name} · {titles[owner.position]}" for owner in owners}
+    return CommentForm(_anchor_choices(space.whole.items[uid].body), choices)
 
 
 def _anchor_label(body: Body, anchor: str) -> str:
@@ -134,5 +136,5 @@ def _anchor_label(body: Body, anchor: str) -> str:
 
 def _anchor_choices(body: Body) -> dict[str, str]:
     """Return the places that a comment can refer to: tables, figures and the cell selected in the editor."""
-    names = {anchor: _anchor_label(body, anchor) for anchor in (*figures_in(body), request.args.get("anchor", ""))}
+    names = {anchor: _anchor_label(body, anchor) for anchor in (*figures_in(body), CommentTarget().anchor)}
     return {anchor: name for anchor, name in names.items() if name}

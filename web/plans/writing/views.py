@@ -39,6 +39,7 @@ from web.plans.editions.outline import Outline
 from web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
 from web.plans.writing import labels
 from web.plans.writing.inputs import ReturnTarget
+from web.plans.writing.name_forms import NewObjectForm
 from web.plans.writing.offices import AssignmentForm, office_names, submission_comment
 from web.plans.writing.page import WorkspaceView
 from web.plans.writing.passages import commented_passages
@@ -70,6 +71,7 @@ blueprint = Blueprint("writing", __name__, url_prefix="/plans/<cycle>/<unit>/con
 set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(content_edit_url)
 blueprint.add_app_template_global(commented_passages)
+blueprint.add_app_template_global(NewObjectForm)
 blueprint.add_app_template_global(remarks_at)
 blueprint.add_app_template_global(unresolved_findings)
 
@@ -264,7 +266,9 @@ def save(cycle: str, unit: str, uid: str) -> Response:
         outcome, now = transact(lambda uow: (merging_save.save(uow, key, uid, submitted), uow.now))
     except (ChapterTooLarge, ImageUnavailable) as error:
         if not is_script:
-            raise
+            flash(user_message(error), "late")
+            unsaved = SaveOutcome(uid, Kind.SECTION, values=dict(submitted.values), base=dict(submitted.base))
+            return part_page(cycle, unit, uid, conflict=unsaved, status=HTTPStatus.UNPROCESSABLE_ENTITY)
         return make_response(jsonify(title=user_message(error)), HTTPStatus.UNPROCESSABLE_ENTITY)
     if outcome is None:
         return removed_object_response(cycle, unit, submitted, is_script=is_script)

@@ -8,15 +8,16 @@ submission starts the next edition.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Generic, TypeVar, cast
 
 from workflows.core.errors import N_, DomainError
-from workflows.plans.content.errors import ContentHasParts
+from workflows.plans.content.errors import ContentHasParts, ContentRefused
 from workflows.plans.content.objects.codec import validated_body
-from workflows.plans.content.objects.kinds import Body
+from workflows.plans.content.objects.kinds import BODIES, Body
 from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share, new_uid
 from workflows.plans.editions.lifecycle import last_edition
 
@@ -67,6 +68,15 @@ def add(
     with edit_working_copy_or_share(uow, plan_key) as copy:
         copy.add(Item(uid=uid, body=body, parent=parent), before=before)
     return cast("SavedObject[B]", _load_saved_object(uow, copy, uid))
+
+
+def add_once(uow: UnitOfWork, plan_key: str, uid: str, kind: Kind | None, name: str, *, parent: str | None) -> None:
+    """Add an object that has only a name, unless the plan has this UID. Raises the errors of `add`."""
+    with edit_working_copy_or_share(uow, plan_key) as copy:
+        if kind is None:
+            raise ContentRefused("Expected a kind that is written here, but got another.", field="kind")
+        if copy.find(uid) is None:
+            copy.add(Item(uid=uid, body=BODIES[kind](name=name), parent=parent))
 
 
 def change(uow: UnitOfWork, plan_key: str, uid: str, body: B, *, revision: int) -> SavedObject[B]:
@@ -125,6 +135,13 @@ def remove(
         if copy.has_parts(uid) and not with_parts:
             raise ContentHasParts(uid=uid)
         copy.remove(uid)
+
+
+def mark_all_seen(uow: UnitOfWork, plan_key: str, uids: Sequence[str]) -> None:
+    """Mark objects as reviewed, and skip those that have been removed."""
+    with edit_working_copy_or_share(uow, plan_key) as copy:
+        for uid in filter(copy.find, uids):
+            copy.mark_seen(uid)
 
 
 def mark_seen(uow: UnitOfWork, plan_key: str, uid: str) -> None:

@@ -47,6 +47,13 @@ def pending_pins_by_plan(session: Session, editions: Mapping[int, int], body: st
     return pins_by_plan
 
 
+def remove_pin(session: Session, document: Document, edition: int, body: str, pin_id: str) -> None:
+    """Remove a remark that its body has not sent yet. Any other ID is ignored."""
+    for pin in find_pending_pins(session, document, edition, body):
+        if str(pin.id) == pin_id:
+            session.delete(pin)
+
+
 def add_pin(session: Session, document: Document, pin: Pin) -> None:
     """Store a pinned remark until its body decides. A duplicate is ignored.
 

@@ -61,7 +61,7 @@ def test_a_list_comes_in_and_its_project_saves_itself(site: str, phone: Page, tm
     expect(phone.locator("h1")).to_have_text("สร้างฝาย")
     phone.locator(".crumbs a").last.click()
     phone.locator(".toolbar .btn-primary").click()
-    phone.locator("#new-name").fill("โครงการสร้างฝายน้ำ")
+    phone.locator("#name-new").fill("โครงการสร้างฝายน้ำ")
     expect(phone.locator("[data-similar] a")).to_have_text("สร้างฝาย")
     assert (flaws(phone), complaints.serious()) == ([], [])
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import threading
 from typing import Final
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -22,6 +22,7 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, signed_in
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.duplicates import duplicates_of
+from web.plans.projects.cluster_offers.forms import OfferForm, ReplyForm
 from web.plans.projects.cluster_offers.page import (
     OFFER_ANSWER_LABELS,
     OFFER_LABELS,
@@ -32,9 +33,9 @@ from web.plans.projects.cluster_offers.page import (
 )
 from web.plans.working_copy import load_workspace, plan_to_write
 from workflows.plans.content.models import Offer
-from workflows.plans.content.offers.answering import OfferReply, record_offer_answer
+from workflows.plans.content.offers.answering import record_offer_answer
 from workflows.plans.content.offers.queries import OfferState
-from workflows.plans.content.offers.sending import MAX_TEXT_LENGTH, offer_projects, withdraw
+from workflows.plans.content.offers.sending import offer_projects, withdraw
 from workflows.plans.content.similarity.duplicate_search import (
     DuplicateSearchRunner,
     SearchProgress,
@@ -62,6 +63,10 @@ class ProgressQuery(Query):
 @describe_route(_l("Offers to the cluster"), expect.PLAN_STAFF)
 def offers(cycle: str, unit: str) -> str:
     """List the offers that a cluster received, or the projects that a province has offered or could offer."""
+    return _offers_page(cycle, unit, OfferForm())
+
+
+def _offers_page(cycle: str, unit: str, form: OfferForm) -> str:
     with reading() as read:
         space = load_workspace(read, cycle, unit)
         if space.document.level == PlanLevel.CLUSTER:
@@ -69,7 +74,7 @@ def offers(cycle: str, unit: str) -> str:
         return render_template(
             "projects/offers_sent.html",
             space=space,
-            max_text_length=MAX_TEXT_LENGTH,
+            form=form,
             **sent_offers_context(read, space),
         )
 
@@ -115,16 +120,17 @@ def seek_duplicates(cycle: str, unit: str) -> Response:
 def send_offers(cycle: str, unit: str) -> Response:
     """Offer the ticked projects."""
     key = _writable_plan_key(cycle, unit)
-    form = request.form
-    uids = form.getlist("uid")
-    note = form.get("note", "")
-    provinces = form.getlist("province")
+    form = OfferForm()
     # Only an offer after the cut-off date has an `input_id`.
-    late_flags = transact(
+    saved = form.submit(
         lambda uow: [
-            bool(sent_offer.input_id) for sent_offer in offer_projects(uow, key, uids, note=note, provinces=provinces)
+            bool(sent_offer.input_id)
+            for sent_offer in offer_projects(uow, key, form.uids, note=form.note, provinces=form.provinces)
         ]
     )
+    if saved is None:
+        return make_response(_offers_page(cycle, unit, form), form.status)
+    late_flags = saved.result
     if late_flags and _external_partners(key):
         flash(_("The offers are saved. The cluster gets them when you send it a sealed file."), "done")
     elif any(late_flags):
@@ -144,12 +150,16 @@ def send_offers(cycle: str, unit: str) -> Response:
 @describe_route(_l("One offer, with likely duplicates"), expect.PLAN_STAFF.not_found)
 def show_offer(cycle: str, unit: str, offer_id: int) -> str:
     """Show an offer as it was sealed, with its answer. The cluster also sees its likely duplicates."""
+    return _offer_page(cycle, unit, offer_id)
+
+
+def _offer_page(cycle: str, unit: str, offer_id: int, refused_form: ReplyForm | None = None) -> str:
     with reading() as read:
         space = load_workspace(read, cycle, unit)
         context = single_offer_context(read, space, offer_id)
-        return render_template(
-            "projects/offer.html", space=space, max_text_length=MAX_TEXT_LENGTH, answers=OFFER_ANSWER_LABELS, **context
-        )
+        offered = context["offered"]
+        form = refused_form or ReplyForm({"reason": "" if offered.awaits_answer else offered.row.reason})
+        return render_template("projects/offer.html", space=space, form=form, answers=OFFER_ANSWER_LABELS, **context)
 
 
 @blueprint.post("/offers/<int:offer_id>")
@@ -161,15 +171,11 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
     Returns to the list, or to the offer if parts of it remain in the project that contained it before.
     """
     key = _writable_plan_key(cycle, unit)
-    form = request.form
-    reply = OfferReply(
-        outcome=form.get("outcome", ""),
-        reason=form.get("reason", ""),
-        turn=form.get("turn", 0, type=int),
-        into=form.get("into", ""),
-        with_parts="with_parts" in form,
-    )
-    leftover_uid = transact(lambda uow: record_offer_answer(uow, key, offer_id, reply))
+    form = ReplyForm()
+    saved = form.submit(lambda uow: record_offer_answer(uow, key, offer_id, form.reply()))
+    if saved is None:
+        return make_response(_offer_page(cycle, unit, offer_id, form), form.status)
+    leftover_uid = saved.result
     with reading() as read:
         province = read.session.get_one(Offer, offer_id).province
     if province in _external_partners(key):
@@ -177,7 +183,7 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
     else:
         message = _("The province is notified of the answer.")
     next_step_hint = _("On the project page, choose what it supports in this plan.")
-    flash(f"{message} {next_step_hint}" if reply.outcome == OfferState.TAKEN else message, "done")
+    flash(f"{message} {next_step_hint}" if form.outcome == OfferState.TAKEN else message, "done")
     if leftover_uid:
         return redirect(
             url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id, left=leftover_uid), code=303
