@@ -286,7 +286,7 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     )
     for kind in ("guideline", "indicator"):
         address, anchor = found(f"//*[@data-finding='issue_without_{kind}']/p/a/@href")[0].split("#")
-        assert texts_at(planner.get(address), f"//*[@id='{anchor}']/..//*[@id='add-{kind}']")
+        assert texts_at(planner.get(address), f"//*[@id='{anchor}']/..//*[@id='name-{kind}']")
     guideline = do(commands.add, Guideline(name="เพิ่มแหล่งน้ำ"), parent=issue).item.uid
     page = planner.get(f"{LAMPANG}/names")
     assert texts_at(page, "//*[@data-names]//label") == [
