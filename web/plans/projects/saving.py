@@ -23,6 +23,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import reading, transact
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.http.request_limits import takes_long_form
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -57,6 +58,7 @@ from web.plans.writing.views import removed_object_response, visible_plan_key
 from workflows.core.typed_values.numbers import parse_baht
 from workflows.core.typed_values.years import parse_year
 from workflows.plans.content.editing.merging_save import SaveOutcome, SubmittedForm, override_conflicts
+from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.imports.lines import MONEY, TOTAL
 from workflows.plans.content.imports.project_money import SOURCE
 from workflows.plans.content.objects.kinds import Activity, Project
@@ -80,8 +82,14 @@ def save(cycle: str, unit: str, uid: str) -> Response:
     """Save the form. The page's script gets the result as JSON, and a plain form submission gets the page."""
     key = visible_plan_key(cycle, unit)
     submitted = SubmittedForm.of(request.form)
-    outcome, now = transact(lambda uow: (_save_project(uow, key, uid, submitted), uow.now))
     is_script = request.accept_mimetypes.best == "application/json"
+    try:
+        outcome, now = transact(lambda uow: (_save_project(uow, key, uid, submitted), uow.now))
+    except ContentRefused as error:
+        if is_script or error.facts.get("field") == "base":
+            raise
+        flash(describe_form_refusal(error, HTTPStatus.UNPROCESSABLE_ENTITY).message, "late")
+        return make_response(_unsaved_page(cycle, unit, uid, submitted), HTTPStatus.UNPROCESSABLE_ENTITY)
     message = _("Saved at %(time)s", time=clock_time(now))
     if outcome is None:
         return removed_object_response(cycle, unit, submitted, is_script=is_script)
@@ -102,6 +110,13 @@ def save(cycle: str, unit: str, uid: str) -> Response:
         )
     flash(message, "done")
     return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)
+
+
+def _unsaved_page(cycle: str, unit: str, uid: str, submitted: SubmittedForm) -> str:
+    unsaved = SaveOutcome(uid, Kind.PROJECT, values=dict(submitted.values), base=dict(submitted.base))
+    with reading() as read:
+        space, office = load_single_project_workspace(read, cycle, unit, uid)
+        return render_project_page(read, space, office, project_of(space, uid), focus=uid, save_outcome=unsaved)
 
 
 def _save_project(uow: UnitOfWork, plan_key: str, uid: str, submitted: SubmittedForm) -> SaveOutcome | None:

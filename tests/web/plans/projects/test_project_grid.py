@@ -261,3 +261,12 @@ def test_an_implausible_amount_is_saved_once_it_is_confirmed(drafting, planner):
     assert plan(drafting).money("q")[2028] == 50_000_000
     assert confirmation.send().status_code == 303
     assert plan(drafting).money("q")[2028] == 500_000_000
+
+
+def test_an_invalid_cell_is_reported_before_a_large_amount_is_queried(planner):
+    typed = {"cell:r:2028": "5,000,000,000", "cell:r:2029": "มาก"}
+
+    refused = planner.post(CELLS, typed)
+
+    assert refused.status_code == 422
+    assert cells(refused).items() >= typed.items()
