@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
@@ -18,6 +18,7 @@ from werkzeug.wrappers import Response
 
 from engine import DraftState, Process, UnitOfWork
 from web.core.composition import Reading, directory, reading
+from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
@@ -137,6 +138,12 @@ class RenameRoleForm(RoleFields, EditForm[Mapping[str, str]]):
         return {key: " ".join(getattr(self, key).replace(UNIT_PLACEHOLDER, "").split()) for key in _NAME_FIELDS}
 
 
+class RoleQuery(Query):
+    """The unit whose vacant position is to be opened."""
+
+    unit = Code()
+
+
 @blueprint.get("/processes/roles")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Role names"), expect.ADMINS)
@@ -167,7 +174,7 @@ def role(role: str) -> str | Response:
     """Show a role's uses and the form that renames it. With `unit`, open its position in that unit."""
     with reading() as read:
         form = RenameRoleForm(read, role)
-        if (unit := request.args.get("unit", "")) and unit in _vacant_units(read, role):
+        if (unit := RoleQuery().unit) and unit in _vacant_units(read, role):
             return redirect(url_for("staffing.show", position=f"{role}@{unit}"))
         return _render_role(read, role, form)
 

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import web.processes.drafts.approvers
-import web.processes.drafts.comments
-import web.processes.drafts.presence
+import web.processes.drafts.comment_views
 import web.processes.drafts.views
 import web.processes.editor.conflicts
 import web.processes.editor.decisions.views

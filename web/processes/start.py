@@ -9,7 +9,7 @@ import secrets
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -17,13 +17,13 @@ from werkzeug.wrappers import Response
 
 from engine import Process, ProcessDefinition, TaskFilter, UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, reading, transact
-from web.core.forms.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.http.double_submit import submission_key
+from web.core.inputs import Code, Parameter, QueryOrAction
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import signed_in
-from web.core.task_forms import BoundForm, TaskForm
+from web.core.record_forms import Choice, Form, Text
 from web.core.task_panels.registry import TaskSubject
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
@@ -51,6 +51,32 @@ class StartableProcess:
     areas: Mapping[str, str]
 
 
+class CaseSelection(QueryOrAction):
+    """The process to start, and the area to which the case belongs."""
+
+    process = Code()
+    unit = Code()
+
+
+class StartCaseForm(Form):
+    """Starts a case."""
+
+    name_prefix = "v:"
+
+    subject = Text(_l("Subject of the case"), limit=MAX_SUBJECT_LENGTH, hint=_l("Every task of this case shows it."))
+    office: Choice[str] = Choice(_l("Office that owns the case"), empty="")
+    once = Parameter(str)
+
+    def __init__(self, read: Reading, process: Process, area: str) -> None:
+        super().__init__()
+        offices = offices_for(read.session, process, current_user.actor.groups, area)
+        if offices is None:
+            self.omit("office")
+        else:
+            self.change("office", choices={office.code: translated(office.name_th) for office in offices})
+            self.initial["office"] = offices[0].code if len(offices) == 1 else None
+
+
 @blueprint.get("/start")
 @signed_in
 @describe_route(_l("Start a new case"), expect.ANY_USER)
@@ -58,15 +84,15 @@ def new_matter() -> str:
     """List the processes that the user may start or, given a process and an area, ask for the subject."""
     with reading() as read:
         available = list(_startable_processes(read))
-        if not request.args.get("process"):
+        if not CaseSelection().process:
             return _render_list(available)
-        selected, area = _selected_process_and_area(available, request.args)
+        selected, area = _selected_process_and_area(available, CaseSelection())
         if selected is None:
             abort(404)
         if not area:
             return _render_list([selected])
-        form, variables = _build_start_form(read, selected, area)
-        return _render_start_form(selected, area, form.open(variables))
+        form = StartCaseForm(read, selected.process, area)
+        return _render_start_form(selected, area, form)
 
 
 @blueprint.post("/start")
@@ -76,17 +102,21 @@ def start() -> Response | tuple[str, int]:
     """Start a case, and open its first task if that task is for the user."""
     with reading() as read:
         available = list(_startable_processes(read))
-        selected, area = _selected_process_and_area(available, request.form)
+        selected, area = _selected_process_and_area(available, CaseSelection())
         if selected is None or not area:
             flash(_("Choose one of the processes that you may start."), "late")
             return _render_list(available), 422
-        form, variables = _build_start_form(read, selected, area)
-        bound = form.submit(variables, request.form.to_dict(flat=False))
-        if bound.errors:
-            return _render_start_form(selected, area, bound), 422
-    case = NewCase(selected.definition.key, str(bound.values["subject"]), area, str(bound.values.get("office") or ""))
+        form = StartCaseForm(read, selected.process, area)
+    if saved := form.attempt(
+        lambda: _start_and_open(NewCase(selected.definition.key, form.subject, area, form.office), form.once)
+    ):
+        return saved.result
+    return _render_start_form(selected, area, form), form.status
+
+
+def _start_and_open(case: NewCase, once: str | None) -> Response:
     # `once` is the form's random token, so a repeated submission starts only one case.
-    idempotency_key = submission_key(current_user.person_id, request.form.get("once"), case)
+    idempotency_key = submission_key(current_user.person_id, once, case)
 
     def start_and_claim(uow: UnitOfWork) -> str:
         instance = start_case(uow, case, idempotency_key=idempotency_key)
@@ -142,38 +172,24 @@ def _startable_processes(read: Reading) -> Iterator[StartableProcess]:
 
 
 def _selected_process_and_area(
-    available: Sequence[StartableProcess], parameters: Mapping[str, str]
+    available: Sequence[StartableProcess], selection: CaseSelection
 ) -> tuple[StartableProcess | None, str]:
     """Return the requested process and area.
 
     The area defaults to the only permitted one, and is empty if it is not permitted.
     """
-    selected = next(
-        (candidate for candidate in available if candidate.definition.key == parameters.get("process")), None
-    )
+    selected = next((candidate for candidate in available if candidate.definition.key == selection.process), None)
     if selected is None:
         return None, ""
-    area = parameters.get("unit") or (next(iter(selected.areas)) if len(selected.areas) == 1 else "")
+    area = selection.unit or (next(iter(selected.areas)) if len(selected.areas) == 1 else "")
     return selected, area if area in selected.areas else ""
-
-
-def _build_start_form(read: Reading, selected: StartableProcess, area: str) -> tuple[TaskForm, dict[str, object]]:
-    hint = _("Every task of this case shows it.")
-    fields = [text_field("subject", _("Subject of the case"), hint=hint, longest=MAX_SUBJECT_LENGTH)]
-    variables: dict[str, object] = {}
-    offices = offices_for(read.session, selected.process, current_user.actor.groups, area)
-    if offices is not None:
-        fields.append(choice_field("office", _("Office that owns the case"), valuesKey="offices"))
-        variables["offices"] = choices([(office.code, translated(office.name_th)) for office in offices])
-        variables["office"] = offices[0].code if len(offices) == 1 else None
-    return page_form(read, schema("matter", *fields)), variables
 
 
 def _render_list(available: Sequence[StartableProcess]) -> str:
     return render_template("processes/matters.html", startable_processes=available)
 
 
-def _render_start_form(selected: StartableProcess, area: str, form: BoundForm) -> str:
+def _render_start_form(selected: StartableProcess, area: str, form: StartCaseForm) -> str:
     return render_template(
         "processes/matter.html", found=selected, area=area, form=form, once=secrets.token_urlsafe(16)
     )

@@ -15,6 +15,7 @@ from werkzeug.wrappers import Response
 from engine import Draft, UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
 from web.core.error_pages.user_messages import user_message
+from web.core.inputs import Parameter, Query
 from web.core.pagination import CursorPage, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -51,6 +52,16 @@ class TextScope:
     draft: Draft | None = None
 
 
+class TranslationsQuery(Query):
+    """The draft or version whose texts are listed, and the search."""
+
+    draft = Parameter(int)
+    definition = Parameter(int)
+    q = Parameter(str)
+    all = Parameter(str)
+    start = Parameter(str)
+
+
 @blueprint.get("/processes/translations")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Translations"), expect.ADMINS)
@@ -58,9 +69,10 @@ def translations() -> str:
     """List the texts of a draft, of a version or of all processes. Without a search, only untranslated ones."""
     with reading() as read:
         scope, rows = _load_scope_and_rows(read)
-        search = request.args.get("q", "").strip().casefold()
+        query = TranslationsQuery()
+        search = (query.q or "").strip().casefold()
         matches = [row for row in rows if search in f"{row.source} {row.english}".casefold()]
-        if not search and not request.args.get("all"):
+        if not search and not query.all:
             matches = [row for row in matches if not row.english]
         start = int_cursor("start") or 0
         end = start + PAGE_SIZE
@@ -118,16 +130,19 @@ def _validation_error(row: TranslationRow) -> str:
 
 
 def _url(**changes: object) -> str:
-    query: dict[str, Any] = {name: request.args.get(name) for name in ("draft", "definition", "q", "all", "start")}
+    query: dict[str, Any] = {
+        name: getattr(TranslationsQuery(), name) for name in ("draft", "definition", "q", "all", "start")
+    }
     return url_for("processes.translations", **(query | changes))
 
 
 def _load_scope_and_rows(read: Reading) -> tuple[TextScope, list[TranslationRow]]:
-    if draft_id := request.args.get("draft", type=int):
+    query = TranslationsQuery()
+    if draft_id := query.draft:
         draft = read.drafts.get(draft_id)
         scope = TextScope(draft.title, draft)
         texts = source_texts(read.drafts.files(draft_id))
-    elif version_id := request.args.get("definition", type=int):
+    elif version_id := query.definition:
         version = read.deployments.get(version_id)
         scope = TextScope(translated(version.name) or version.key)
         texts = source_texts(read.deployments.files(version_id))
@@ -165,6 +180,7 @@ def _render_page(
         errors=errors,
         summary=[FormError(field, message) for field, message in errors.items()],
         page_url=_url,
+        query=TranslationsQuery(),
         pagination=CursorPage("start", next_start),
         changes=changes,
         people=directory().names_then(read.session, {change.saved_by for change in changes}),

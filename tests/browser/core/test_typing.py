@@ -84,7 +84,7 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
 
         sign_in(page, address, person=product.holder("system_admin@TH").actor.id)
         page.goto(f"{address}/processes/drafts")
-        title = page.locator("#new-title")
+        title = page.locator("#title-new")
         title.focus()
         page.keyboard.insert_text("ก" * 1_200)
         page.keyboard.press("Enter")

@@ -6,30 +6,21 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from flask import flash, redirect, render_template, request, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
-from flask_babel import lazy_gettext as _l
 from sqlalchemy import select, update
-from werkzeug.wrappers import Response
 
 from engine import Draft, DraftState, UnitOfWork
-from web.core.composition import Reading, directory, reading, transact
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.core.text.typed_text import clean_text
-from web.processes.blueprint import blueprint
-from web.processes.drafts.file_pages import is_background_request
+from web.core.composition import Reading, directory
+from web.core.record_forms import Form
+from web.processes.drafts.forms import CommentForm, ReplyForm
 from web.processes.models import DraftComment
 from web.processes.text.diagrams import steps_by_file
 from workflows.notifications.approval_requests import notify_of_proposal, settle_proposal
 from workflows.notifications.kinds import MessageKind
 from workflows.organization.approvals.notices import approvers
-from workflows.organization.roles import ADMINISTRATOR
 
 MAX_COMMENTS: Final = 200
-MAX_COMMENT_LENGTH: Final = 2000
 _OPEN_STATES: Final = (DraftState.EDITING, DraftState.PROPOSED)
 
 
@@ -37,7 +28,7 @@ class CommentsOpen(Exception):
     """Expected every comment on a draft to be answered, but some are not."""
 
 
-class _Refused(Exception):
+class CommentRefused(Exception):
     """Expected input that can be saved, but it is invalid; the message is shown to the user."""
 
 
@@ -50,6 +41,25 @@ class DraftComments:
     steps: Mapping[str, tuple[str, str]]  # The diagram file and the name of each step, by step ID.
     # The names of the people who commented or answered, by person ID.
     people: Mapping[str, str]
+    chosen_step: str = ""
+    refused: Form | None = None
+
+    def reply_form(self, comment_id: int) -> Form:
+        """Return the form that answers a comment."""
+        if self.refused is not None and self.refused.instance == str(comment_id):
+            return self.refused
+        return ReplyForm(instance=comment_id)
+
+    def new_form(self) -> CommentForm:
+        """Return the form for a new comment. It takes the text of an answer that came too late."""
+        if isinstance(self.refused, CommentForm):
+            return self.refused
+        form = CommentForm({"step": self.chosen_step}, instance="comment")
+        form.change("step", choices={step: name for step, (_file, name) in self.steps.items()})
+        answerable = {str(row.id) for row in self.rows if self.is_open and row.answered_at is None}
+        if self.refused is not None and self.refused.instance not in answerable:
+            form.initial["text"] = self.refused.control("text").value()
+        return form
 
     @property
     def unanswered(self) -> int:
@@ -88,43 +98,19 @@ def copy_comments(uow: UnitOfWork, draft_id: int, copy_id: int) -> None:
         uow.session.add(DraftComment(draft_id=copy_id, **{name: getattr(row, name) for name in names}))
 
 
-@blueprint.get("/processes/drafts/<int:draft_id>/comments")
-@requires_role(ADMINISTRATOR)
-@describe_route(_l("Step comments"), expect.RECORD_ADMINS)
-def draft_comments(draft_id: int) -> str:
-    """Show the comments of a draft."""
-    return _render_comments(draft_id, {"step": request.args.get("step", "")})
+def save_comment(uow: UnitOfWork, draft_id: int, text: str, *, step: str, answers: str | None) -> None:
+    """Pin a comment to a step, or answer the comment whose ID is `answers`.
 
-
-@blueprint.post("/processes/drafts/<int:draft_id>/comments")
-@requires_role(ADMINISTRATOR)
-@describe_route(_l("Pin a comment to a step, or answer one"), expect.RECORD_ADMINS)
-def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
-    """Pin a comment to a step, or answer one."""
-    text = clean_text(request.form.get("text", ""))
-    step = request.form.get("step", "")
-
-    def write(uow: UnitOfWork) -> None:
-        # This raises an error if the draft does not exist.
-        uow.drafts.get(draft_id)
-        if not text or len(text) > MAX_COMMENT_LENGTH:
-            raise _Refused(_("Write something, in at most 2,000 characters."))
-        if "comment" in request.form:
-            _answer_comment(uow, draft_id, request.form["comment"], text)
-        else:
-            _add_comment(uow, draft_id, step, text)
-        uow.session.flush()  # The insert waits for a concurrent approval, so the check below sees its result.
-        if uow.drafts.get(draft_id).state not in _OPEN_STATES:
-            raise _Refused(_("This draft has been decided and is closed to comments."))
-
-    try:
-        transact(write)
-    except _Refused as error:
-        return _render_comments(draft_id, request.form, str(error)), 422
-    if is_background_request():
-        return _render_comments(draft_id, {"step": step})
-    flash(_("Saved."), "done")
-    return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="comments"), code=303)
+    Raises:
+        CommentRefused: The draft is closed or full, the step is gone, or the comment has an answer.
+    """
+    if answers is None:
+        _add_comment(uow, draft_id, step, text)
+    else:
+        _answer_comment(uow, draft_id, answers, text)
+    uow.session.flush()  # The insert waits for a concurrent approval, so the check below sees its result.
+    if uow.drafts.get(draft_id).state not in _OPEN_STATES:
+        raise CommentRefused(_("This draft has been decided and is closed to comments."))
 
 
 def _add_comment(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
@@ -132,11 +118,11 @@ def _add_comment(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
         rows = _load_comments(uow, draft_id)
         steps = steps_by_file(uow.drafts.files(draft_id))
     if step not in steps:
-        raise _Refused(_("Choose the step that it is about."))
+        raise CommentRefused(_("Choose the step that it is about."))
     if any((row.element_id, row.text, row.asked_by, row.answer) == (step, text, uow.actor.id, "") for row in rows):
         return  # The same form was submitted twice.
     if len(rows) >= MAX_COMMENTS:
-        raise _Refused(_("This draft has reached the limit of %(number)s comments.", number=MAX_COMMENTS))
+        raise CommentRefused(_("This draft has reached the limit of %(number)s comments.", number=MAX_COMMENTS))
     comment = DraftComment(
         draft_id=draft_id,
         element_id=step,
@@ -164,7 +150,7 @@ def _answer_comment(uow: UnitOfWork, draft_id: int, comment_id: str, text: str) 
     if not row or not uow.session.scalar(
         update_unanswered.values(answer=text, answered_by=uow.actor.id, answered_at=uow.now)
     ):
-        raise _Refused(
+        raise CommentRefused(
             _("Somebody has answered this comment in the meantime. Your words appear below as a new comment.")
         )
     key_prefix = _notification_key(row)
@@ -193,14 +179,6 @@ def _notify_about_comment(uow: UnitOfWork, comment: DraftComment, people: set[st
 
 def _notification_key(comment: DraftComment) -> str:
     return f"comment:{comment.id}:"
-
-
-def _render_comments(draft_id: int, form_values: Mapping[str, str], error_message: str = "") -> str:
-    page = "processes/_comments.html" if is_background_request() else "processes/comments.html"
-    with reading() as read:
-        return render_template(
-            page, comments=load_draft_comments(read, draft_id), typed=form_values, comment_refused=error_message
-        )
 
 
 def _load_comments(read: Reading, draft_id: int) -> Sequence[DraftComment]:

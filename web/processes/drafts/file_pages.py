@@ -16,6 +16,7 @@ from flask_babel import gettext as _
 
 from engine import ChangeRefused, DeploymentRejected, DiagramSteps, Draft, DraftChanged, UnitOfWork
 from web.core.composition import transact
+from web.core.inputs import Action, Button, Code, Parameter, Query, QueryOrAction
 from web.core.record_forms import Form
 from web.processes.text.diagrams import diagrams_in
 
@@ -25,6 +26,27 @@ Changes = Mapping[str, bytes | None]
 _SAVE_ATTEMPTS: Final = 3
 _ORIGIN_PARAMETERS: Final = ("step", "file", "editor")
 _MAX_ORIGIN_LENGTH: Final = 300
+
+
+class OriginInputs(QueryOrAction):
+    """The step, diagram and editor from which the user came."""
+
+    step = Code(limit=_MAX_ORIGIN_LENGTH)
+    file = Code(limit=_MAX_ORIGIN_LENGTH)
+    editor = Code(limit=_MAX_ORIGIN_LENGTH)
+
+
+class FileAction(Action):
+    """What the user saw before adding or removing a file."""
+
+    revision = Parameter(int)
+    assigned = Parameter(str)  # the origin's form or decision
+
+
+class LeavingQuery(Query):
+    """Marks the last autosave of a page that the user leaves."""
+
+    leaving = Button()
 
 
 class ChangedMeanwhile(Exception):
@@ -75,7 +97,7 @@ def assign_to_origin_step(files: Files, origin_params: Mapping[str, str], settin
         StepReassigned: Someone assigned a different form or decision after the page was opened.
     """
     assigned = origin_step_setting(files, origin_params, setting)
-    if assigned and request.form.get("assigned", assigned) != assigned:
+    if assigned and FileAction().assigned not in {None, assigned}:
         raise StepReassigned(
             _(
                 "Somebody else has assigned “%(name)s” to this step. If you create yours, the step uses it instead.",
@@ -96,12 +118,12 @@ def assign_to_origin_step(files: Files, origin_params: Mapping[str, str], settin
 
 def read_origin_params() -> dict[str, Any]:
     """Return the URL parameters that identify the step, diagram and editor from which the user came."""
-    return {name: value[:_MAX_ORIGIN_LENGTH] for name in _ORIGIN_PARAMETERS if (value := request.values.get(name, ""))}
+    return {name: value for name in _ORIGIN_PARAMETERS if (value := getattr(OriginInputs(), name))}
 
 
 def is_background_request() -> bool:
     """Return whether the page's script sent this request, as it does to autosave while the user types or leaves."""
-    return "HX-Request" in request.headers or "leaving" in request.args
+    return "HX-Request" in request.headers or LeavingQuery().leaving
 
 
 def autosave_response(form: str, content: str = "", **event_details: object) -> Response:

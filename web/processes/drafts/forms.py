@@ -1,25 +1,28 @@
-"""The form for proposing a version, which asks for a description, an effective date and a version tag."""
+"""The forms that begin a draft, propose a version, and act or comment on a draft."""
 
 from __future__ import annotations
 
 import datetime as dt
-import json
 from collections.abc import Mapping
-from functools import cache
-from typing import TypedDict
+from typing import Final, TypedDict
 
-from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from engine import Draft, DraftState
-from web.core.composition import Reading, evaluate
-from web.core.forms.confirm_questions import PageForm
+from web.core.composition import Reading
 from web.core.forms.date_ranges import limit_years_from_today
-from web.core.http.preferences import select_locale
-from web.core.task_forms import BoundForm, parse_form
+from web.core.inputs import Flag, Many, Parameter
+from web.core.record_forms import Choice, Day, Form, LongText, Text
 from web.core.task_forms.date_limits import TODAY
-from web.core.task_forms.schema import FormSchema
 from web.core.text.formatting import bangkok_date
 from workflows.core.calendar import BANGKOK
+
+MAX_COMMENT_LENGTH: Final = 2000
+NOTE_LABELS: Final = {
+    "withdraw": _l("Why?"),
+    "approve": _l("Note to the author (optional)"),
+    "give_back": _l("What has to be fixed?"),
+}
 
 
 class ProposalDetails(TypedDict):
@@ -32,24 +35,85 @@ class ProposalDetails(TypedDict):
     grounds: str
 
 
-def proposal_form(
-    read: Reading,
-    form_data: Mapping[str, list[str]] | None = None,
-    *,
-    ask_legal_grounds: bool = False,
-    draft: Draft | None = None,
-) -> BoundForm:
-    """Return the submitted form, or a new one filled from the draft's last proposal.
+class NewDraftForm(Form):
+    """Begins a draft of a version or of a new process. A draft without a name gets a default one."""
 
-    With `ask_legal_grounds`, the form also asks for the legal change that allows the proposal.
-    """
-    form = PageForm(
-        _schema(select_locale(), grounds=ask_legal_grounds), evaluate=evaluate, today=bangkok_date(read.now)
+    title = Text(_l("Name of a new process"), limit=200, required=False, one_of=True, attributes={"required": ""})
+    definition = Parameter(int)
+
+
+class ProposalForm(Form):
+    """Proposes a version. With `ask_legal_grounds`, it also asks for the legal change that allows the proposal."""
+
+    name_prefix = "v:"
+
+    grounds = LongText(
+        _l("Legal change that allows this"),
+        limit=1000,
+        hint=_l("Cite the law or order, its section and its effective date. The approver confirms it."),
     )
-    return form.open(_last_proposal(read, draft) if draft else {}) if form_data is None else form.submit({}, form_data)
+    note = LongText(
+        _l("What changes, and why"),
+        limit=1000,
+        hint=_l("The approver reads this first. It is kept with the version permanently."),
+    )
+    effective = Day(
+        _l("Effective date (leave empty to take effect on approval)"),
+        required=False,
+        within={"earliest": TODAY, "latest": [limit_years_from_today(10), limit_years_from_today(1, ask=True)]},
+    )
+    version_tag = Text(
+        _l("Name of the version"),
+        limit=60,
+        required=False,
+        hint=_l("For example 2571-1. Other diagrams can use this name to call this specific version."),
+    )
+
+    def __init__(self, initial: Mapping[str, object] | None = None, *, ask_legal_grounds: bool = False) -> None:
+        super().__init__(initial)
+        if not ask_legal_grounds:
+            self.omit("grounds")
+
+    def details(self) -> ProposalDetails:
+        """Return the details from a valid form. A version takes effect when its day begins in Thailand."""
+        day = self.effective
+        return {
+            "note": self.note,
+            "effective_at": dt.datetime.combine(day, dt.time.min, BANGKOK) if day else None,
+            "version_tag": self.version_tag or None,
+            "grounds": self.grounds,
+        }
 
 
-def _last_proposal(read: Reading, draft: Draft) -> dict[str, object]:
+class DraftActionForm(Form):
+    """An action on a draft, with what the user confirms. The engine decides which actions need a note."""
+
+    note = LongText(_l("Reason"), limit=1000, height=2, required=False, one_of=True)
+    revision = Parameter(int, default=0)
+    confirmed = Many(str)  # the legally required steps whose change the approver confirms
+    has_read = Flag(name="read")
+
+    def __init__(self, act: str) -> None:
+        super().__init__(instance=act)
+        if act in NOTE_LABELS:
+            self.change("note", label=NOTE_LABELS[act])
+
+
+class CommentForm(Form):
+    """Pins a comment to a step."""
+
+    step: Choice[str] = Choice(_l("Step to comment on"))
+    text = LongText(_l("New comment"), limit=MAX_COMMENT_LENGTH, height=2)
+
+
+class ReplyForm(Form):
+    """Answers a comment."""
+
+    text = LongText(_l("Your reply"), limit=MAX_COMMENT_LENGTH, height=2)
+
+
+def last_proposal(read: Reading, draft: Draft) -> dict[str, object]:
+    """Return the values of the proposal form for a draft that was withdrawn or returned."""
     if draft.proposed_by is None or draft.state is not DraftState.EDITING:
         return {}
     starts = draft.effective_at
@@ -59,62 +123,3 @@ def _last_proposal(read: Reading, draft: Draft) -> dict[str, object]:
         "version_tag": draft.version_tag,
         "grounds": read.proposals.grounds(draft.id),
     }
-
-
-def proposal_details(form: BoundForm) -> ProposalDetails:
-    """Return the details from a valid proposal form."""
-    return {
-        "note": str(form.values["note"]),
-        "effective_at": _beginning_of(form.values.get("effective")),
-        "version_tag": str(form.values.get("version_tag") or "") or None,
-        "grounds": str(form.values.get("grounds") or ""),
-    }
-
-
-def _beginning_of(day: object) -> dt.datetime | None:
-    """Return the time at which a day begins in Thailand, or None if no day was chosen."""
-    if not day:
-        return None
-    date = day if isinstance(day, dt.date) else dt.date.fromisoformat(str(day))
-    return dt.datetime.combine(date, dt.time.min, BANGKOK)
-
-
-@cache
-def _schema(_locale: str, *, grounds: bool) -> FormSchema:
-    """Build the form's schema. `_locale` is only a cache key, because the labels are translated."""
-    grounds_field = {
-        "type": "textarea",
-        "key": "grounds",
-        "label": _("Legal change that allows this"),
-        "description": _("Cite the law or order, its section and its effective date. The approver confirms it."),
-        "validate": {"required": True, "maxLength": 1000},
-    }
-    components = [
-        *([grounds_field] if grounds else []),
-        {
-            "type": "textarea",
-            "key": "note",
-            "label": _("What changes, and why"),
-            "description": _("The approver reads this first. It is kept with the version permanently."),
-            "validate": {"required": True, "maxLength": 1000},
-        },
-        {
-            "type": "datetime",
-            "subtype": "date",
-            "key": "effective",
-            "dateLabel": _("Effective date (leave empty to take effect on approval)"),
-            # The limit is ten years ahead, and a date more than a year ahead needs confirmation.
-            "saanphaen": {
-                "earliest": TODAY,
-                "latest": [limit_years_from_today(10), limit_years_from_today(1, ask=True)],
-            },
-        },
-        {
-            "type": "textfield",
-            "key": "version_tag",
-            "label": _("Name of the version"),
-            "description": _("For example 2571-1. Other diagrams can use this name to call this specific version."),
-            "validate": {"maxLength": 60},
-        },
-    ]
-    return parse_form(json.dumps({"type": "default", "id": "proposal", "components": components}, ensure_ascii=False))

@@ -7,13 +7,14 @@ overtaken and previews the merge in two ways: the newer version wins conflicts i
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
 from engine import Draft, InvalidArgument, Overtaken, ProcessDefinition, UnitOfWork, form_ids
 from web.core.composition import Reading
+from web.core.inputs import Action, Code, Flag
 from web.processes.changes.diagram import ChangeDescription
 from web.processes.changes.drafts import describe_draft_changes
 from web.processes.changes.versions import changes_between
@@ -32,6 +33,14 @@ class NewerVersion:
     overwritten_changes: Sequence[ChangeDescription]  # The effect on the newer version if the draft wins the conflicts.
 
 
+class MergeChoice(Action):
+    """How the author brings a draft up to date."""
+
+    keep = Code()  # "whole" keeps the draft without merging, and "own" lets it win the conflicts
+    newer = Code()  # the ID of the version that the user saw
+    undo = Flag()
+
+
 def describe_newer_version(read: Reading, draft_id: int) -> NewerVersion | None:
     """Describe the version that was deployed after a draft was started, or return None if there is none."""
     overtaken = read.proposals.overtaken(draft_id)
@@ -48,17 +57,14 @@ def describe_newer_version(read: Reading, draft_id: int) -> NewerVersion | None:
     return NewerVersion(overtaken.newer, newer_changes, _conflict_names(overtaken), undone)
 
 
-def update_outdated_draft(uow: UnitOfWork, draft_id: int, revision: int, answers: Mapping[str, str]) -> Draft:
+def update_outdated_draft(uow: UnitOfWork, draft_id: int, revision: int, choice: MergeChoice) -> Draft:
     """Update a draft to the current version as the user chose, and record any undone changes in its history.
-
-    The answer `keep` is "whole" to keep the draft without merging, or "own" to let the draft win the conflicts. The
-    answer `newer` is the ID of the version that the user saw.
 
     Raises:
         InvalidArgument: The user has not chosen how to resolve a conflict, or has not confirmed undoing changes.
     """
-    keep = answers.get("keep", "")
-    newer = answers.get("newer", "")
+    keep = choice.keep
+    newer = choice.newer
     newer_version = describe_newer_version(uow, draft_id)
     note = ""
     newer_id = 0
@@ -66,7 +72,7 @@ def update_outdated_draft(uow: UnitOfWork, draft_id: int, revision: int, answers
         note = _("version %(number)s", number=newer_version.newer.version)
         newer_id = newer_version.newer.id
         if keep == "whole" or (keep == "own" and newer_version.conflicting_parts):
-            if not answers.get("undo"):
+            if not choice.undo:
                 raise InvalidArgument("Expected a confirmation of what is undone, but there is none.", field="keep")
             lines = [
                 change.text

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from flask import render_template, request
+from flask import render_template
 from flask_login import current_user
 
 from engine import (
@@ -24,17 +24,17 @@ from web.core.composition import Reading, directory, reading
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.approvals import may_approve
 from web.core.permissions.installation_scope import serves_one_province
-from web.core.task_forms import BoundForm
 from web.processes.blueprint import blueprint
 from web.processes.deadline_impact.page import diagram_urls, impact_view
 from web.processes.drafts.approvers import DraftApprovers, find_draft_approvers
 from web.processes.drafts.comments import load_draft_comments
-from web.processes.drafts.forms import proposal_form
+from web.processes.drafts.forms import NOTE_LABELS, DraftActionForm, NewDraftForm, ProposalForm, last_proposal
 from web.processes.drafts.impact import AffectedProcess, VersionUsage, affected_processes, older_versions_in_use
 from web.processes.drafts.labels import EVENTS, STATES, describe_violation
 from web.processes.drafts.outdated_drafts import NewerVersion, describe_newer_version
 from web.processes.drafts.presence import other_users_present
 from web.processes.drafts.step_notes import step_notes
+from web.processes.inputs import ShowAllQuery
 from web.processes.test_runs.scenario_labels import ScenarioRow, build_scenario_rows
 from web.processes.text.diagrams import diagrams_in
 from web.processes.text.findings import DescribedProblem, describe_problems
@@ -68,7 +68,7 @@ class DraftPage:
     possible_approvers: DraftApprovers | None
     grounds: str  # The legal change that the proposal cites.
     files: Sequence[str]
-    form: BoundForm
+    form: ProposalForm
     affected: Sequence[AffectedProcess]  # The draft's processes. Empty once the draft is deployed.
     decisions: Sequence[WrittenDecision]
     scenarios: Sequence[ScenarioRow]
@@ -109,10 +109,10 @@ class DraftPage:
         return {problem.facts["name"]: problem for problem in self.problems if problem.needs_grounds}
 
 
-def render_draft_list(error_message: str = "") -> str:
+def render_draft_list(error_message: str = "", form: NewDraftForm | None = None) -> str:
     """Render the list of drafts. `error_message` explains why a new draft could not be started."""
     after = int_cursor("after", strict=True)
-    show_all = request.args.get("all") == "1"
+    show_all = ShowAllQuery().show_all
     states = () if show_all else _OPEN_STATES
     with reading() as read:
         drafts = read.drafts.find(states=states, limit=DRAFTS_PER_PAGE + 1, after=after)
@@ -124,6 +124,7 @@ def render_draft_list(error_message: str = "") -> str:
         return render_template(
             "processes/drafts.html",
             refused=error_message,
+            form=form or NewDraftForm(instance="new"),
             drafts=page,
             editors=other_users_present(read, [draft.id for draft in page]),
             names=names,
@@ -133,7 +134,12 @@ def render_draft_list(error_message: str = "") -> str:
 
 
 def render_draft_page(
-    read: Reading, draft_id: int, *, error_message: str = "", note: str = "", form: BoundForm | None = None
+    read: Reading,
+    draft_id: int,
+    *,
+    error_message: str = "",
+    action: DraftActionForm | None = None,
+    form: ProposalForm | None = None,
 ) -> str:
     """Render the page of a draft, with the error message and the user's input after a failed action."""
     draft = read.drafts.get(draft_id)
@@ -161,7 +167,9 @@ def render_draft_page(
         grounds=read.proposals.grounds(draft_id),
         files=sorted(files),
         form=form
-        or proposal_form(read, ask_legal_grounds=any(problem.needs_grounds for problem in problems), draft=draft),
+        or ProposalForm(
+            last_proposal(read, draft), ask_legal_grounds=any(problem.needs_grounds for problem in problems)
+        ),
         affected=affected_processes(read, bundles) if draft.state is not DraftState.DEPLOYED else (),
         decisions=describe_decisions(processes, files),
         scenarios=build_scenario_rows(read, draft_id),
@@ -183,7 +191,9 @@ def render_draft_page(
         law_words=describe_violation,
         form=page.form,
         refused=error_message,
-        note=note,
+        action_forms={
+            act: action if action and action.instance == act else DraftActionForm(act) for act in NOTE_LABELS
+        },
     )
 
 

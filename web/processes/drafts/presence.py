@@ -6,43 +6,29 @@ import datetime as dt
 from collections.abc import Collection
 from typing import Final
 
-from flask import render_template
-from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import delete, select
 
 from engine import UnitOfWork
-from web.core.composition import Reading, directory, transact
-from web.core.permissions import expect
-from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.route_guards import requires_role
-from web.processes.blueprint import blueprint
+from web.core.composition import Reading, directory
 from web.processes.models import DraftPresence
-from workflows.organization.roles import ADMINISTRATOR
 
 PRESENCE_TIMEOUT: Final = dt.timedelta(seconds=60)
 """How long a user counts as present after their last heartbeat. Pages send one every 20 seconds."""
 
 
-@blueprint.post("/processes/drafts/<int:draft_id>/present")
-@requires_role(ADMINISTRATOR)
-@describe_route(_l("Who else has a draft open"), expect.RECORD_ADMINS)
-def present_at_draft(draft_id: int) -> str:
-    """Record that the user has a draft open, and show who else has it open."""
-
-    def record_presence(uow: UnitOfWork) -> list[str]:
-        # This raises an error if the draft does not exist.
-        uow.drafts.get(draft_id)
-        uow.session.execute(delete(DraftPresence).where(DraftPresence.seen_at < uow.now - PRESENCE_TIMEOUT))
-        presence_key = {"draft_id": draft_id, "person_id": current_user.actor.id}
-        presence = uow.session.scalars(select(DraftPresence).filter_by(**presence_key)).first()
-        if presence is None:
-            uow.session.add(DraftPresence(**presence_key, seen_at=uow.now))
-        else:
-            presence.seen_at = uow.now
-        return other_users_present(uow, [draft_id]).get(draft_id, [])
-
-    return render_template("processes/_present.html", names=transact(record_presence), draft_id=draft_id)
+def record_presence(uow: UnitOfWork, draft_id: int) -> list[str]:
+    """Record that the user has a draft open, and return the names of the others who have."""
+    # This raises an error if the draft does not exist.
+    uow.drafts.get(draft_id)
+    uow.session.execute(delete(DraftPresence).where(DraftPresence.seen_at < uow.now - PRESENCE_TIMEOUT))
+    presence_key = {"draft_id": draft_id, "person_id": current_user.actor.id}
+    presence = uow.session.scalars(select(DraftPresence).filter_by(**presence_key)).first()
+    if presence is None:
+        uow.session.add(DraftPresence(**presence_key, seen_at=uow.now))
+    else:
+        presence.seen_at = uow.now
+    return other_users_present(uow, [draft_id]).get(draft_id, [])
 
 
 def other_users_present(read: Reading, draft_ids: Collection[int]) -> dict[int, list[str]]:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import PureWindowsPath
 
+from flask import request
 from flask_babel import gettext as _
 from werkzeug.datastructures import FileStorage
 
@@ -33,8 +34,14 @@ class VersionUpload:
         return {name: hashlib.sha256(content).hexdigest() for name, content in self.files.items()}
 
 
-def read_upload(uploaded_files: Iterable[FileStorage], *, newest_seen_id: int, config: EngineConfig) -> VersionUpload:
+def has_upload() -> bool:
+    """Return whether the user has chosen any file."""
+    return any(file.filename for file in request.files.getlist("files"))
+
+
+def read_upload(*, newest_seen_id: int, config: EngineConfig) -> VersionUpload:
     """Read uploaded files and unpack archives. An oversized file is read only far enough to fail validation."""
+    uploaded_files = request.files.getlist("files")
     upload = VersionUpload(newest_seen_id=newest_seen_id)
     for number, (name, content) in enumerate(_iter_uploaded_files(uploaded_files, upload, config.max_file_bytes)):
         if number >= MAX_FILES:

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from itertools import count
 from typing import Final
 
-from flask import flash, redirect, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -40,16 +40,21 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.approvals import approve_draft
 from web.core.permissions.route_guards import requires_role
 from web.core.text.translated_names import translated
-from web.core.text.typed_text import validate_text_length
 from web.processes.blueprint import blueprint
 from web.processes.drafts.approvers import adopt_draft
 from web.processes.drafts.comments import CommentsOpen, require_answers
-from web.processes.drafts.forms import proposal_details, proposal_form
+from web.processes.drafts.forms import (
+    DraftActionForm,
+    NewDraftForm,
+    ProposalForm,
+)
 from web.processes.drafts.labels import refusal_message
-from web.processes.drafts.outdated_drafts import update_outdated_draft
+from web.processes.drafts.outdated_drafts import MergeChoice, update_outdated_draft
 from web.processes.drafts.page import render_draft_list, render_draft_page
-from web.processes.drafts.uploads import diagrams_for_editor, read_upload
+from web.processes.drafts.presence import record_presence
+from web.processes.drafts.uploads import diagrams_for_editor, has_upload, read_upload
 from web.processes.drafts.whole_versions import APPROVED, PROPOSED
+from web.processes.inputs import RevisionAction
 from web.processes.test_runs.scenarios import ScenariosChanged, ensure_scenarios_pass
 from web.processes.text.findings import describe_problems
 from workflows.organization.roles import ADMINISTRATOR
@@ -80,9 +85,6 @@ modeler:executionPlatformVersion="8.6.0">
 """
 
 _NO_DIAGRAM: Final = _l("There is no diagram in this file that can be opened. Choose a .bpmn file.")
-
-
-MAX_TITLE_LENGTH = 200  # The engine's limit.
 
 
 def unused_draft_title(read: Reading, version: ProcessDefinition) -> str:
@@ -133,23 +135,25 @@ def drafts() -> str:
 @describe_route(_l("Start a draft"), expect.ADMINS)
 def begin_draft() -> Response | tuple[str, int]:
     """Begin a draft of a version, of files drawn elsewhere, or of an empty diagram, and open it in the editor."""
-    base_id = request.form.get("definition", type=int)
-    title = validate_text_length(request.form.get("title", "").strip(), MAX_TITLE_LENGTH)
-
-    uploaded_files = [file for file in request.files.getlist("files") if file.filename]
-    upload = read_upload(uploaded_files, newest_seen_id=0, config=composition().engine.config)
-    if uploaded_files and upload.errors:
+    form = NewDraftForm(instance="new")
+    if not form.validate():
+        return render_draft_list(form=form), form.status
+    base_id = form.definition
+    title = form.title
+    is_upload = has_upload()
+    upload = read_upload(newest_seen_id=0, config=composition().engine.config)
+    if is_upload and upload.errors:
         return render_draft_list(upload.errors[0].message), 422
     try:
         diagrams = diagrams_for_editor(upload.files)
     except DeploymentRejected as error:
         return render_draft_list(describe_problems(error.problems)[0].message_with_line), 422
 
-    if uploaded_files and not diagrams:
+    if is_upload and not diagrams:
         return render_draft_list(str(_NO_DIAGRAM)), 422
 
     def begin(uow: UnitOfWork) -> Draft:
-        if uploaded_files:
+        if is_upload:
             return uow.drafts.create({**upload.files, **diagrams})
         if base_id is None:
             return uow.drafts.create(new_diagram(title or str(_("New process"))), title=title or str(_("New process")))
@@ -182,42 +186,40 @@ def draft(draft_id: int) -> str:
 class DraftAction:
     """An action on a draft, and the message that confirms it."""
 
-    # Called with the unit of work, the draft's ID, the revision that the user saw, and their note.
-    do: Callable[[UnitOfWork, int, int, str], Draft]
+    # Called with the unit of work, the draft's ID, and the submitted form.
+    do: Callable[[UnitOfWork, int, DraftActionForm], Draft]
     success_message: LazyString
 
 
 DRAFT_ACTIONS: Final[dict[str, DraftAction]] = {
     "withdraw": DraftAction(
-        lambda uow, draft_id, revision, note: uow.proposals.withdraw(draft_id, revision=revision, note=note),
+        lambda uow, draft_id, form: uow.proposals.withdraw(draft_id, revision=form.revision, note=form.note),
         _l("Withdrawn. It can be edited again."),
     ),
     "give_back": DraftAction(
-        lambda uow, draft_id, revision, note: uow.proposals.give_back(draft_id, revision=revision, note=note),
+        lambda uow, draft_id, form: uow.proposals.give_back(draft_id, revision=form.revision, note=form.note),
         _l("Returned to its author with your reason."),
     ),
     "approve": DraftAction(
-        lambda uow, draft_id, revision, note: approve_draft(
-            uow, draft_id, revision=revision, note=note, confirmed=request.form.getlist("confirmed")
+        lambda uow, draft_id, form: approve_draft(
+            uow, draft_id, revision=form.revision, note=form.note, confirmed=form.confirmed
         ),
         APPROVED,
     ),
     "merge": DraftAction(
-        lambda uow, draft_id, revision, _note: update_outdated_draft(uow, draft_id, revision, request.form),
+        lambda uow, draft_id, form: update_outdated_draft(uow, draft_id, form.revision, MergeChoice()),
         _l("The draft is now based on the version in force. Review the changes again."),
     ),
     "adopt": DraftAction(
-        lambda uow, draft_id, revision, _note: adopt_draft(
-            uow, draft_id, revision, has_read=bool(request.form.get("read"))
-        ),
+        lambda uow, draft_id, form: adopt_draft(uow, draft_id, form.revision, has_read=form.has_read),
         _l("You are now responsible for the whole draft. Propose it, and another administrator can approve it."),
     ),
     "discard": DraftAction(
-        lambda uow, draft_id, revision, _note: uow.drafts.discard(draft_id, revision=revision),
+        lambda uow, draft_id, form: uow.drafts.discard(draft_id, revision=form.revision),
         _l("Set aside. It stays in the list of all drafts and can be resumed."),
     ),
     "restore": DraftAction(
-        lambda uow, draft_id, revision, _note: uow.drafts.restore(draft_id, revision=revision),
+        lambda uow, draft_id, form: uow.drafts.restore(draft_id, revision=form.revision),
         _l("Editing resumed."),
     ),
 }
@@ -228,11 +230,13 @@ DRAFT_ACTIONS: Final[dict[str, DraftAction]] = {
 @describe_route(_l("Approve, return, withdraw or set aside a draft"), expect.RECORD_ADMINS)
 def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
     """Perform an action on a draft, or show why it is not possible."""
-    revision = request.form.get("revision", 0, type=int)
-    note = request.form.get("note", "")
+    form = DraftActionForm(act)
+    if not form.validate():
+        with reading() as read:
+            return render_draft_page(read, draft_id, error_message=form.errors[0].message, action=form), form.status
 
     def perform(uow: UnitOfWork) -> None:
-        DRAFT_ACTIONS[act].do(uow, draft_id, revision, note)
+        DRAFT_ACTIONS[act].do(uow, draft_id, form)
         if act == "approve":
             require_answers(uow, draft_id)
 
@@ -251,7 +255,7 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
         ScenariosChanged,
     ) as error:
         with reading() as read:
-            return render_draft_page(read, draft_id, error_message=refusal_message(error), note=note), 422
+            return render_draft_page(read, draft_id, error_message=refusal_message(error), action=form), 422
     flash(str(DRAFT_ACTIONS[act].success_message), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)
 
@@ -261,14 +265,14 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
 @describe_route(_l("Propose a draft to a second person"), expect.RECORD_ADMINS)
 def propose_draft(draft_id: int) -> Response | tuple[str, int]:
     """Propose a draft for approval by a second person."""
-    revision = request.form.get("revision", 0, type=int)
+    revision = RevisionAction().revision
     with reading() as read:
         # A draft that alters a legally required step must cite the change of law that allows it.
         needs_grounds = any(problem.rule in NEED_GROUNDS for problem in read.drafts.problems(draft_id))
-        form = proposal_form(read, request.form.to_dict(flat=False), ask_legal_grounds=needs_grounds)
-        if form.errors:
+        form = ProposalForm(ask_legal_grounds=needs_grounds)
+        if not form.validate():
             return render_draft_page(read, draft_id, form=form), 422
-    details = proposal_details(form)
+    details = form.details()
     try:
         ensure_scenarios_pass(draft_id)
         transact(lambda uow: uow.proposals.propose(draft_id, revision=revision, **details))
@@ -279,6 +283,16 @@ def propose_draft(draft_id: int) -> Response | tuple[str, int]:
             return render_draft_page(read, draft_id, error_message=refusal_message(error), form=form), 422
     flash(str(PROPOSED), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)
+
+
+@blueprint.post("/processes/drafts/<int:draft_id>/present")
+@requires_role(ADMINISTRATOR)
+@describe_route(_l("Who else has a draft open"), expect.RECORD_ADMINS)
+def present_at_draft(draft_id: int) -> str:
+    """Record that the user has a draft open, and show who else has it open."""
+    return render_template(
+        "processes/_present.html", names=transact(lambda uow: record_presence(uow, draft_id)), draft_id=draft_id
+    )
 
 
 def _redirect_after_conflict(draft_id: int) -> Response:

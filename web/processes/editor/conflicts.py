@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from flask import jsonify, render_template, request
+from flask import jsonify, render_template
 from flask_babel import lazy_gettext as _l
 from werkzeug.exceptions import BadRequest
 from werkzeug.wrappers import Response
@@ -19,7 +19,8 @@ from web.processes.blueprint import blueprint
 from web.processes.changes.diagram import ChangeDescription
 from web.processes.changes.drafts import describe_draft_changes, summarise_changes
 from web.processes.changes.versions import changed_ids_by_kind
-from web.processes.editor.views import read_submitted_files, requested_diagram_name
+from web.processes.editor.diagram_submission import DiagramSubmission, read_original_diagram, read_submitted_files
+from web.processes.editor.views import requested_diagram_name
 from workflows.organization.roles import ADMINISTRATOR
 
 
@@ -65,11 +66,10 @@ def tell_drawn(draft_id: int) -> Response:
 def _read_submitted_diagram(stored_files: Iterable[str]) -> tuple[str, bytes, bytes]:
     """Return the file name, the original content and the edited content of the diagram that the editor sent."""
     _revision, files = read_submitted_files()
-    before = request.files.get("before")
-    if before is None:
+    original = read_original_diagram()
+    if original is None:
         raise BadRequest
-    file = requested_diagram_name(stored_files, request.form.get("file", ""))
-    original = before.stream.read()
+    file = requested_diagram_name(stored_files, DiagramSubmission().file)
     return file, original, files.get(file, original)
 
 

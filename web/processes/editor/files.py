@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -12,17 +12,25 @@ from werkzeug.wrappers import Response
 from engine import DeploymentRejected, InvalidArgument, LimitExceeded
 from web.core.composition import composition, reading, transact
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.uploads import diagrams_for_editor, read_upload
 from web.processes.editor.quick_fixes import is_of_a_file
+from web.processes.inputs import RevisionAction
 from web.processes.text.findings import describe_problems
 from web.processes.text.grouped_findings import grouped_findings
 from workflows.organization.roles import ADMINISTRATOR
 
 blueprint.add_app_template_global(is_of_a_file)
+
+
+class FileChange(RevisionAction):
+    """The file to remove, unless files are uploaded."""
+
+    remove = Parameter(str)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/files")
@@ -39,18 +47,18 @@ def draft_files(draft_id: int) -> str:
 @describe_route(_l("Replace a file of a draft, or remove it"), expect.RECORD_ADMINS.checked)
 def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
     """Remove one file, or upload files that replace those with the same names."""
-    changes: Mapping[str, bytes | None] = {request.form.get("remove", ""): None}
-    if "remove" not in request.form:
-        upload = read_upload(request.files.getlist("files"), newest_seen_id=0, config=composition().engine.config)
+    action = FileChange()
+    changes: Mapping[str, bytes | None] = {action.remove or "": None}
+    if action.remove is None:
+        upload = read_upload(newest_seen_id=0, config=composition().engine.config)
         if upload.errors:
             return _render_files_page(draft_id, upload.errors[0].message), 422
         try:
             changes = {**upload.files, **diagrams_for_editor(upload.files)}
         except DeploymentRejected as error:
             return _render_files_page(draft_id, describe_problems(error.problems)[0].message_with_line), 422
-    revision = request.form.get("revision", 0, type=int)
     try:
-        transact(lambda uow: uow.drafts.save(draft_id, changes, revision=revision, undoable=True))
+        transact(lambda uow: uow.drafts.save(draft_id, changes, revision=action.revision, undoable=True))
     except (InvalidArgument, LimitExceeded):
         return _render_files_page(
             draft_id,

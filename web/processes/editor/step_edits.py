@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from flask import jsonify, render_template, request
+from flask import jsonify, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -13,6 +13,7 @@ from werkzeug.wrappers import Response
 from engine import ChangeRefused, DeploymentRejected, DraftNotEditable, DraftState, UnitOfWork
 from web.core.composition import reading, transact
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Action, Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
@@ -20,8 +21,10 @@ from web.core.text.escalation import current_role_names, load_role_names, role_d
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.drafts.step_notes import step_notes
+from web.processes.editor.diagram_submission import DiagramSubmission, read_submitted_files
 from web.processes.editor.steps.actions import REFUSALS
-from web.processes.editor.views import diagram_translations, read_submitted_files, requested_diagram_name
+from web.processes.editor.views import diagram_translations, requested_diagram_name
+from web.processes.inputs import StepQuery
 from web.processes.roles import LEVELS, describe_role_error
 from web.processes.text.choices import load_picker_choices
 from web.processes.text.expressions.diagram_values import CYCLE
@@ -49,6 +52,28 @@ from workflows.processes.step_edits import (
 NEW_ROLE: Final = "+"
 
 
+class NewStepQuery(StepQuery):
+    """Whether a new step goes before or after the selected one."""
+
+    act = Code()
+
+
+class StepEdit(Action):
+    """The step to insert or remove. The editor's dialog stays open and shows a refusal at its field."""
+
+    act = Code()
+    step = Code()
+    name = Code()
+    kind = Code()
+    return_to = Code()
+    due = Code()
+    due_kind = Code()
+    role = Code()
+    name_th = Code()
+    name_en = Code()
+    level = Code()
+
+
 @blueprint.get("/processes/drafts/<int:draft_id>/step-edit")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("The form for a new step"), expect.RECORD_ADMINS.checked)
@@ -56,11 +81,10 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
     """Return the fields for a new step before or after the selected one."""
     with reading() as read:
         files = read.drafts.files(draft_id)
-    before = request.args.get("act") == "before"
+    query = NewStepQuery()
+    before = query.act == "before"
     try:
-        selected_step = SelectedStep(
-            files, requested_diagram_name(files, request.args.get("file", "")), request.args.get("step", "")
-        )
+        selected_step = SelectedStep(files, requested_diagram_name(files, query.file), query.step)
         targets = selected_step.return_targets(before=before)
     except (ChangeRefused, DeploymentRejected) as error:
         return _error_response(error)
@@ -93,7 +117,7 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
 def edit_step(draft_id: int) -> Response | tuple[Response, int]:
     """Insert or remove a step in the diagram that was sent. Only a new role is stored here."""
     _revision, edited_files = read_submitted_files()
-    file = requested_diagram_name(edited_files, request.form.get("file", ""))
+    file = requested_diagram_name(edited_files, DiagramSubmission().file)
     try:
         edit = transact(lambda uow: _apply_requested_edit(uow, draft_id, edited_files, file))
     except (ChangeRefused, DeploymentRejected, DraftNotEditable, StepEditRefused, RoleInvalid, RoleNameTaken) as error:
@@ -127,33 +151,33 @@ def _calendar_of(process_id: str) -> tuple[CalendarStep, ...]:
 def _apply_requested_edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], file: str) -> Edit:
     if uow.drafts.get(draft_id).state is not DraftState.EDITING:
         raise DraftNotEditable
-    form_data = request.form
+    edit = StepEdit()
     files = {**uow.drafts.files(draft_id), **edited_files}
-    action, step, role = (form_data.get(key, "") for key in ("act", "step", "role"))
-    if action == "remove":
+    step = edit.step
+    role = edit.role
+    if edit.act == "remove":
         return remove_step(files, file, step)
     if role == NEW_ROLE:
-        thai, english, level = (form_data.get(key, "") for key in ("name_th", "name_en", "level"))
-        role = add_role(uow.session, thai, english, level=level, actor=uow.actor, now=uow.now)
+        role = add_role(uow.session, edit.name_th, edit.name_en, level=edit.level, actor=uow.actor, now=uow.now)
         load_role_names(uow.session)
     new_step = NewStep(
-        name=form_data.get("name", ""),
+        name=edit.name,
         role=role,
-        due=_read_due_date(form_data),
-        approval=form_data.get("kind") == "approval",
-        return_to=form_data.get("return_to", ""),
+        due=_read_due_date(edit),
+        approval=edit.kind == "approval",
+        return_to=edit.return_to,
     )
-    before = step if action == "before" else ""
-    after = step if action == "after" else ""
+    before = step if edit.act == "before" else ""
+    after = step if edit.act == "after" else ""
     return insert_step(files, file, new_step, before=before, after=after, names=current_role_names())
 
 
-def _read_due_date(form_data: Mapping[str, str]) -> str:
+def _read_due_date(edit: StepEdit) -> str:
     """Return the submitted due date as `<kind>:<days>`, as a step of the planning cycle's calendar, or "" for none."""
-    kind = form_data.get("due_kind", "")
+    kind = edit.due_kind
     if not kind or kind.startswith(CYCLE):
         return kind
-    duration = read_duration(form_data.get("due", ""))
+    duration = read_duration(edit.due)
     if duration is None:
         raise StepEditRefused(field="due")
     return f"{duration.kind or kind}:{duration.days}"

@@ -8,14 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from pathlib import PureWindowsPath
 from typing import Final
 
-from flask import abort, jsonify, render_template, request, url_for
+from flask import abort, jsonify, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
-from werkzeug.exceptions import BadRequest
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -36,6 +34,7 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.display.stages import labelled_stages
 from web.core.forms.people_picker import Offices
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import serves_one_province
@@ -49,8 +48,10 @@ from web.processes.deadline_impact.page import deadline_warning
 from web.processes.drafts.archives import pack_archive
 from web.processes.drafts.comments import copy_comments, load_draft_comments
 from web.processes.editor.building_blocks import READY_BLOCKS, blocks_for_editor
+from web.processes.editor.diagram_submission import DiagramSubmission, read_original_diagram, read_submitted_files
 from web.processes.editor.function_help import describe_functions
 from web.processes.editor.quick_fixes import with_remedies
+from web.processes.inputs import StepQuery
 from web.processes.text.choices import load_picker_choices
 from web.processes.text.diagrams import diagrams_in, element_names_in, lane_names
 from web.processes.text.editor_labels import editor_translations
@@ -120,16 +121,23 @@ def save_merged(
     return uow.drafts.save(draft_id, {**new_files, file: content}, revision=draft.revision)
 
 
+class EditorQuery(StepQuery):
+    """What the editor opens at first."""
+
+    finding = Code()
+
+
 @blueprint.get("/processes/drafts/<int:draft_id>/edit")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Diagram editor"), expect.RECORD_ADMINS)
 def edit_draft(draft_id: int) -> str:
     """Open a draft in the diagram editor."""
+    query = EditorQuery()
     with reading() as read:
         draft = read.drafts.get(draft_id)
         files = read.drafts.files(draft_id)
         diagrams = diagrams_in(files)
-        file = requested_diagram_name(files, request.args.get("file", ""))
+        file = requested_diagram_name(files, query.file)
         problems = read.deployments.check_proposed(files)
         editor_settings = {
             "file": file,
@@ -153,8 +161,8 @@ def edit_draft(draft_id: int) -> str:
             "known": known_values_of_draft(read, draft_id).for_editor(),
             "pieces": blocks_for_editor(),
             "translations": diagram_translations(files[file]),
-            "step": request.args.get("step", ""),  # The step from whose form or table the user returns.
-            "finding": request.args.get("finding", ""),  # The finding that the user wants to fix.
+            "step": query.step,  # The step from whose form or table the user returns.
+            "finding": query.finding,  # The finding that the user wants to fix.
             "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _LINKED_PAGES},
             "problems": with_remedies(grouped_findings(read, problems, files)),
             "deadline": deadline_warning(read, draft_id, problems),
@@ -182,20 +190,20 @@ def edit_draft(draft_id: int) -> str:
 def save_draft(draft_id: int) -> tuple[Response, int]:
     """Save the diagram, merged with others' changes. If both changed the same step, ask the user first."""
     revision, files = read_submitted_files()
-    file = request.form.get("file", "")
-    base_upload = request.files.get("before")
-    before = base_upload.stream.read() if base_upload is not None else None
+    submission = DiagramSubmission()
+    file = submission.file
+    before = read_original_diagram()
 
     def save(uow: UnitOfWork) -> tuple[Draft, list[Problem], Mapping[str, bytes], EditorValues, Lanes]:
         if before is None or uow.drafts.get(draft_id).revision == revision:
             draft = uow.drafts.save(draft_id, files, revision=revision)
         else:  # The user's choice of winner applies only to the revision that they saw.
-            has_seen_revision = uow.drafts.get(draft_id).revision == request.form.get("seen", type=int)
-            winner = request.form.get("winner", "") if has_seen_revision else ""
+            has_seen_revision = uow.drafts.get(draft_id).revision == submission.seen
+            winner = submission.winner if has_seen_revision else ""
             draft = save_merged(uow, draft_id, files, file=file, before=before, winner=winner)
         saved_files = uow.drafts.files(draft_id)
         # `drop` names the forms of removed steps. They are deleted unless another step uses them.
-        dropped = saved_files.keys() & request.form.get("drop", "").split("/")
+        dropped = saved_files.keys() & submission.drop.split("/")
         if dropped and (unused := dropped & unused_forms(saved_files)):
             draft = uow.drafts.save(draft_id, dict.fromkeys(unused), revision=draft.revision)
             saved_files = uow.drafts.files(draft_id)
@@ -263,7 +271,7 @@ def draft_diagram(draft_id: int) -> Response:
     """Return a draft's diagram for display."""
     with reading() as read:
         files = read.drafts.files(draft_id)
-        name = requested_diagram_name(files, request.args.get("file", ""))
+        name = requested_diagram_name(files, StepQuery().file)
         diagram = files[name]
         with suppress(DeploymentRejected):  # Validation reports an unreadable diagram.
             diagram = in_utf_8(with_layout(diagram, name), name)
@@ -336,16 +344,3 @@ def last_editor_name(read: Reading, draft: Draft) -> str:
 
 def _was_changed_by_current_user(draft: Draft) -> bool:
     return draft.changed_by == str(current_user.actor.id)
-
-
-def read_submitted_files() -> tuple[int, dict[str, bytes]]:
-    """Return the base revision and the files by name that the editor submitted.
-
-    Raises:
-        BadRequest: The revision or the files are missing, or a file name is invalid.
-    """
-    revision = request.form.get("revision", type=int)
-    files = {file.filename or "": file.stream.read() for file in request.files.getlist("files")}
-    if revision is None or not all(name and name == PureWindowsPath(name).name for name in files) or not files:
-        raise BadRequest
-    return revision, files

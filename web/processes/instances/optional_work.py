@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import abort, flash, redirect, request, url_for
+from flask import abort, flash, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -12,12 +12,22 @@ from engine import InstanceNotActive, InstanceNotFound, InvalidArgument, StateCo
 from web.core.composition import reading
 from web.core.forms.confirm_effects import Question, transact_with_what_follows
 from web.core.http.double_submit import submission_key
+from web.core.inputs import Action, Code, Flag
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import opens, signed_in
 from web.processes.blueprint import blueprint
 from workflows.organization.authority import may_choose_optional_work, may_perform
 from workflows.plans.process.action_preview import own_cancelled_tasks
+
+
+class OptionalWorkChoice(Action):
+    """The step to start in an ad-hoc sub-process, and the latest audit entry that the user saw."""
+
+    ad_hoc = Code()
+    element = Code()
+    seen = Code()
+    is_from_inbox = Flag(name="inbox")
 
 
 @blueprint.post("/processes/runs/<instance_id>/choose")
@@ -33,18 +43,18 @@ def choose(instance_id: str) -> Response:
     """
     if not may_perform("activate", current_user.actor.groups) and not _may_choose_work(instance_id):
         abort(403)
-    ad_hoc, element, seen_entry = (request.form.get(name, "") for name in ("ad_hoc", "element", "seen"))
-    key = submission_key(instance_id, ad_hoc, element, seen_entry)
+    choice = OptionalWorkChoice()
+    key = submission_key(instance_id, choice.ad_hoc, choice.element, choice.seen)
     back_url = url_for("tasks.inbox", tab=TaskList.TO_DO.value)
     # Return to the instance's page if the user may open it and did not come from the inbox.
-    if opens("processes.instance") and not request.form.get("inbox"):
+    if opens("processes.instance") and not choice.is_from_inbox:
         back_url = url_for("processes.instance", instance_id=instance_id)
 
     def apply_choice(uow: UnitOfWork) -> None:
-        if element:
-            uow.optional_work.activate(instance_id, ad_hoc, [element], idempotency_key=key)
+        if choice.element:
+            uow.optional_work.activate(instance_id, choice.ad_hoc, [choice.element], idempotency_key=key)
         else:
-            uow.optional_work.conclude(instance_id, ad_hoc, idempotency_key=key)
+            uow.optional_work.conclude(instance_id, choice.ad_hoc, idempotency_key=key)
 
     question = Question(str(_("End this part, and withdraw its open tasks?")), str(_("End this part")), back_url)
     try:
@@ -54,7 +64,7 @@ def choose(instance_id: str) -> Response:
         flash(_("Nothing was started: this work can no longer be chosen."), "late")
     else:
         started_message = _("Started. Your choice is recorded in the history.")
-        flash(started_message if element else _("Marked as done and recorded in the history."), "done")
+        flash(started_message if choice.element else _("Marked as done and recorded in the history."), "done")
     return redirect(back_url, code=303)
 
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -27,6 +27,7 @@ from engine import (
     Job,
     RepairAct,
     RepairPlan,
+    RepairRefused,
     RepairStep,
     Task,
     TaskFilter,
@@ -38,10 +39,12 @@ from web.core.display.diagrams import Step, find_instance_position, steps_of
 from web.core.display.instance_labels import JOB_KINDS, JOB_STATES, MAIN_HISTORY_KINDS, element_names, stuck_elements
 from web.core.display.skipped_tasks import skipped_variable_label
 from web.core.display.stages import LabelledStage, labelled_stages
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.forms.confirm_effects import Question, transact_with_what_follows
-from web.core.forms.repair_fields import reason_problem
 from web.core.http.double_submit import latest_history_number, was_just_done_by_user
 from web.core.http.downloads import download
+from web.core.inputs import Parameter, Query
 from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -50,6 +53,7 @@ from web.core.permissions.route_guards import requires_admin_or_auditor, require
 from web.core.task_panels.registry import TaskSubject
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
+from web.processes.inputs import ReasonForm
 from web.processes.instances.history import InstanceHistory, describe_history
 from web.processes.tasks.assignees import describe_task_holders
 from web.processes.text.expressions.instance_data import DescribedData, instance_data, known_values_of_bundle
@@ -140,6 +144,12 @@ INSTANCE_ACTIONS: Final[dict[str, InstanceAction]] = {
 }
 
 
+class HistoryQuery(Query):
+    """Whether the history shows all entries or only the main ones."""
+
+    lines = Parameter(str)
+
+
 @blueprint.get("/processes/runs/<instance_id>")
 @requires_admin_or_auditor
 @describe_route(_l("A case of a process"), expect.RECORD_ADMINS_AND_AUDITORS)
@@ -171,32 +181,44 @@ def download_data(instance_id: str) -> Response:
 @describe_route(_l("Pause, resume or end a case"), expect.RECORD_ADMINS)
 def act_on_instance(instance_id: str, act: str) -> str | tuple[str, int] | Response:
     """Pause, resume or end an instance, and record the reason in its history."""
-    reason = request.form.get("reason", "").strip()
     action = INSTANCE_ACTIONS.get(act) or abort(404)
-    problem = reason_problem(reason) if action.needs_reason else ""
-    if not problem:
-        plan = RepairPlan(instance_id, (RepairStep(RepairAct.END),))
-        with reading() as read:
-            needs_approval = act == "cancel" and needs_second_approver(read.session, plan)
-        if needs_approval:
-            approval_request = request_repair_approval(plan, reason)
-            return redirect(url_for("processes.repair_request", request_id=approval_request.id), code=303)
-        try:
-            if act == "resume":
-                transact(lambda uow: action.do(uow, instance_id, reason))
-            else:
-                transact_with_what_follows(
-                    lambda uow: action.do(uow, instance_id, reason), question=_confirmation_question(act, instance_id)
-                )
-        except InstanceNotActive:
-            # A form that was submitted twice is not an error.
-            details = {"reason": reason} if action.needs_reason else {}
-            if not was_just_done_by_user(instance_id, action.kind, **details):
-                raise
-        flash(str(action.success_message), "done")
-        return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
+    form = ReasonForm(instance=act)
+    if not action.needs_reason:
+        return _perform(instance_id, act, "")
+    status = None
+    try:
+        if saved := form.attempt(lambda: _perform(instance_id, act, form.reason)):
+            return saved.result
+    except (InstanceNotActive, RepairRefused) as error:
+        status = http_status_for_error(error)
+        form.add_error("reason", describe_form_refusal(error, status).message)
     with reading() as read:
-        return _render_instance_page(read, instance_id, failed_action=act, reason=reason, problem=problem), 422
+        return _render_instance_page(read, instance_id, form), status or form.status
+
+
+def _perform(instance_id: str, act: str, reason: str) -> Response:
+    """Perform an action, or request a second person's approval for it."""
+    action = INSTANCE_ACTIONS[act]
+    plan = RepairPlan(instance_id, (RepairStep(RepairAct.END),))
+    with reading() as read:
+        needs_approval = act == "cancel" and needs_second_approver(read.session, plan)
+    if needs_approval:
+        approval_request = request_repair_approval(plan, reason)
+        return redirect(url_for("processes.repair_request", request_id=approval_request.id), code=303)
+    try:
+        if act == "resume":
+            transact(lambda uow: action.do(uow, instance_id, reason))
+        else:
+            transact_with_what_follows(
+                lambda uow: action.do(uow, instance_id, reason), question=_confirmation_question(act, instance_id)
+            )
+    except InstanceNotActive:
+        # A form that was submitted twice is not an error.
+        details = {"reason": reason} if action.needs_reason else {}
+        if not was_just_done_by_user(instance_id, action.kind, **details):
+            raise
+    flash(str(action.success_message), "done")
+    return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
 
 
 def _confirmation_question(action: str, instance_id: str) -> Question:
@@ -207,14 +229,16 @@ def _confirmation_question(action: str, instance_id: str) -> Question:
     return Question(str(_("Pause this case?")), str(_("Pause")), back_url)
 
 
-def _render_instance_page(
-    read: Reading, instance_id: str, *, failed_action: str = "", reason: str = "", problem: str = ""
-) -> str:
+def _render_instance_page(read: Reading, instance_id: str, refused: ReasonForm | None = None) -> str:
     after = int_cursor("after") or 0
-    lines = request.args.get("lines")
+    lines = HistoryQuery().lines
+    forms = {
+        act: refused if refused and refused.instance == act else ReasonForm(instance=act)
+        for act in ("suspend", "cancel")
+    }
     page = build_page(read, instance_id, after=after, all_entries=lines == "all")
     return render_template(
-        "processes/run.html", page=page, now=read.now, refused=failed_action, reason=reason, problem=problem
+        "processes/run.html", page=page, now=read.now, refused=refused, reason_forms=forms, history_filter=lines
     )
 
 

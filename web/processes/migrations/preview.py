@@ -6,12 +6,13 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
-from flask import render_template, request, url_for
+from flask import render_template, url_for
 from flask_babel import lazy_gettext as _l
 
 from engine import Draft, Instance, InstanceState, MigrationVerdict
 from web.core.composition import Reading, reading
 from web.core.display.instance_labels import element_names
+from web.core.inputs import Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
@@ -46,6 +47,19 @@ class PreviewBatch:
     next_url: str  # The URL of the next batch, or empty when all plans are checked.
 
 
+def _count(text: str) -> int:
+    return max(0, int(text))
+
+
+class PreviewQuery(Query):
+    """The position and totals of the previous batch."""
+
+    query_index = Parameter(_count, default=0, name="list")
+    after = Parameter(str)
+    tried = Parameter(_count, default=0)
+    found = Parameter(_count, default=0)
+
+
 @blueprint.get("/processes/drafts/<int:draft_id>/held-back")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Running cases that could not be migrated to a draft"), expect.RECORD_ADMINS)
@@ -60,9 +74,11 @@ def _check_next_batch(read: Reading, draft: Draft) -> PreviewBatch:
     """Check the next plans. The URL holds the position and totals of the previous batch."""
     migrations = read.drafts.migrations(draft.id)
     queries = [(migration, state) for migration in migrations for state in _RUNNING_STATES]
-    query_index = max(0, request.args.get("list", 0, type=int))
-    last_id = request.args.get("after")
-    checked_count, blocked_count = (max(0, request.args.get(name, 0, type=int)) for name in ("tried", "found"))
+    previous = PreviewQuery()
+    query_index = previous.query_index
+    last_id = previous.after
+    checked_count = previous.tried
+    blocked_count = previous.found
     affected_plans: list[AffectedPlan] = []
     remaining = PLANS_PER_REQUEST
     while query_index < len(queries) and remaining:

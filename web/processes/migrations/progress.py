@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -28,6 +28,7 @@ from engine import (
 )
 from web.core.composition import Reading, directory, reading, transact
 from web.core.display.instance_labels import element_names
+from web.core.inputs import Action, Code, Parameter, Query
 from web.core.pagination import CursorPage, cursor_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -91,21 +92,35 @@ class MovedPage:
         return self.batch.undoes is None and bool(self.counts.get(MigrationState.MOVED))
 
 
+class BatchQuery(Query):
+    """The batch, and which of its plans are listed."""
+
+    batch = Parameter(int)
+    state = Code()
+    after = Parameter(str)
+
+
+class UndoBatchAction(Action):
+    """The batch to undo."""
+
+    batch = Parameter(int, default=0)
+
+
 @blueprint.get("/processes/<int:definition_id>/moved")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Migration results"), expect.RECORD_ADMINS)
 def moved(definition_id: int) -> str:
     """Show the results of the latest, or a chosen, migration batch from a version."""
-    state = request.args.get("state", "")
+    query = BatchQuery()
+    state = query.state
     if state and state not in set(MigrationState):
         abort(404)
     with reading() as read:
         source = read.deployments.get(definition_id)
         batches = read.migration_batches.find(definition_id)
-        batch_id = request.args.get("batch", type=int)
-        batch = next((candidate for candidate in batches if batch_id in (None, candidate.id)), None)
+        batch = next((candidate for candidate in batches if query.batch in (None, candidate.id)), None)
         page = _build_page(read, source, batch, batches, state) if batch is not None else None
-        return render_template("processes/moved.html", page=page, source=source, states=STATES)
+        return render_template("processes/moved.html", page=page, source=source, states=STATES, query=query)
 
 
 @blueprint.post("/processes/<int:definition_id>/moved/back")
@@ -113,7 +128,7 @@ def moved(definition_id: int) -> str:
 @describe_route(_l("Undo a bulk migration"), expect.RECORD_ADMINS)
 def move_back(definition_id: int) -> Response:
     """Undo the migrations of a batch, except for plans that have advanced since."""
-    batch = request.form.get("batch", 0, type=int)
+    batch = UndoBatchAction().batch
     with reading() as read:
         read.deployments.get(definition_id)  # An unknown version gives the same error as on other pages.
     try:
@@ -132,7 +147,7 @@ def _build_page(
         batch.id,
         state=MigrationState(state) if state else None,
         limit=ITEMS_PER_PAGE + 1,
-        after=request.args.get("after"),
+        after=BatchQuery().after,
     )
     page_items, pagination = cursor_page("after", batch_items, ITEMS_PER_PAGE, lambda item: item.instance_id)
     target = read.deployments.get(batch.target)

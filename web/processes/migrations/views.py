@@ -13,12 +13,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
-from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -41,13 +40,19 @@ from engine import (
 from web.core.composition import Reading, reading, transact
 from web.core.display.instance_labels import distinct_element_names, element_names
 from web.core.error_pages.user_messages import user_message
-from web.core.forms.repair_fields import reason_problem
 from web.core.http.double_submit import submission_key
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.impact import count_running_instances
+from web.processes.migrations.forms import (
+    DEADLINE_FIELD_PREFIX,
+    STEP_FIELD_PREFIX,
+    MigrationChoices,
+    MigrationForm,
+    MigrationQuery,
+)
 from web.processes.migrations.labels import (
     DEADLINE_CHOICE_LABELS,
     StepOutlookGroup,
@@ -61,9 +66,6 @@ from workflows.organization.roles import ADMINISTRATOR
 
 MAX_INSTANCES_SHOWN: Final = 100
 VERSIONS_SHOWN: Final = 50
-_STEP_FIELD_PREFIX = "place:"
-_DEADLINE_FIELD_PREFIX = "time:"
-_PROMISE_FIELD_PREFIX = "promise:"
 _UNMAPPED_STEP_OBSTACLES: Final = frozenset(
     {ObstacleCode.NO_PLACE, ObstacleCode.UNKNOWN_ELEMENT, ObstacleCode.KIND_CHANGED}
 )
@@ -130,14 +132,7 @@ class MigrationPage:
 def migration(definition_id: int) -> str:
     """Show the migration choices for a version, and whether each running plan can be migrated."""
     with reading() as read:
-        page = _build_page(read, read.deployments.get(definition_id), request.args)
-        return render_template(
-            "processes/migration.html",
-            page=page,
-            submitted_choices=_submitted_choices(request.args),
-            problem="",
-            reason="",
-        )
+        return _render_page(read, read.deployments.get(definition_id), MigrationQuery(), MigrationForm())
 
 
 @blueprint.post("/processes/<int:definition_id>/migrate")
@@ -145,38 +140,37 @@ def migration(definition_id: int) -> str:
 @describe_route(_l("Migrate running cases to another version"), expect.RECORD_ADMINS.checked)
 def migrate(definition_id: int) -> Response | tuple[str, int]:
     """Queue any number of chosen plans for migration. A worker migrates them one by one."""
-    chosen_ids = request.form.getlist("run")
-    shown_ids = request.form.getlist("shown")
-    includes_unlisted = bool(request.form.get("rest"))
-    justification = request.form.get("reason", "").strip()
+    form = MigrationForm()
+    chosen_ids = form.chosen_ids
+    includes_unlisted = form.includes_unlisted
     with reading() as read:
         source = read.deployments.get(definition_id)
-        target = _target_version(read, source, request.form)
-        problem = _validate_form(target, justification, has_selection=includes_unlisted or bool(chosen_ids))
-        if target is None or problem:
-            page = _build_page(read, source, request.form)
-            choices = _submitted_choices(request.form)
-            return render_template(
-                "processes/migration.html", page=page, submitted_choices=choices, problem=problem, reason=justification
-            ), 422
-        plan = _build_plan(read, source, target, request.form)
-        promises = _read_promises(read, plan, chosen_ids, request.form)
+        target = _target_version(read, source, form)
+        form.validate()
+        if target is None:
+            form.add_error("to", _("Choose a different target version."))
+        elif not includes_unlisted and not chosen_ids:
+            form.add_error("run", _("Choose at least one case that can be migrated."))
+        if target is None or form.errors:
+            return _render_page(read, source, form, form), form.status
+        plan = _build_plan(read, source, target, form)
+        promises = _read_promises(read, plan, chosen_ids, form.promises)
     key = submission_key(
         "migrate",
         current_user.person_id,
         plan.id,
         sorted(chosen_ids),
         includes_unlisted,
-        justification,
-        request.form.get("seen", ""),
+        form.reason,
+        form.seen,
     )
     batch_options: dict[str, Any] = (
-        {"without": set(shown_ids) - set(chosen_ids)} if includes_unlisted else {"only": chosen_ids}
+        {"without": set(form.shown_ids) - set(chosen_ids)} if includes_unlisted else {"only": chosen_ids}
     )
     batch_options["promises"] = promises
     try:
         transact(
-            lambda uow: uow.migration_batches.begin(plan, **batch_options, reason=justification, idempotency_key=key)
+            lambda uow: uow.migration_batches.begin(plan, **batch_options, reason=form.reason, idempotency_key=key)
         )
     except (InstanceNotFound, StateConflict):
         flash(_("None of these cases runs on this version any more: nothing was changed."), "due")
@@ -198,21 +192,17 @@ def undo_migration(instance_id: str) -> Response:
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
 
 
-def _validate_form(target: ProcessDefinition | None, justification: str, *, has_selection: bool) -> str:
-    """Return the first error in the submitted form, or an empty string."""
-    checks = {
-        _("Choose a different target version."): target is None,
-        _("Choose at least one case that can be migrated."): not has_selection,
-    }
-    return next((str(message) for message, has_failed in checks.items() if has_failed), reason_problem(justification))
+def _render_page(read: Reading, source: ProcessDefinition, choices: MigrationChoices, form: MigrationForm) -> str:
+    page = _build_page(read, source, choices)
+    return render_template("processes/migration.html", page=page, submitted_choices=choices.carried_inputs(), form=form)
 
 
 # Building the migration plan
 
 
-def _target_version(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) -> ProcessDefinition | None:
+def _target_version(read: Reading, source: ProcessDefinition, form: MigrationChoices) -> ProcessDefinition | None:
     """Return the chosen version, by default the newest, or None if that is the source version."""
-    target_id = form.get("to", type=int)
+    target_id = form.to
     target = read.deployments.latest(source.key) if target_id is None else read.deployments.get(target_id)
     if target.key != source.key:
         abort(404)
@@ -220,35 +210,31 @@ def _target_version(read: Reading, source: ProcessDefinition, form: MultiDict[st
 
 
 def _build_plan(
-    read: Reading, source: ProcessDefinition, target: ProcessDefinition, form: MultiDict[str, str]
+    read: Reading, source: ProcessDefinition, target: ProcessDefinition, form: MigrationChoices
 ) -> MigrationPlan:
     """Return the proposed migration plan with the user's choices applied."""
     old = read.deployments.process(source.id)
     new = read.deployments.process(target.id)
     places = {
-        name.removeprefix(_STEP_FIELD_PREFIX): value or None
-        for name, value in form.items()
-        if name.removeprefix(_STEP_FIELD_PREFIX) in old.elements
-        and name.startswith(_STEP_FIELD_PREFIX)
-        and value in {"", *new.elements}
+        step: place or None
+        for step, place in form.places.items()
+        if step in old.elements and place in {"", *new.elements}
     }
     times = {
-        name.removeprefix(_DEADLINE_FIELD_PREFIX): TimeChoice(value)
-        for name, value in form.items()
-        if name.startswith(_DEADLINE_FIELD_PREFIX)
-        and name.removeprefix(_DEADLINE_FIELD_PREFIX) in new.elements
-        and value in set(TimeChoice)
+        step: TimeChoice(choice)
+        for step, choice in form.times.items()
+        if step in new.elements and choice in set(TimeChoice)
     }
     return read.migrations.propose(source.id, target.id).edited(places, times)
 
 
 def _read_promises(
-    read: Reading, plan: MigrationPlan, instance_ids: Iterable[str], form: MultiDict[str, str]
+    read: Reading, plan: MigrationPlan, instance_ids: Iterable[str], previewed: Mapping[str, str]
 ) -> dict[str, MigrationPromise]:
     """Return the previewed result of each chosen case. If the form has none, use a fresh preview."""
     promises = {}
     for instance_id in instance_ids:
-        if text := form.get(f"{_PROMISE_FIELD_PREFIX}{instance_id}"):
+        if text := previewed.get(instance_id):
             try:
                 promises[instance_id] = MigrationPromise.from_text(text)
             except InvalidArgument:
@@ -261,33 +247,22 @@ def _read_promises(
     return promises
 
 
-def _submitted_choices(form: MultiDict[str, str]) -> list[tuple[str, str]]:
-    """Return the user's choices, which the next form must submit again."""
-    return [
-        (name, value)
-        for name, value in form.items()
-        if name in ("to", "only") or name.startswith((_STEP_FIELD_PREFIX, _DEADLINE_FIELD_PREFIX))
-    ]
-
-
 # Building the page
 
 
-def _build_page(read: Reading, source: ProcessDefinition, form: MultiDict[str, str]) -> MigrationPage:
+def _build_page(read: Reading, source: ProcessDefinition, form: MigrationChoices) -> MigrationPage:
     versions = read.deployments.find(process_id=source.key, limit=VERSIONS_SHOWN)
     others = [version for version in versions if version.id != source.id]
     target = _target_version(read, source, form)
     if target is None:
         return MigrationPage(source, None, others)
     plan = _build_plan(read, source, target, form)
-    instances = _running_instances(read, source, form.get("only", ""))
+    instances = _running_instances(read, source, form.only)
     verdicts = [read.migrations.try_out(plan, instance.id) for instance in instances]
     steps = list(_steps_to_map(plan, verdicts, form))
     successors = read.migrations.successors(source.id, target.id)
     destinations = read.migrations.suggested_destinations(plan, verdicts)
-    if suggested := {
-        step: destination for step, destination in destinations.items() if f"{_STEP_FIELD_PREFIX}{step}" not in form
-    }:
+    if suggested := {step: destination for step, destination in destinations.items() if step not in form.places}:
         plan = plan.edited(suggested)
         verdicts = [read.migrations.try_out(plan, instance.id) for instance in instances]
     old = read.deployments.process(source.id)
@@ -309,7 +284,7 @@ def _build_page(read: Reading, source: ProcessDefinition, form: MultiDict[str, s
         ),
         unlisted_count=max(0, count_running_instances(read, source.key).get(source.id, 0) - len(instances)),
         latest_batch_id=next((batch.id for batch in read.migration_batches.find(source.id, limit=1)), 0),
-        suggested=[(f"{_STEP_FIELD_PREFIX}{step}", destination) for step, destination in suggested.items()],
+        suggested=[(f"{STEP_FIELD_PREFIX}{step}", destination) for step, destination in suggested.items()],
     )
 
 
@@ -351,22 +326,20 @@ def _step_choices(
             or (element.kind is step.kind is ElementKind.USER_TASK and step.id not in default_mapping)
         }
         options = {"": _("nowhere: do not migrate cases at this step"), **offered}
-        choices.append(MigrationChoice(f"{_STEP_FIELD_PREFIX}{step.id}", names[step.id], chosen, options))
+        choices.append(MigrationChoice(f"{STEP_FIELD_PREFIX}{step.id}", names[step.id], chosen, options))
     return choices
 
 
-def _steps_to_map(
-    plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], form: MultiDict[str, str]
-) -> Iterator[str]:
+def _steps_to_map(plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], form: MigrationChoices) -> Iterator[str]:
     """Yield the steps that already have a choice, so that a refused one can be changed, and those where plans wait."""
-    yield from (name.removeprefix(_STEP_FIELD_PREFIX) for name in form if name.startswith(_STEP_FIELD_PREFIX))
+    yield from form.places
     for verdict in verdicts:
         yield from (step for step, _place in verdict.steps if step in plan.elements)
         yield from (obstacle.element_id for obstacle in verdict.obstacles if obstacle.code in _UNMAPPED_STEP_OBSTACLES)
 
 
 def _deadline_choices(
-    new: Process, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], form: MultiDict[str, str]
+    new: Process, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], form: MigrationChoices
 ) -> list[MigrationChoice]:
     """Return a choice for each running deadline that the new version changes. All others are kept."""
     element_ids = {
@@ -375,14 +348,12 @@ def _deadline_choices(
         for obstacle in verdict.obstacles
         if obstacle.code is ObstacleCode.TIME_UNDECIDED
     }
-    element_ids |= dict.fromkeys(
-        element_id for element_id in plan.times if f"{_DEADLINE_FIELD_PREFIX}{element_id}" in form
-    )
+    element_ids |= dict.fromkeys(element_id for element_id in plan.times if element_id in form.times)
     names = element_names(new)
     options = {str(choice): label for choice, label in DEADLINE_CHOICE_LABELS.items()}
     return [
         MigrationChoice(
-            f"{_DEADLINE_FIELD_PREFIX}{element_id}", names[element_id], str(plan.times.get(element_id, "")), options
+            f"{DEADLINE_FIELD_PREFIX}{element_id}", names[element_id], str(plan.times.get(element_id, "")), options
         )
         for element_id in element_ids
     ]
@@ -393,16 +364,14 @@ def _describe_verdicts(
     instances: Sequence[Instance],
     verdicts: Sequence[MigrationVerdict],
     names: tuple[Mapping[str, str], Mapping[str, str]],
-    form: MultiDict[str, str],
+    form: MigrationChoices,
     *,
     missing_values: MissingValueCheck,
 ) -> list[PlanPreview]:
     old, new = names
 
     def is_question(obstacle: Obstacle) -> bool:
-        is_unplaced = (
-            obstacle.code is ObstacleCode.NO_PLACE and f"{_STEP_FIELD_PREFIX}{obstacle.element_id}" not in form
-        )
+        is_unplaced = obstacle.code is ObstacleCode.NO_PLACE and obstacle.element_id not in form.places
         return is_unplaced or obstacle.code is ObstacleCode.TIME_UNDECIDED
 
     return [

@@ -12,8 +12,8 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
+from flask import request
 from flask_babel import gettext as _
-from werkzeug.datastructures import MultiDict
 
 from engine import RepairAct, RepairPlan, RepairStep, TimeChoice, Token
 from web.core.forms.repair_fields import MAX_REASON_LENGTH, EntryError, TypedRepair, has_words
@@ -45,8 +45,9 @@ class InstanceRepairForm(TypedRepair):
     skips_decision: bool = False  # The skipped step is a decision step.
 
     @classmethod
-    def from_form_data(cls, form: MultiDict[str, str]) -> InstanceRepairForm:
+    def from_submission(cls) -> InstanceRepairForm:
         """Read a submitted form."""
+        form = request.form
         repair = cls()
         repair.load_from_form(form)
         repair.act = RepairAct(form["act"]) if form.get("act") in set(RepairAct) else None
@@ -66,12 +67,12 @@ class InstanceRepairForm(TypedRepair):
         return repair
 
     @classmethod
-    def from_request(cls, request: RepairRequested, current_tokens: Iterable[Token]) -> InstanceRepairForm:
+    def from_request(cls, earlier: RepairRequested, current_tokens: Iterable[Token]) -> InstanceRepairForm:
         """Fill in the form from an earlier request, matching its steps to the instance's current tokens."""
-        step = request.plan.steps[0]
-        places = {request.places.get(token) for token in step.tokens}
+        step = earlier.plan.steps[0]
+        places = {earlier.places.get(token) for token in step.tokens}
         token_ids = tuple(token.id for token in current_tokens if (token.element_id, *token.items) in places)
-        repair = cls(act=step.act, tokens=token_ids, to=step.to, incident=step.incident, reason=request.reason)
+        repair = cls(act=step.act, tokens=token_ids, to=step.to, incident=step.incident, reason=earlier.reason)
         if step.act is RepairAct.LEAVE_OUT:
             repair.act = RepairAct.SKIP
             repair.basis = step.basis

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -22,6 +22,7 @@ from web.core.composition import Reading, composition, directory, reading, trans
 from web.core.display.instance_labels import element_names
 from web.core.forms.change_commands import ACTION_LABELS, register_change_command, register_value_kind
 from web.core.forms.repair_fields import MAX_REASON_LENGTH, reason_problem
+from web.core.inputs import Parameter
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -30,6 +31,7 @@ from web.core.permissions.route_guards import opens, requires_admin_or_auditor, 
 from web.core.record_forms import Checklist, EditForm, LongText
 from web.core.record_forms.field_set import Submission
 from web.processes.blueprint import blueprint
+from web.processes.inputs import ReasonForm, RevisionAction, ShowAllQuery
 from web.processes.repairs.page import instance_title
 from web.processes.repairs.preview import RepairSummary, preview_repair_plan, summarize_repair
 from web.processes.repairs.values import InstanceValues
@@ -110,6 +112,16 @@ class ApprovalRuleForm(EditForm[frozenset[str]]):
             self.add_error("reason", problem)
 
 
+class RejectionForm(ReasonForm):
+    """Rejects a request. A client may also send a note with a withdrawal, which needs none."""
+
+    note = Parameter(str.strip, default="")
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.change("reason", label=_("Reason for rejection"), name="note")
+
+
 @blueprint.get("/processes/repairs")
 @requires_admin_or_auditor
 @describe_route(_l("Repair requests"), expect.ADMINS_AND_AUDITORS)
@@ -157,12 +169,13 @@ def repair_request(request_id: int) -> str:
 def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str, int]:
     """Approve and apply a request, reject it with a reason, or withdraw it."""
     state = RequestState(answer)
-    note = request.form.get("note", "").strip()
+    form = RejectionForm()
     with reading() as read:
         requested_repair = get_repair_request(read.session, request_id)
         may_approve = may_approve_repair(read, requested_repair.asked_by)
-    if state is RequestState.REFUSED and (problem := reason_problem(note)):
-        return _render_request(request_id, note=note, problem=problem), 422
+    if state is RequestState.REFUSED and not form.validate():
+        return _render_request(request_id, form=form), form.status
+    note = form.reason if state is RequestState.REFUSED else form.note
     if state is RequestState.APPROVED and not may_approve:
         return _render_request(
             request_id, problem=_("You cannot approve your own request. Another administrator must approve it.")
@@ -185,7 +198,7 @@ def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str,
 
 def _approve(requested_repair: RepairRequested) -> Response | tuple[str, int]:
     """Apply a repair as previewed. One that no longer fits is marked outdated and can be requested again."""
-    revision = request.form.get("revision", 0, type=int)
+    revision = RevisionAction().revision
     try:
         transact(lambda uow: approve_request(uow, requested_repair.id, revision=revision))
     except RepairRefused:
@@ -207,7 +220,7 @@ def _approve(requested_repair: RepairRequested) -> Response | tuple[str, int]:
 
 def _render_list(read: Reading, form: ApprovalRuleForm) -> str:
     before = int_cursor("before", strict=True)
-    show_all = request.args.get("all") == "1"
+    show_all = ShowAllQuery().show_all
     repairs = list_repair_requests(read.session, waiting=not show_all, limit=REQUESTS_PER_PAGE + 1, before=before)
     page_repairs, pagination = cursor_page("before", repairs, REQUESTS_PER_PAGE, lambda repair: repair.id)
     saved_rules = saved_rule_versions(read.session, limit=RULES_SHOWN)
@@ -233,7 +246,7 @@ def _render_list(read: Reading, form: ApprovalRuleForm) -> str:
     )
 
 
-def _render_request(request_id: int, *, note: str = "", problem: str = "") -> str:
+def _render_request(request_id: int, *, form: RejectionForm | None = None, problem: str = "") -> str:
     with reading() as read:
         requested_repair = get_repair_request(read.session, request_id)
     verdict = (
@@ -256,7 +269,7 @@ def _render_request(request_id: int, *, note: str = "", problem: str = "") -> st
             requester_position=directory().capacity_title(read.session, requested_repair.capacity),
             may_approve=may_approve_repair(read, requested_repair.asked_by),
             is_own=requested_repair.asked_by == current_user.person_id,
-            note=note,
+            form=form or RejectionForm(),
             problem=problem,
         )
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from flask import flash, redirect, request, url_for
+from flask import flash, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -23,6 +23,7 @@ from engine import (
 from web.core.composition import reading, transact
 from web.core.forms.repair_fields import MAX_NAME_LENGTH
 from web.core.http.double_submit import was_just_done_by_user
+from web.core.inputs import Action, Code, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.approvals import request_repair_approval
@@ -44,16 +45,32 @@ from workflows.processes.repairs import get_repair_request, needs_second_approve
 from workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
 
 
+class RepairQuery(Query):
+    """The earlier request, incident or missing value from which the form is filled in."""
+
+    again = Parameter(int)
+    incident = Parameter(int, default=0)
+    value = Code(limit=MAX_NAME_LENGTH)
+
+
+class RepairConfirmation(Action):
+    """The button that applies a repair, with the state and the repair that were previewed."""
+
+    do = Code()
+    revision = Parameter(int)
+    seen = Code()
+
+
 @blueprint.get("/processes/runs/<instance_id>/repair")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Repair options for a case"), expect.RECORD_ADMINS)
 def repair(instance_id: str) -> str:
     """Show the repair form, filled in from an earlier request, an incident or a missing value, if any."""
     with reading() as read:
-        earlier_request_id = request.args.get("again", type=int)
-        incident_id = request.args.get("incident", 0, type=int)
-        form = InstanceRepairForm(act=RepairAct.RETRY if incident_id else None, incident=incident_id)
-        if missing_name := request.args.get("value", "")[:MAX_NAME_LENGTH]:
+        query = RepairQuery()
+        earlier_request_id = query.again
+        form = InstanceRepairForm(act=RepairAct.RETRY if query.incident else None, incident=query.incident)
+        if missing_name := query.value:
             form.act = RepairAct.SET
             form.name = missing_name
             InstanceValues.load(read, read.instances.get(instance_id)).pick(read, form)
@@ -86,8 +103,9 @@ def repair(instance_id: str) -> str:
 @describe_route(_l("Preview or apply a repair"), expect.RECORD_ADMINS)
 def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
     """Preview a repair, apply it, or request a second person's approval."""
-    form = InstanceRepairForm.from_form_data(request.form)
-    is_confirmed = request.form.get("do") == "repair"
+    form = InstanceRepairForm.from_submission()
+    confirmation = RepairConfirmation()
+    is_confirmed = confirmation.do == "repair"
     with reading() as read:
         form.detect_skipped_decision(read.instances.tokens(instance_id), decision_step_ids(read, instance_id))
         form.check()
@@ -101,11 +119,11 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
         form.times |= dict.fromkeys(
             steps_with_undecided_deadline(preview_repair_plan(form.plan(instance_id))), form.default_time_choice
         )
-    plan = form.plan(instance_id, request.form.get("revision", type=int))
+    plan = form.plan(instance_id, confirmation.revision)
     if is_confirmed:
         form.check_reason()
     # `seen` identifies the repair that was previewed. Only that repair may be applied.
-    if not is_confirmed or form.errors or request.form.get("seen") != form.preview_key(instance_id):
+    if not is_confirmed or form.errors or confirmation.seen != form.preview_key(instance_id):
         return _render_preview(instance_id, form, changed=is_confirmed and not form.errors)
     with reading() as read:
         needs_approval = needs_second_approver(read.session, plan)

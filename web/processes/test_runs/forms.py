@@ -1,7 +1,6 @@
 """The forms of a test run: its start, message data and advancing time. Also fills in example answers.
 
-A test run (`Trial`) simulates a process draft. Its `Script` records the start data and the tester's moves. The
-`_locale` parameters are only cache keys, because labels are translated.
+A test run (`Trial`) simulates a process draft. Its `Script` records the start data and the tester's moves.
 """
 
 from __future__ import annotations
@@ -9,32 +8,33 @@ from __future__ import annotations
 import datetime as dt
 import re
 from collections.abc import Mapping, Sequence
-from functools import cache
-from typing import Any, Final
+from typing import Final
 
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
 
 from engine import Task
 from web.core.composition import Reading, evaluate, evaluate_typed_feel
 from web.core.forms.date_ranges import limit_years_from_today
-from web.core.forms.page_forms import add_error, choice_field, choices, date_field, page_form, schema, text_field
-from web.core.http.preferences import select_locale
+from web.core.inputs import Action, Button, Code, Flag, Parameter, Query, QueryOrAction
 from web.core.permissions.installation_scope import served_area_choices
+from web.core.record_forms import Choice, Day, FieldSet, Form, Rows, Text
 from web.core.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
 from web.core.task_forms.binding import TEMPLATE_ROW_ID
 from web.core.task_forms.checks import SURE
 from web.core.task_forms.date_limits import TODAY
 from web.core.task_forms.process_variables import KIND_NAMES, UnreadableValue, describe_variables, read_value
-from web.core.task_forms.schema import FormSchema
 from web.core.task_forms.translation import translated_form
 from web.core.task_forms.values import value_to_inputs
 from web.core.text.formatting import bangkok_date
 from web.core.text.translated_names import translated
-from workflows.core.calendar import BANGKOK
+from workflows.core.calendar import BANGKOK, OFFICE_OPENS, moment_of
 from workflows.core.numbers import format_plain
 from workflows.plans.queries.cycle import cycles
 from workflows.plans.states import CycleKind
 from workflows.simulation.test_runs.runner import Trial
+from workflows.simulation.test_runs.scenarios import MAX_NAME_LENGTH
 from workflows.simulation.test_runs.script import Script
 from workflows.simulation.test_runs.start_data import planning_data
 
@@ -45,15 +45,117 @@ _EXAMPLE_URL: Final = re.compile(r"เช่น (https?://\S+)")  # The example 
 _NEW_ROW_ID: Final = "n0"
 
 
-# -- Starting a test run --
+class TrialQuery(Query):
+    """The page of a test run to show."""
+
+    begin = Flag()
+    shows_task = Button(name="task")
+    shows_message = Button(name="message")
 
 
-def trial_start_form(read: Reading, earlier_script: Script | None, inputs: FormInputs | None = None) -> BoundForm:
-    """Return the start form of a test run, prefilled from an earlier run or bound to submitted input."""
-    form = page_form(read, _start_schema(select_locale()))
-    offered = _start_choices(read)
-    if inputs is not None:
-        return form.submit(offered, inputs)
+class TrialTarget(QueryOrAction):
+    """The task or awaited message that a page or move is about."""
+
+    task = Code()
+    message = Code()
+    key = Code()
+
+
+class TrialMove(Action):
+    """The buttons of a test run, and the `mark` of the script that their page showed."""
+
+    mark = Code()
+    moves = Parameter(int, default=0)
+    examples = Flag()
+    next = Flag()
+    usual = Flag()
+    ad_hoc = Code()
+    element = Code()
+
+
+class ScenarioForm(Form):
+    """Saves a test run as a scenario."""
+
+    name = Text(_l("Save as a scenario with this name"), limit=MAX_NAME_LENGTH, required=False, one_of=True)
+
+    @override
+    def check(self, _read: Reading, /) -> None:
+        if not self.name:
+            self.add_error("name", _("Nothing was saved: give the scenario a name."))
+
+
+class VariableRow(FieldSet):
+    """A variable, as the tester types it."""
+
+    name = Text(_l("Name in the diagram"), limit=100)
+    kind = Choice(_l("Kind"), {str(kind): label for kind, label in KIND_NAMES.items()})
+    value = Text(_l("Value"), limit=2000, required=False)
+
+
+class VariablesForm(Form):
+    """The data of a message, of an automatic step or of the start. A valid form has them in `variables`."""
+
+    name_prefix = "v:"
+
+    def __init__(self, label: str, variables: Mapping[str, object]) -> None:
+        rows = [
+            {"name": variable.name, "kind": str(variable.kind), "value": variable.typed}
+            for variable in describe_variables(variables)
+        ]
+        super().__init__({"data": rows})
+        self.add("data", Rows(label, VariableRow, required=False))
+        self.variables: dict[str, object] = {}
+
+    @override
+    def check(self, _read: Reading, /) -> None:
+        for row in self.values["data"]:
+            try:
+                self.variables[row["name"]] = read_value(row["kind"], row["value"], evaluate_typed_feel)
+            except UnreadableValue as error:
+                self.add_error("data", f"{row['name']}: {error}")
+
+
+class TrialStartForm(VariablesForm):
+    """Starts a test run."""
+
+    day = Day(
+        _l("The process starts on"),
+        within={"earliest": limit_years_from_today(-10), "latest": limit_years_from_today(10)},
+    )
+    unit: Choice[str] = Choice(_l("Province or cluster"))
+    cycle: Choice[str] = Choice(
+        _l("Planning cycle"), required=False, empty="", hint=_l("Scheduled due dates are taken from this cycle.")
+    )
+
+    def __init__(self, read: Reading, variables: Mapping[str, object]) -> None:
+        super().__init__(_("Additional start data"), variables)
+        self.change("unit", choices=dict(served_area_choices(clusters_too=True)))
+        self.change("cycle", choices={cycle.code: translated(cycle.name) for cycle in cycles(read.session)})
+
+    def script(self, read: Reading) -> Script:
+        """Return the script that a valid form begins."""
+        variables = planning_data(read.session, self.unit, self.cycle, self.day) | self.variables
+        return Script(begins=moment_of(self.day, OFFICE_OPENS), variables=variables)
+
+
+class AdvanceTimeForm(Form):
+    """Advances a test run to a date. "Today" is the run's simulated date."""
+
+    name_prefix = "v:"
+
+    day = Day(_l("Advance to this date"), within={"earliest": TODAY, "latest": limit_years_from_today(10)})
+
+    def __init__(self, trial_run: Trial) -> None:
+        super().__init__()
+        self._today = bangkok_date(trial_run.now)
+
+    @override
+    def _task_form(self, read: Reading) -> TaskForm:
+        return TaskForm(self.schema, evaluate=evaluate, today=self._today)
+
+
+def trial_start_form(read: Reading, earlier_script: Script | None) -> TrialStartForm:
+    """Return the start form of a test run, prefilled from an earlier run if there is one."""
     newest = next((cycle.code for cycle in cycles(read.session) if cycle.kind != CycleKind.ACTION_PLAN), None)
     data: Mapping[str, object] = {}
     if earlier_script is not None:
@@ -65,119 +167,13 @@ def trial_start_form(read: Reading, earlier_script: Script | None, inputs: FormI
     day = bangkok_date(earlier_script.begins if earlier_script is not None else read.now)
     standard_data = planning_data(read.session, str(unit), str(cycle or ""), day)
     extra_data = {name: value for name, value in data.items() if name not in standard_data}
-    return form.open(offered | {"day": day, "unit": unit, "cycle": cycle, "data": variables_as_rows(extra_data)})
-
-
-def read_start_form(read: Reading, bound: BoundForm) -> tuple[dt.date, dict[str, object]]:
-    """Return the chosen start date and variables. Unreadable values add errors to the form."""
-    day, unit, cycle = (bound.values[name] for name in ("day", "unit", "cycle"))
-    assert isinstance(day, dt.date)
-    return day, planning_data(read.session, str(unit), str(cycle or ""), day) | read_variable_rows(bound)
-
-
-def _start_choices(read: Reading) -> dict[str, object]:
-    cycle_names = [(cycle.code, translated(cycle.name)) for cycle in cycles(read.session)]
-    return {"units": choices(served_area_choices(clusters_too=True)), "cycles": choices(cycle_names)}
+    form = TrialStartForm(read, extra_data)
+    form.initial |= {"day": day, "unit": unit, "cycle": cycle}
+    return form
 
 
 def _first_province() -> str:
     return next(code for code, _name in served_area_choices() if code.startswith("TH-"))
-
-
-@cache
-def _start_schema(_locale: str) -> FormSchema:
-    return schema(
-        "trial",
-        date_field(
-            "day",
-            _("The process starts on"),
-            within={"earliest": limit_years_from_today(-10), "latest": limit_years_from_today(10)},
-        ),
-        choice_field("unit", _("Province or cluster"), valuesKey="units"),
-        choice_field(
-            "cycle",
-            _("Planning cycle"),
-            hint=_("Scheduled due dates are taken from this cycle."),
-            required=False,
-            valuesKey="cycles",
-        ),
-        _data_list(_("Additional start data")),
-    )
-
-
-# -- Variables --
-
-
-def message_form(read: Reading, values: Mapping[str, object], inputs: FormInputs | None = None) -> BoundForm:
-    """Return the form for the data of a message."""
-    return _data_form(read, str(_("Message data")), values, inputs)
-
-
-def automatic_step_form(read: Reading, values: Mapping[str, object], inputs: FormInputs | None = None) -> BoundForm:
-    """Return the form for the data that an automatic step returns."""
-    return _data_form(read, str(_("Response data")), values, inputs)
-
-
-def variables_as_rows(values: Mapping[str, object]) -> list[dict[str, str]]:
-    """Return values as rows of a form."""
-    return [
-        {"name": variable.name, "kind": str(variable.kind), "value": variable.typed}
-        for variable in describe_variables(values)
-    ]
-
-
-def read_variable_rows(bound: BoundForm) -> dict[str, object]:
-    """Return the variables in the rows of a form. Unreadable values add errors to the form."""
-    variables: dict[str, object] = {}
-    rows: Any = bound.values.get("data") or ()
-    for row in rows:
-        try:
-            variables[row["name"]] = read_value(row["kind"], row["value"] or "", evaluate_typed_feel)
-        except UnreadableValue as error:
-            add_error(bound, "data", f"{row['name']}: {error}")
-    return variables
-
-
-def _data_form(read: Reading, label: str, values: Mapping[str, object], inputs: FormInputs | None) -> BoundForm:
-    form = page_form(read, _data_schema(select_locale(), label))
-    return form.open({"data": variables_as_rows(values)}) if inputs is None else form.submit({}, inputs)
-
-
-@cache
-def _data_schema(_locale: str, label: str) -> FormSchema:
-    return schema("trial-data", _data_list(label))
-
-
-def _data_list(label: str) -> dict[str, object]:
-    kinds = choices([(str(kind), str(kind_name)) for kind, kind_name in KIND_NAMES.items()])
-    return {
-        "type": "dynamiclist",
-        "path": "data",
-        "label": label,
-        "components": [
-            text_field("name", _("Name in the diagram"), longest=100),
-            choice_field("kind", _("Kind"), values=kinds),
-            text_field("value", _("Value"), longest=2000, required=False),
-        ],
-    }
-
-
-# -- Advancing time --
-
-
-def advance_time_form(trial_run: Trial, inputs: FormInputs | None = None) -> BoundForm:
-    """Return the form that asks for the date to advance to."""
-    form = TaskForm(_day_schema(select_locale()), evaluate=evaluate, today=bangkok_date(trial_run.now))
-    return form.open({}) if inputs is None else form.submit({}, inputs)
-
-
-@cache
-def _day_schema(_locale: str) -> FormSchema:
-    within = {"earliest": TODAY, "latest": limit_years_from_today(10)}  # "Today" is the test run's simulated date.
-    return schema("trial-day", date_field("day", _("Advance to this date"), within=within))
-
-
-# -- Tasks --
 
 
 def task_form(trial_run: Trial, task: Task) -> TaskForm:

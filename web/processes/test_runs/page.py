@@ -21,13 +21,15 @@ from web.core.composition import Reading, directory
 from web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
 from web.core.display.due_date_explanations import due_rule_context
 from web.core.display.instance_labels import INCIDENT_MESSAGES, describe_incident, element_names, stuck_elements
-from web.core.task_forms import BoundForm
 from web.core.text import labels
 from web.core.text.escalation import describe_audience, describe_timing
 from web.core.text.formatting import weekday_date
 from web.core.text.labels import PROCESS_MESSAGES, label
 from web.processes.tasks.assignees import describe_task_holders
-from web.processes.test_runs.forms import advance_time_form
+from web.processes.test_runs.forms import (
+    AdvanceTimeForm,
+    ScenarioForm,
+)
 from web.processes.text.expressions.instance_data import DescribedData, describe_instance_data
 from web.processes.text.expressions.known_values import KnownValues
 from workflows.core.calendar import day_of
@@ -117,11 +119,18 @@ class TrialPage:
     unreplayed_count: int  # The number of moves that could not be replayed.
     # Why a move could not be made.
     refused: str
-    day: BoundForm
+    day: AdvanceTimeForm
+    scenario: ScenarioForm
 
 
 def trial_page(
-    read: Reading, draft: Draft, stored_run: StoredTrialRun, trial_run: Trial, *, day: BoundForm | None = None
+    read: Reading,
+    draft: Draft,
+    stored_run: StoredTrialRun,
+    trial_run: Trial,
+    *,
+    day: AdvanceTimeForm | None = None,
+    scenario: ScenarioForm | None = None,
 ) -> TrialPage:
     """Describe the state of a test run. `read` reads the installation's database, not the test run's."""
     instance = trial_run.instance
@@ -166,7 +175,8 @@ def trial_page(
         applied_moves=[_move_row(applied) for applied in trial_run.applied_moves],
         unreplayed_count=len(stored_run.script.moves) - len(trial_run.applied_moves),
         refused=explain_refused_move(trial_run.refused) if trial_run.refused else "",
-        day=day or advance_time_form(trial_run),
+        day=day or AdvanceTimeForm(trial_run),
+        scenario=scenario or ScenarioForm(instance="scenario"),
     )
 
 

@@ -7,7 +7,7 @@ are warnings, and those flashed as "late" are errors.
 
 from __future__ import annotations
 
-from flask import flash, redirect, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -16,17 +16,20 @@ from werkzeug.wrappers import Response
 from engine import DeploymentRejected, UnitOfWork
 from web.core.composition import reading, transact
 from web.core.error_pages.field_errors import specific_error_message
+from web.core.inputs import Action, Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
-from web.core.text.typed_text import validate_text_length
 from web.processes.blueprint import blueprint
+from web.processes.test_runs.forms import (
+    ScenarioForm,
+)
+from web.processes.test_runs.page import trial_page
 from web.processes.test_runs.views import find_unchanged_trial_run, redirect_to_changed_trial_run
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.simulation.test_runs.environment import environment_for_draft
 from workflows.simulation.test_runs.runner import play_script
 from workflows.simulation.test_runs.scenarios import (
-    MAX_NAME_LENGTH,
     ScenarioNameTaken,
     accept_outcome,
     hash_files,
@@ -37,7 +40,7 @@ from workflows.simulation.test_runs.scenarios import (
     scenarios_of,
     store_outcomes,
 )
-from workflows.simulation.test_runs.storage import begin_trial
+from workflows.simulation.test_runs.storage import StoredTrialRun, begin_trial
 
 
 class ScenariosChanged(Exception):
@@ -67,21 +70,25 @@ def ensure_scenarios_pass(draft_id: int) -> None:
         raise ScenariosChanged
 
 
+class ScenarioAction(Action):
+    """A scenario, and the version of its result that the user saw."""
+
+    scenario = Parameter(int, default=0)
+    seen = Parameter(str)
+
+
 @blueprint.post("/processes/drafts/<int:draft_id>/try/keep")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Save your test run as a scenario"), expect.RECORD_ADMINS)
-def keep_scenario(draft_id: int) -> Response:
+def keep_scenario(draft_id: int) -> Response | tuple[str, int]:
     """Save the current test run and its result as a named scenario."""
-    name = validate_text_length(" ".join(request.form.get("name", "").split()), MAX_NAME_LENGTH)
+    form = ScenarioForm(instance="scenario")
     person = current_user.person_id
     back = redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
     with reading() as read:
         stored_run = find_unchanged_trial_run(read, draft_id)
         if stored_run is None:
             return redirect_to_changed_trial_run(draft_id)
-        if not name:
-            flash(_("Nothing was saved: give the scenario a name."), "due")
-            return back
         files_hash = hash_files(read.drafts.files(draft_id))
         try:
             with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
@@ -90,6 +97,9 @@ def keep_scenario(draft_id: int) -> Response:
                 outcome = outcome_of(trial_run, script)
         except DeploymentRejected:
             return back
+    if not form.validate():
+        return _render_refusal(stored_run, form)
+    name = " ".join(form.name.split())
     try:
         is_saved = transact(
             lambda uow: save_scenario(
@@ -97,8 +107,8 @@ def keep_scenario(draft_id: int) -> Response:
             )
         )
     except ScenarioNameTaken as error:
-        flash(f"“{name}”: {specific_error_message(error)}", "due")
-        return back
+        form.add_error("name", f"“{name}”: {specific_error_message(error)}")
+        return _render_refusal(stored_run, form)
     if is_saved:
         flash(_("Saved as a scenario. It is replayed before the draft is proposed and before it is approved."), "done")
     else:
@@ -111,7 +121,7 @@ def keep_scenario(draft_id: int) -> Response:
 @describe_route(_l("Replay, accept or remove scenarios of a draft"), expect.RECORD_ADMINS)
 def act_on_scenarios(draft_id: int, act: str) -> Response:
     """Replay all scenarios, or accept one's new result, open it as a test run or remove it."""
-    scenario_id = request.form.get("scenario", 0, type=int)
+    scenario_id = ScenarioAction().scenario
     person = current_user.person_id
     with reading() as read:
         draft = read.drafts.get(draft_id)
@@ -121,7 +131,7 @@ def act_on_scenarios(draft_id: int, act: str) -> Response:
     if act == "play":
         _replay_and_report(draft_id)
     elif chosen is not None and act == "accept":
-        seen_version = request.form.get("seen")
+        seen_version = ScenarioAction().seen
         if not transact(
             lambda uow: accept_outcome(
                 uow.session, draft_id, scenario_id, person_id=person, now=uow.now, seen_version=seen_version
@@ -136,6 +146,13 @@ def act_on_scenarios(draft_id: int, act: str) -> Response:
         transact(lambda uow: begin_trial(uow.session, draft_id, person, script, revision=revision, now=uow.now))
         return redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="scenarios"), code=303)
+
+
+def _render_refusal(stored_run: StoredTrialRun, form: ScenarioForm) -> tuple[str, int]:
+    draft_id = stored_run.draft_id
+    with reading() as read, play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
+        page = trial_page(read, read.drafts.get(draft_id), stored_run, trial_run, scenario=form)
+        return render_template("processes/try.html", page=page, mark=stored_run.script_hash), form.status
 
 
 def _replay_and_report(draft_id: int) -> None:

@@ -10,7 +10,8 @@ import re
 from collections.abc import Mapping
 from typing import Final
 
-from flask import redirect, render_template, request, url_for
+from flask import redirect, render_template, url_for
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
@@ -21,9 +22,11 @@ from web.core.display.instance_labels import element_names
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
-from web.core.task_forms import BoundForm
 from web.processes.blueprint import blueprint
-from web.processes.test_runs.forms import automatic_step_form, read_variable_rows
+from web.processes.test_runs.forms import (
+    TrialMove,
+    VariablesForm,
+)
 from web.processes.test_runs.views import find_unchanged_trial_run, redirect_to_changed_trial_run
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.simulation.test_runs.environment import environment_for_draft
@@ -44,7 +47,7 @@ def system_answer(draft_id: int, element_id: str) -> str | Response:
         step_result = _replay_step_result(read, stored_run, element_id) if stored_run is not None else None
         if stored_run is None or step_result is None:
             return _redirect_to_trial_run(draft_id)
-        return _render_page(stored_run, element_id, step_result[0], automatic_step_form(read, step_result[1]))
+        return _render_page(stored_run, element_id, step_result[0], VariablesForm(_("Response data"), step_result[1]))
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/system/<element_id>")
@@ -58,22 +61,21 @@ def choose_system_answer(draft_id: int, element_id: str) -> str | Response | tup
             return redirect_to_changed_trial_run(draft_id)
         answers = {**stored_run.script.answers}
         # The `usual` button restores the example.
-        if request.form.get("usual"):
+        if TrialMove().usual:
             answers.pop(element_id, None)
         else:
-            form = automatic_step_form(read, {}, request.form.to_dict(flat=False))
-            values = {} if form.errors else read_variable_rows(form)
-            if form.errors:
+            form = VariablesForm(_("Response data"), {})
+            if not form.validate():
                 step_result = _replay_step_result(read, stored_run, element_id)
                 return _render_page(stored_run, element_id, step_result[0] if step_result else element_id, form), 422
-            answers[element_id] = values
+            answers[element_id] = form.variables
     script = dataclasses.replace(stored_run.script, answers=answers)
     if not transact(lambda uow: change_trial(uow.session, stored_run, script, now=uow.now)):
         return redirect_to_changed_trial_run(draft_id)
     return _redirect_to_trial_run(draft_id)
 
 
-def _render_page(stored_run: StoredTrialRun, element_id: str, name: str, form: BoundForm) -> str:
+def _render_page(stored_run: StoredTrialRun, element_id: str, name: str, form: VariablesForm) -> str:
     context = {"draft_id": stored_run.draft_id, "mark": stored_run.script_hash, "element_id": element_id, "name": name}
     return render_template("processes/try_system.html", form=form, **context)
 

@@ -11,11 +11,10 @@ the first choice.
 from __future__ import annotations
 
 import dataclasses
-import datetime as dt
 from collections.abc import Callable
 from typing import Final
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -30,11 +29,14 @@ from web.core.task_forms import BoundForm
 from web.core.text.formatting import bangkok_date
 from web.processes.blueprint import blueprint
 from web.processes.tasks.assignees import describe_task_holders
+from web.processes.tasks.submission import TaskSubmission
 from web.processes.test_runs.forms import (
-    advance_time_form,
-    message_form,
-    read_start_form,
-    read_variable_rows,
+    AdvanceTimeForm,
+    TrialMove,
+    TrialQuery,
+    TrialStartForm,
+    TrialTarget,
+    VariablesForm,
     submit_with_examples,
     task_form,
     trial_start_form,
@@ -104,18 +106,19 @@ def _answer_with_examples(trial_run: Trial, answer: TaskAnswer) -> TaskAnswer:
 @describe_route(_l("Your test run of a draft"), expect.RECORD_ADMINS)
 def try_draft(draft_id: int) -> ViewResponse:
     """Show the state of a draft's test run, one of its tasks or messages, or the start form."""
+    query = TrialQuery()
     with reading() as read:
         draft = read.drafts.get(draft_id)
         stored_run = find_trial(read.session, draft_id, current_user.person_id)
-        if stored_run is None or request.args.get("begin"):
+        if stored_run is None or query.begin:
             form = trial_start_form(read, stored_run.script if stored_run else None)
             return render_template("processes/try_begin.html", draft=draft, form=form)
         try:
             with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
-                if "task" in request.args:
+                if query.shows_task:
                     return _show_task(read, trial_run, stored_run)
-                if "message" in request.args:
-                    return _show_message(read, trial_run, stored_run)
+                if query.shows_message:
+                    return _show_message(trial_run, stored_run)
                 page = trial_page(read, draft, stored_run, trial_run)
                 return render_template("processes/try.html", page=page, mark=stored_run.script_hash)
         except MoveRefused as refused:
@@ -132,10 +135,10 @@ def begin_draft_trial(draft_id: int) -> ViewResponse:
     """Start a test run with the chosen date and data, replacing the previous one."""
     with reading() as read:
         draft = read.drafts.get(draft_id)
-        form = trial_start_form(read, None, request.form.to_dict(flat=False))
-        script = None if form.errors else _initial_script(read, form)
-        if script is None or form.errors:
+        form = TrialStartForm(read, {})
+        if not form.validate():
             return render_template("processes/try_begin.html", draft=draft, form=form), 422
+        script = form.script(read)
     person = current_user.person_id
     revision = draft.revision
     transact(lambda uow: begin_trial(uow.session, draft_id, person, script, revision=revision, now=uow.now))
@@ -175,12 +178,7 @@ def turn_trial_back(draft_id: int) -> ViewResponse:
         stored_run = find_unchanged_trial_run(read, draft_id)
     if stored_run is None:
         return redirect_to_changed_trial_run(draft_id)
-    return _save_script(draft_id, stored_run, stored_run.script.truncated(request.form.get("moves", 0, type=int)))
-
-
-def _initial_script(read: Reading, form: BoundForm) -> Script:
-    day, data = read_start_form(read, form)
-    return Script(begins=moment_of(day, OFFICE_OPENS), variables=data)
+    return _save_script(draft_id, stored_run, stored_run.script.truncated(TrialMove().moves))
 
 
 # -- Actions --
@@ -196,11 +194,11 @@ def _perform(action: TrialAction, read: Reading, trial_run: Trial, stored_run: S
 
 
 def _complete_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
-    answer = parse_task_url_key(request.form.get("task", ""))
+    answer = parse_task_url_key(TrialTarget().task)
     task = trial_run.task(answer)
     form = task_form(trial_run, task)
-    inputs = form.keep_declared(request.form.to_dict(flat=False))
-    if request.form.get("examples"):
+    inputs = form.keep_declared(TaskSubmission().answers)
+    if TrialMove().examples:
         bound = submit_with_examples(form, task.variables, inputs, bangkok_date(trial_run.now))
     else:
         bound = form.submit(task.variables, inputs)
@@ -212,35 +210,32 @@ def _complete_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) 
 
 
 def _advance_time(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
-    if request.form.get("next"):
+    if TrialMove().next:
         following = trial_run.next_clock_move
         if following is None:
             raise MoveRefused(RefusalReason.PAST)
         trial_run.do(following[1])
         return None
-    form = advance_time_form(trial_run, request.form.to_dict(flat=False))
-    if form.errors:
+    form = AdvanceTimeForm(trial_run)
+    if not form.validate():
         page = trial_page(read, read.drafts.get(stored_run.draft_id), stored_run, trial_run, day=form)
         return render_template("processes/try.html", page=page, mark=stored_run.script_hash)
-    day = form.values["day"]
-    assert isinstance(day, dt.date)
-    trial_run.do(AdvanceClock(until=moment_of(day, OFFICE_OPENS)))
+    trial_run.do(AdvanceClock(until=moment_of(form.day, OFFICE_OPENS)))
     return None
 
 
-def _deliver_message(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
-    form = message_form(read, {}, request.form.to_dict(flat=False))
-    values = {} if form.errors else read_variable_rows(form)
-    if form.errors:
-        return _show_message(read, trial_run, stored_run, form)
+def _deliver_message(_read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
+    form = VariablesForm(_("Message data"), {})
+    if not form.validate():
+        return _show_message(trial_run, stored_run, form)
     awaited = _requested_message(trial_run)
     signal = awaited.kind == "signal"
-    trial_run.do(MessageMove(name=awaited.name, key=awaited.correlation_key, values=values, signal=signal))
+    trial_run.do(MessageMove(name=awaited.name, key=awaited.correlation_key, values=form.variables, signal=signal))
     return None
 
 
 def _choose_optional_work(_read: Reading, trial_run: Trial, _stored_run: StoredTrialRun) -> None:
-    trial_run.do(OptionalStepMove(element_id=request.form.get("ad_hoc", ""), chosen=request.form.get("element", "")))
+    trial_run.do(OptionalStepMove(element_id=TrialMove().ad_hoc, chosen=TrialMove().element))
 
 
 def _continue_automatically(_read: Reading, trial_run: Trial, _stored_run: StoredTrialRun) -> None:
@@ -261,7 +256,7 @@ TRIAL_ACTIONS: Final[dict[str, TrialAction]] = {
 
 def _show_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, bound: BoundForm | None = None) -> str:
     """Show a task as its assignee would see it."""
-    answer = parse_task_url_key(request.values.get("task", ""))
+    answer = parse_task_url_key(TrialTarget().task)
     task = trial_run.task(answer)
     form = bound or task_form(trial_run, task).open(task.variables)
     has_conditional_fields = bool(form.hidden_boxes)
@@ -281,7 +276,7 @@ def _show_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, boun
     )
 
 
-def _show_message(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, bound: BoundForm | None = None) -> str:
+def _show_message(trial_run: Trial, stored_run: StoredTrialRun, form: VariablesForm | None = None) -> str:
     """Show the data of a message, which the tester can edit before delivering it."""
     awaited = _requested_message(trial_run)
     return render_template(
@@ -289,14 +284,14 @@ def _show_message(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, b
         draft_id=stored_run.draft_id,
         awaited=awaited,
         now=trial_run.now,
-        form=bound or message_form(read, MESSAGES.get(awaited.name, {})),
+        form=form or VariablesForm(_("Message data"), MESSAGES.get(awaited.name, {})),
         mark=stored_run.script_hash,
     )
 
 
 def _requested_message(trial_run: Trial) -> Awaited:
     """Return the awaited message that the request names."""
-    name_and_key = (request.values.get("message", ""), request.values.get("key", ""))
+    name_and_key = (TrialTarget().message, TrialTarget().key)
     message = next(
         (awaited for awaited in trial_run.awaited_events if (awaited.name, awaited.correlation_key) == name_and_key),
         None,
@@ -313,7 +308,7 @@ def find_unchanged_trial_run(read: Reading, draft_id: int) -> StoredTrialRun | N
     """Return the test run that the submitted page showed, or None if it has changed since."""
     read.drafts.get(draft_id)  # An unknown draft gives the same error as on other pages.
     stored_run = find_trial(read.session, draft_id, current_user.person_id)
-    return stored_run if stored_run is not None and stored_run.script_hash == request.form.get("mark") else None
+    return stored_run if stored_run is not None and stored_run.script_hash == TrialMove().mark else None
 
 
 def _save_script(draft_id: int, stored_run: StoredTrialRun, script: Script) -> Response:

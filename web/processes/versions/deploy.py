@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -14,14 +14,16 @@ from engine import DeploymentRejected, Draft, ProcessDefinition, Severity, UnitO
 from web.core.composition import Reading, composition, directory, reading
 from web.core.http.double_submit import submission_key
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Action, Flag, Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
-from web.core.task_forms import BoundForm
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.drafts.approvers import find_draft_approvers
-from web.processes.drafts.forms import proposal_details, proposal_form
+from web.processes.drafts.forms import (
+    ProposalForm,
+)
 from web.processes.drafts.uploads import VersionUpload, read_upload
 from web.processes.drafts.whole_versions import submit_version
 from web.processes.text.findings import DescribedProblem, describe_problems
@@ -33,13 +35,20 @@ from workflows.simulation.test_runs.scenarios import inherit_scenarios
 _MAX_CONCURRENT_VERSIONS = 20
 
 
+class UploadAction(Action):
+    """What the upload page showed."""
+
+    seen = Parameter(int)
+    asked_for_grounds = Flag(name="grounds")
+
+
 @blueprint.get("/processes/deploy")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("The form for a new version"), expect.ADMINS)
 def deploy() -> str:
     """Ask for the files of a new version."""
     with reading() as read:
-        return _render_page(read, VersionUpload(newest_seen_id=_newest_definition_id(read)), proposal_form(read))
+        return _render_page(read, VersionUpload(newest_seen_id=_newest_definition_id(read)), ProposalForm())
 
 
 @blueprint.post("/processes/deploy")
@@ -49,22 +58,20 @@ def deploy() -> str:
 def deploy_submit() -> tuple[str, int] | Response:
     """Propose the uploaded files, or report everything that prevents it. A repeated upload counts once."""
     # The ID of the newest version when the page was opened, with which concurrent deployments are detected.
-    seen_version_id = request.form.get("seen", type=int)
-    upload = read_upload(
-        request.files.getlist("files"), newest_seen_id=seen_version_id or 0, config=composition().engine.config
-    )
+    seen_version_id = UploadAction().seen
+    upload = read_upload(newest_seen_id=seen_version_id or 0, config=composition().engine.config)
     with reading() as read:
         problems = [] if upload.errors else read.deployments.check_proposed(upload.files)
         # A version that alters a legally required step must cite its grounds: the change of law that allows it.
         needs_grounds = any(problem.rule in NEED_GROUNDS for problem in problems)
-        grounds = needs_grounds or bool(upload.errors and request.form.get("grounds"))
-        form = proposal_form(read, request.form.to_dict(flat=False), ask_legal_grounds=grounds)
-        if upload.errors or form.errors:
+        grounds = needs_grounds or bool(upload.errors and UploadAction().asked_for_grounds)
+        form = ProposalForm(ask_legal_grounds=grounds)
+        if not form.validate() or upload.errors:
             is_refused = any(problem.severity is Severity.ERROR for problem in problems)
             return _render_page(
                 read, upload, form, describe_problems(problems, upload.files) if is_refused else ()
             ), 422
-    proposal_fields = proposal_details(form)
+    proposal_fields = form.details()
     key = (
         submission_key("upload", current_user.person_id, seen_version_id, proposal_fields, upload.hashes)
         if seen_version_id is not None
@@ -93,7 +100,7 @@ def deploy_submit() -> tuple[str, int] | Response:
 
 
 def _render_page(
-    read: Reading, upload: VersionUpload, form: BoundForm, problems: Sequence[DescribedProblem] = ()
+    read: Reading, upload: VersionUpload, form: ProposalForm, problems: Sequence[DescribedProblem] = ()
 ) -> str:
     services = composition()
     return render_template(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from flask import abort, render_template, request
+from flask import abort, render_template
 from flask_babel import gettext as _
 
 from engine import (
@@ -26,6 +26,7 @@ from web.processes.text.findings import DescribedProblem, describe_problems
 from web.processes.text.forms import form_fields
 from web.processes.text.instance_rows import INSTANCES_PER_PAGE, InstanceRow, build_instance_rows
 from web.processes.text.tables.decision_tables import describe_decisions
+from web.processes.versions.forms import RestoreForm, VersionHistoryQuery
 from web.processes.versions.header import read_header
 from workflows.simulation.test_runs.scenarios import scenarios_of
 
@@ -84,13 +85,14 @@ class VersionPage:
     upcoming_drafts: Sequence[Draft]  # Changes that are proposed, or approved for a later day.
 
 
-def show_history(read: Reading, definition_id: int, *, problem: str = "", reason: str = "") -> str:
-    """Render the page. `problem` says what is wrong with the `reason` given for a rollback."""
+def show_history(read: Reading, definition_id: int, form: RestoreForm | None = None) -> str:
+    """Render the page. `form` is a rollback that was refused."""
+    query = VersionHistoryQuery()
     page = _version_page(
         read,
         read.deployments.get(definition_id),
-        state=_parse_state(request.args.get("state", "")),
-        instances_after=request.args.get("after"),
+        state=_parse_state(query.state or ""),
+        instances_after=query.after,
         versions_after=int_cursor("versions_after"),
     )
     approvers = find_draft_approvers(read) if page.restorable_version else None
@@ -98,8 +100,8 @@ def show_history(read: Reading, definition_id: int, *, problem: str = "", reason
         "processes/history.html",
         page=page,
         now=read.now,
-        problem=problem,
-        reason=reason,
+        form=form or RestoreForm(),
+        state=query.state or "",
         approvers=approvers,
         header=read_header(read, page.version_row.definition),
     )

@@ -5,7 +5,7 @@ Scenarios are saved test runs. Those that expect the changes of later versions n
 
 from __future__ import annotations
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -24,11 +24,10 @@ from web.processes.drafts.approvers import find_draft_approvers
 from web.processes.drafts.whole_versions import submit_version
 from web.processes.test_runs.scenario_labels import scenarios_undone_by_rollback
 from web.processes.text.findings import describe_problems
+from web.processes.versions.forms import RestoreForm
 from web.processes.versions.page import show_history
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.simulation.test_runs.scenarios import inherit_scenarios
-
-MAX_REASON_LENGTH = 1_000
 
 
 @blueprint.get("/processes/<int:definition_id>/put-back")
@@ -55,6 +54,7 @@ def undone(definition_id: int) -> str:
             deadlines=impact_view(read, [bundle]) if changes else None,
             scenarios=scenarios,
             problems=problems,
+            form=RestoreForm(),
             approvers=find_draft_approvers(read),
         )
 
@@ -64,22 +64,19 @@ def undone(definition_id: int) -> str:
 @describe_route(_l("Propose to go back to an earlier version"), expect.RECORD_ADMINS)
 def put_back(definition_id: int) -> Response | tuple[str, int]:
     """Propose restoring a version. A repeated submission counts once."""
-    reason = request.form.get("reason", "").strip()
-    seen = request.form.get("seen", "")
-    key = submission_key("put back", current_user.person_id, definition_id, seen, reason)
+    form = RestoreForm()
+    if not form.validate():
+        return _render_error(definition_id, form)
+    key = submission_key("put back", current_user.person_id, definition_id, form.seen, form.reason)
 
     def propose(uow: UnitOfWork) -> Draft:
         version = uow.deployments.get(definition_id)
         title = _("%(name)s: back to version %(number)s", name=version.name or version.key, number=version.version)
-        proposal = uow.proposals.roll_back(definition_id, title=title, note=reason, idempotency_key=key)
+        proposal = uow.proposals.roll_back(definition_id, title=title, note=form.reason, idempotency_key=key)
         if not uow.replayed:
             inherit_scenarios(uow, proposal, back_to=version.deployment_id)
         return proposal
 
-    if not reason:
-        return _render_error(definition_id, _("Write in one sentence what changes and why."))
-    if len(reason) > MAX_REASON_LENGTH:
-        return _render_error(definition_id, _("The reason is longer than 1,000 characters: shorten it."), reason)
     try:
         draft = submit_version(propose)
     except StateConflict:
@@ -87,10 +84,11 @@ def put_back(definition_id: int) -> Response | tuple[str, int]:
         return redirect(url_for("processes.version", definition_id=definition_id), code=303)
     except DeploymentRejected:
         problem = _("This version fails the current validation rules. Start a draft from it and fix it there.")
-        return _render_error(definition_id, problem, reason)
+        form.add_error("reason", problem)
+        return _render_error(definition_id, form)
     return redirect(url_for("processes.draft", draft_id=draft.id), code=303)
 
 
-def _render_error(definition_id: int, problem: str, reason: str = "") -> tuple[str, int]:
+def _render_error(definition_id: int, form: RestoreForm) -> tuple[str, int]:
     with reading() as read:
-        return show_history(read, definition_id, problem=problem, reason=reason), 422
+        return show_history(read, definition_id, form), 422

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from flask import abort, make_response, redirect, render_template, request, url_for
+from flask import abort, make_response, redirect, render_template, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
@@ -13,6 +13,7 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, requires_admin_or_auditor
 from web.processes.blueprint import blueprint
+from web.processes.versions.forms import StageQuery, VersionHistoryQuery
 from web.processes.versions.header import read_header
 from web.processes.versions.stage_page import FILTERS, StagedDiagram, StagePage
 
@@ -24,11 +25,13 @@ _HISTORY_PARAMETERS: Final = ("state", "after", "versions_after")
 @describe_route(_l("A version of a process"), expect.RECORD_ADMINS_AND_AUDITORS)
 def version(definition_id: int) -> str | Response:
     """Show the stages of a version, and one stage beside its cases."""
-    history: dict[str, Any] = {name: request.args[name] for name in _HISTORY_PARAMETERS if name in request.args}
+    history: dict[str, Any] = {
+        name: value for name in _HISTORY_PARAMETERS if (value := getattr(VersionHistoryQuery(), name)) is not None
+    }
     if history:
         return redirect(url_for("processes.history", definition_id=definition_id, **history), code=303)
     with reading() as read:
-        page = StagePage(read, definition_id, request.args)
+        page = StagePage(read, definition_id, StageQuery())
         header = read_header(read, page.main_diagram.definition)
         return render_template("processes/version.html", page=page, header=header, now=read.now)
 
@@ -40,8 +43,8 @@ def version(definition_id: int) -> str | Response:
 def standing(definition_id: int) -> Response:
     """Answer the page's poll with the current counts and cases, or with 204 if they are unchanged."""
     with reading() as read:
-        page = StagePage(read, definition_id, request.args)
-        if request.args.get("seen") == page.fingerprint:
+        page = StagePage(read, definition_id, StageQuery())
+        if StageQuery().seen == page.fingerprint:
             return make_response("", 204)
         return make_response(render_template("processes/_standing.html", page=page, now=read.now, is_poll=True))
 
@@ -51,7 +54,7 @@ def standing(definition_id: int) -> Response:
 @describe_route(_l("The running cases at a step"), expect.RECORD_ADMINS_AND_AUDITORS)
 def plans_at_step(definition_id: int, element_id: str) -> Response:
     """Redirect to the stage of a step, with the cases at that step."""
-    only = request.args.get("only", "")
+    only = StageQuery().only
     with reading() as read:
         stage = StagedDiagram(read, read.deployments.get(definition_id)).stage_codes.get(element_id)
     if stage is None or only not in FILTERS:

@@ -7,7 +7,7 @@ them are late or stuck at an incident.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Mapping
+from collections.abc import Collection
 from typing import Any, Final
 
 from flask import abort, url_for
@@ -21,6 +21,7 @@ from web.core.pagination import offset_page
 from web.core.text.translated_names import translated
 from web.processes.text.instance_rows import INSTANCES_PER_PAGE
 from web.processes.versions.case_rows import case_rows
+from web.processes.versions.forms import StageQuery
 from workflows.processes.stages.calls import called_processes, sole_call_activity
 
 FILTERS: Final = ("", "late", "stuck")
@@ -64,7 +65,7 @@ class StagePage:
     unless `step` narrows it to a step of the diagram shown or `cases=all` widens it. `only` is one of `FILTERS`.
     """
 
-    def __init__(self, read: Reading, definition_id: int, query: Mapping[str, str]) -> None:
+    def __init__(self, read: Reading, definition_id: int, query: StageQuery) -> None:
         self.main_diagram = StagedDiagram(read, read.deployments.get(definition_id))
         self.called_diagrams = {
             element_id: StagedDiagram(read, newest)
@@ -74,16 +75,16 @@ class StagePage:
         self._overview = read.standings.overview(definition_id)
         self.total = self._overview.total()
         self.counts = self._overview.count(self.main_diagram.stage_codes)
-        self.stage = self._select_stage(query.get("stage", ""))
-        call = query.get("call", self.sole_call(self.stage))
+        self.stage = self._select_stage(query.stage)
+        call = self.sole_call(self.stage) if query.call is None else query.call
         self.call = call if call in self.called_diagrams and call in self.stage.stage.elements else ""
         self.shown_diagram = self.called_diagrams.get(self.call, self.main_diagram)
         self._shown_overview = read.standings.overview(definition_id, inside=self.call) if self.call else self._overview
         self.called_counts = self._shown_overview.count(self.shown_diagram.stage_codes) if self.call else {}
         self.step_counts = self._shown_overview.count({key: key for key in self.shown_diagram.names})
-        self.step = query.get("step", "")
-        self.only = query.get("only", "")
-        self.lists_all = query.get("cases") == "all" and not self.step
+        self.step = query.step
+        self.only = query.only
+        self.lists_all = query.cases == "all" and not self.step
         if self.only not in FILTERS or (self.step and self.step not in self.shown_diagram.names):
             abort(404)
         self._list_cases(read)

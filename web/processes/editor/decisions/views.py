@@ -30,16 +30,17 @@ from engine import (
     read_decisions,
 )
 from web.core.composition import Reading, composition, reading
-from web.core.forms.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.http.request_limits import takes_files
+from web.core.inputs import Action, Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
-from web.core.task_forms import BoundForm, TaskForm
+from web.core.record_forms import Choice, Form, Text
 from web.processes.blueprint import blueprint
 from web.processes.drafts.file_pages import (
     ChangedMeanwhile,
     Changes,
+    FileAction,
     Files,
     StepReassigned,
     assign_to_origin_step,
@@ -83,6 +84,33 @@ class DecisionFileRow:
     is_readable: bool
 
 
+class DecisionQuery(Query):
+    """The decision to edit, or the name of the file to download."""
+
+    decision = Code()
+    name = Code()
+
+
+class DecisionRemoval(Action):
+    """The file to remove."""
+
+    name = Code()
+
+
+class NewTableForm(Form):
+    """Creates a decision table."""
+
+    name_prefix = "v:"
+
+    name = Text(_l("Decision name"), limit=200)
+    asks: Choice[str] = Choice(_l("First input"), hint=_l("You can add more later."))
+    answers = Text(_l("Name of the first result"), limit=200)
+
+    def __init__(self, variables: Sequence[KnownValue]) -> None:
+        super().__init__()
+        self.change("asks", choices={value.name: value.label for value in variables})
+
+
 @blueprint.get("/processes/drafts/<int:draft_id>/decisions")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("The decisions of a draft"), expect.RECORD_ADMINS)
@@ -97,9 +125,9 @@ def draft_decisions(draft_id: int) -> str:
 def draft_decision(draft_id: int) -> ViewResult:
     """Show a decision as a grid."""
     with reading() as read:
-        if find_table(read.drafts.files(draft_id), request.args.get("decision", "")) is None:
+        if find_table(read.drafts.files(draft_id), DecisionQuery().decision) is None:
             return _redirect_to_list(draft_id)
-        return open_table_page(read, draft_id, request.args.get("decision", "")).render()
+        return open_table_page(read, draft_id, DecisionQuery().decision).render()
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decision")
@@ -173,21 +201,19 @@ def begin_decision(draft_id: int) -> ViewResult:
     decision_key = ""
     with reading() as read:
         variables = _variables_at_origin(read, draft_id, origin_params)
-        bound = _new_table_form(read, variables).submit({}, request.form.to_dict(flat=False))
-    if bound.errors:
-        return _render_list(draft_id, new_table_form=bound), 422
-    answers = {name: str(value) for name, value in bound.values.items()}
-    # The field `asks` is the first input variable, and `answers` is the name of the first result.
-    input_column = next(column_for(value) for value in variables if value.name == answers["asks"])
-    output_column = GridColumn(label=answers["answers"], text=answers["answers"], type=TEXT)
+    form = NewTableForm(variables)
+    if not form.validate():
+        return _render_list(draft_id, new_table_form=form), form.status
+    input_column = next(column_for(value) for value in variables if value.name == form.asks)
+    output_column = GridColumn(label=form.answers, text=form.answers, type=TEXT)
 
     def begin(files: Files) -> Changes:
         nonlocal decision_key
         taken = {PurePath(name).stem for name in files} | {
             decision_id for name in files for decision_id in _decision_ids_in(files, name)
         }
-        decision_key = key_from_label(answers["name"], taken)
-        grids = DecisionGrids(new_decision(decision_key, answers["name"]))
+        decision_key = key_from_label(form.name, taken)
+        grids = DecisionGrids(new_decision(decision_key, form.name))
         (empty,) = grids.grids()
         rule = GridRule(inputs=("",), outputs=("",))
         grids.write(replace(empty, inputs=(input_column,), outputs=(output_column,), rules=(rule,)))
@@ -199,7 +225,7 @@ def begin_decision(draft_id: int) -> ViewResult:
     try:
         save_file_changes(draft_id, begin)
     except StepReassigned as conflict:
-        return _render_list(draft_id, new_table_form=bound, error_message=str(conflict)), 409
+        return _render_list(draft_id, new_table_form=form, error_message=str(conflict)), 409
     flash(_("Table created. Now add its rules."), "done")
     return redirect(
         url_for("processes.draft_decision", draft_id=draft_id, decision=decision_key, **origin_params), code=303
@@ -212,14 +238,14 @@ def begin_decision(draft_id: int) -> ViewResult:
 @describe_route(_l("Import decisions into a draft"), expect.RECORD_ADMINS)
 def import_decisions(draft_id: int) -> ViewResult:
     """Import decision files into a draft. A file with the same name is replaced, which can be undone."""
-    upload = read_upload(request.files.getlist("files"), newest_seen_id=0, config=composition().engine.config)
+    upload = read_upload(newest_seen_id=0, config=composition().engine.config)
     readable = read_decisions(upload.files, Limits()).files
     invalid_names = [name for name in upload.files if not name.lower().endswith(SUFFIX) or name not in readable]
     if upload.errors or invalid_names:
         upload_error = upload.errors[0].message if upload.errors else ""
         message = upload_error or _("Not a decision (DMN) file: %(names)s", names=", ".join(invalid_names))
         return _render_list(draft_id, error_message=message), 422
-    save_file_changes(draft_id, lambda _files: upload.files, revision=request.form.get("revision", type=int))
+    save_file_changes(draft_id, lambda _files: upload.files, revision=FileAction().revision)
     flash(_("Imported. This can be undone."), "done")
     return _redirect_to_list(draft_id)
 
@@ -231,7 +257,7 @@ def decision_file(draft_id: int) -> Response:
     """Download a decision file of a draft, by default the first."""
     with reading() as read:
         files = {name: data for name, data in read.drafts.files(draft_id).items() if name.lower().endswith(SUFFIX)}
-        name = request.args.get("name", "") or next(iter(files), "")
+        name = DecisionQuery().name or next(iter(files), "")
         return send_process_file(files[name], name) if name in files else _redirect_to_list(draft_id)
 
 
@@ -240,7 +266,7 @@ def decision_file(draft_id: int) -> Response:
 @describe_route(_l("Remove a decision from a draft"), expect.RECORD_ADMINS.checked)
 def remove_decision(draft_id: int) -> ViewResult:
     """Remove a decision file from a draft, unless a step uses it."""
-    name = request.form.get("name", "")
+    name = DecisionRemoval().name
     with reading() as read:
         files = read.drafts.files(draft_id)
     if name not in files or not name.lower().endswith(SUFFIX):
@@ -249,12 +275,12 @@ def remove_decision(draft_id: int) -> ViewResult:
     if steps := [step for decision_key in _decision_ids_in(files, name) for step in used.get(decision_key, ())]:
         message = _("It is still used at: %(steps)s. Choose another decision there first.", steps=", ".join(steps))
         return _render_list(draft_id, error_message=message), 422
-    save_file_changes(draft_id, lambda _files: {name: None}, revision=request.form.get("revision", type=int))
+    save_file_changes(draft_id, lambda _files: {name: None}, revision=FileAction().revision)
     flash(_("Removed. This can be undone."), "done")
     return _redirect_to_list(draft_id)
 
 
-def _render_list(draft_id: int, *, new_table_form: BoundForm | None = None, error_message: str = "") -> str:
+def _render_list(draft_id: int, *, new_table_form: NewTableForm | None = None, error_message: str = "") -> str:
     with reading() as read:
         draft = read.drafts.get(draft_id)
         files = read.drafts.files(draft_id)
@@ -265,9 +291,9 @@ def _render_list(draft_id: int, *, new_table_form: BoundForm | None = None, erro
             editable=draft.state is DraftState.EDITING,
             can_undo=read.drafts.can_undo(draft_id),
             lines=[_describe_file(files, name, used) for name in sorted(files) if name.lower().endswith(SUFFIX)],
-            new_table_form=new_table_form
-            or _new_table_form(read, _variables_at_origin(read, draft_id, read_origin_params())).open({}),
+            new_table_form=new_table_form or NewTableForm(_variables_at_origin(read, draft_id, read_origin_params())),
             refused=error_message,
+            seen=FileAction(),
             assigned=origin_step_setting(files, read_origin_params(), "decision"),
             came=read_origin_params(),
         )
@@ -293,18 +319,6 @@ def _decision_ids_in(files: Files, name: str) -> list[str]:
 def _variables_at_origin(read: Reading, draft_id: int, origin_params: Mapping[str, str]) -> Sequence[KnownValue]:
     """Return the variables available to a new table: those known at the originating step, or else at any step."""
     return known_values_of_draft(read, draft_id).at(origin_params.get("step", ""))
-
-
-def _new_table_form(read: Reading, variables: Sequence[KnownValue]) -> TaskForm:
-    """Return the form for creating a table."""
-    values = choices([(value.name, value.label) for value in variables])
-    hint = _("You can add more later.")
-    fields = (
-        text_field("name", _("Decision name"), longest=200),
-        choice_field("asks", _("First input"), hint=hint, values=values),
-        text_field("answers", _("Name of the first result"), longest=200),
-    )
-    return page_form(read, schema("decision", *fields))
 
 
 def _merged_form_data(form_data: SubmittedForm, merged: MergedInputs | None) -> SubmittedForm:

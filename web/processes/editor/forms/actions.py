@@ -109,6 +109,11 @@ def read_submission() -> EditorSubmission:
     )
 
 
+def submitted_inputs() -> dict[str, list[str]]:
+    """Return the inputs of the open field's settings, or of the form's preview."""
+    return request.form.to_dict(flat=False)
+
+
 def unsaved_values() -> list[DifferentLine]:
     """Return the values that the user submitted for a field that no longer exists."""
     # The names of the settings form's inputs start with `v:`.

@@ -10,11 +10,12 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from web.core.forms.form_dates import reference_date_descriptions
-from web.core.forms.page_forms import choice_field, choices, folded, text_field
+from web.core.record_forms import Checkbox, Choice, FieldSet, Rows, Text, WholeNumber
 from web.core.task_forms.date_limits import EARLIEST, LATEST, MAX_OFFSET_DAYS, TODAY, Limit, read_limits
-from web.processes.editor.forms.document import LIST, Component, FormDocument, PlacedComponent, extension_settings
+from web.processes.editor.forms.document import Component, FormDocument, PlacedComponent, extension_settings
 from web.processes.editor.forms.field_keys import feel_name
 from web.processes.editor.forms.field_types import answer_key_of, component_label
 
@@ -22,31 +23,26 @@ LIMITS: Final = "limits"
 LimitRow = Mapping[str, Any]
 
 
-def limits_field(document: FormDocument, part: PlacedComponent) -> dict[str, object]:
+class LimitFields(FieldSet):
+    """One limit of a date."""
+
+    side: Choice[str] = Choice(_l("The date is"), {EARLIEST: _l("not before"), LATEST: _l("not after")})
+    day: Choice[str] = Choice(_l("Reference date"))
+    days = WholeNumber(
+        _l("Days after it (negative for before)"), required=False, within=range(-MAX_OFFSET_DAYS, MAX_OFFSET_DAYS + 1)
+    )
+    ask = Checkbox(_l("Warn only"))
+    say = Text(_l("The rule in your own words"), limit=1000, required=False, folded=True)
+
+
+def limits_field(document: FormDocument, part: PlacedComponent) -> Rows[LimitFields]:
     """Return the list field in which the user enters date limits."""
-    sides = choices([(EARLIEST, _("not before")), (LATEST, _("not after"))])
-    distance = {"min": -MAX_OFFSET_DAYS, "max": MAX_OFFSET_DAYS}
-    rows = [
-        choice_field("side", _("The date is"), values=sides),
-        choice_field("day", _("Reference date"), values=choices(list(_reference_dates(document, part).items()))),
-        {
-            "type": "number",
-            "key": "days",
-            "label": _("Days after it (negative for before)"),
-            "decimalDigits": 0,
-            "validate": distance,
-        },
-        {"type": "checkbox", "key": "ask", "label": _("Warn only")},
-        folded(text_field("say", _("The rule in your own words"), longest=1000, required=False)),
-    ]
+    row = LimitFields()
+    row.change("day", choices=_reference_dates(document, part))
     hint = _("Anyone who enters another date sees the rule and the nearest allowed date.")
-    return {
-        "type": LIST,
-        "path": LIMITS,
-        "label": _("Earliest and latest day"),
-        "description": hint,
-        "components": rows,
-    }
+    rows = Rows(_("Earliest and latest day"), LimitFields, required=False, hint=hint)
+    rows.fields = row.fields
+    return rows
 
 
 def limit_rows(component: Component) -> list[dict[str, Any]]:

@@ -10,49 +10,46 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 
 from engine import FeelError, compile_expression
-from web.core.forms.page_forms import add_error, text_field
+from web.core.record_forms import Checkbox, FieldSet, Rows, Text
 from web.core.task_forms import BoundForm
-from web.processes.editor.forms.document import GROUP, LIST, Component, extension_settings
+from web.processes.editor.forms.document import LIST, Component, extension_settings
 from web.processes.editor.forms.field_types import OUTCOME, WITHOUT_ANSWER
+from web.processes.text.editor_forms import Fields, grouped, refuse_setting
 
 MAX_TEXT_LENGTH: Final = 1000
 CHECKS: Final = "checks"
 CheckRow = Mapping[str, Any]
 
 
-def input_option_fields(kind: str) -> list[Mapping[str, object]]:
-    """Return the settings group for a field's input options, or an empty list if its kind has none."""
+class CheckFields(FieldSet):
+    """One check of an answer."""
+
+    when = Text(
+        _l("Condition, for example due < previous.due; previous is the row before"),
+        limit=MAX_TEXT_LENGTH,
+        required=False,
+    )
+    say = Text(_l("Message to show"), limit=MAX_TEXT_LENGTH, required=False)
+    refuse = Checkbox(_l("Reject the answer instead of warning"))
+
+
+def input_option_fields(kind: str) -> Fields:
+    """Return the settings group for a field's input options, which is empty if its kind has none."""
     if kind in {"", OUTCOME, *WITHOUT_ANSWER}:
-        return []
+        return {}
     hint = _("A value from an earlier step, such as meeting.place. This lets a returned step keep its answers.")
-    fields = [text_field("source", _("Default value"), hint=hint, longest=MAX_TEXT_LENGTH, required=False)]
+    fields: Fields = {"source": Text(_("Default value"), hint=hint, limit=MAX_TEXT_LENGTH, required=False)}
     if kind == LIST:
-        fields.append({"type": "checkbox", "key": "paste", "label": _("Allow pasting rows from Excel or Word")})
-        fields.append({"type": "checkbox", "key": "table", "label": _("Show as a table, one line per row")})
+        fields["paste"] = Checkbox(_("Allow pasting rows from Excel or Word"))
+        fields["table"] = Checkbox(_("Show as a table, one line per row"))
     else:
-        fields += [
-            {"type": "checkbox", "key": "said", "label": _("Read-only")},
-            _checks_field(),
-        ]
-    return [{"type": GROUP, "label": _("Input options"), "components": fields}]
-
-
-def _checks_field() -> dict[str, object]:
-    when = _("Condition, for example due < previous.due; previous is the row before")
-    rows = [
-        text_field("when", when, longest=MAX_TEXT_LENGTH, required=False),
-        text_field("say", _("Message to show"), longest=MAX_TEXT_LENGTH, required=False),
-        {"type": "checkbox", "key": "refuse", "label": _("Reject the answer instead of warning")},
-    ]
-    return {
-        "type": LIST,
-        "path": CHECKS,
-        "label": _("Ask whether the answer is right"),
-        "description": _("A row without a condition is ignored."),
-        "components": rows,
-    }
+        fields["said"] = Checkbox(_("Read-only"))
+        hint = _("A row without a condition is ignored.")
+        fields[CHECKS] = Rows(_("Ask whether the answer is right"), CheckFields, required=False, hint=hint)
+    return grouped(_("Input options"), fields)
 
 
 def check_rows(component: Component) -> list[dict[str, Any]]:
@@ -68,7 +65,7 @@ def add_feel_errors(bound: BoundForm) -> None:
         try:
             compile_expression(text.removeprefix("="))
         except FeelError as error:
-            add_error(bound, key, _("This is not valid FEEL: %(error)s", error=error))
+            refuse_setting(bound, key, _("This is not valid FEEL: %(error)s", error=error))
 
 
 def write_checks(component: Component, rows: Sequence[CheckRow]) -> None:

@@ -15,7 +15,7 @@ from typing import Any, Final
 from flask_babel import gettext as _
 
 from web.core.composition import Reading
-from web.core.forms.page_forms import add_error, choice_field, choices, page_form, schema, text_field
+from web.core.record_forms import Checkbox, Choice, LongText, Number, Text
 from web.core.task_forms import BoundForm
 from web.core.task_forms.numbers import normalize_numbers, unit_from_label
 from web.core.task_forms.schema_reader import read_option
@@ -50,6 +50,7 @@ from web.processes.editor.forms.field_types import (
 )
 from web.processes.editor.forms.options import option_rows, options_field, options_problem, write_options
 from web.processes.text.choices import PickerOption
+from web.processes.text.editor_forms import Fields, editor_form, grouped, picker, refuse_setting
 
 Settings = Mapping[str, object]
 _SETTING_PATHS: Final[Mapping[str, tuple[str, ...]]] = {
@@ -86,7 +87,7 @@ _CONVERTIBLE_KINDS: Final = (("textfield", "textarea"), ("radio", "select", "che
 
 def open_settings(read: Reading, document: FormDocument, part: PlacedComponent) -> BoundForm:
     """Return a field's settings form, filled with its current settings."""
-    return page_form(read, schema("field", *_settings_fields(document, part))).open(_current_settings(document, part))
+    return editor_form(read, _settings_fields(document, part)).open(_current_settings(document, part))
 
 
 def submit_settings(
@@ -95,21 +96,19 @@ def submit_settings(
     """Return a field's settings form with the submitted values and their errors."""
     unit, label = (next(iter(form_data.get(f"v:{name}", ())), "").strip() for name in ("unit", "label"))
     form_data = {**form_data, **_without_unit(form_data, unit or unit_from_label(label))}
-    bound = page_form(read, schema("field", *_settings_fields(document, part))).submit(
-        _current_settings(document, part), form_data
-    )
+    bound = editor_form(read, _settings_fields(document, part)).submit(_current_settings(document, part), form_data)
     name = str(bound.values.get("name") or "")
     if name and not is_valid_key(name):
-        add_error(bound, "name", _("This name cannot be used in expressions. Use letters, digits and _."))
+        refuse_setting(bound, "name", _("This name cannot be used in expressions. Use letters, digits and _."))
     elif name in keys_in_scope(document, str(bound.values.get("inside") or ""), excluded_id=part.id):
-        add_error(bound, "name", _("Another field has this name already."))
+        refuse_setting(bound, "name", _("Another field has this name already."))
     if "options" in bound.values and (options_error := options_problem(_list_setting_rows(bound.values, "options"))):
-        add_error(bound, "options", options_error)
+        refuse_setting(bound, "options", options_error)
     add_feel_errors(bound)
     minimum = bound.values.get("least")
     maximum = bound.values.get("most")
     if isinstance(minimum, Decimal) and isinstance(maximum, Decimal) and minimum > maximum:
-        add_error(bound, "most", _("This is less than the minimum."))
+        refuse_setting(bound, "most", _("This is less than the minimum."))
     return bound
 
 
@@ -156,7 +155,7 @@ def _list_setting_rows(values: Settings, name: str) -> Sequence[Mapping[str, Any
 
 
 def _current_settings(document: FormDocument, part: PlacedComponent) -> dict[str, Any]:
-    """Return a field's current settings, together with the options for the settings form's drop-down lists."""
+    """Return a field's current settings."""
     component = part.component
     settings = {name: _read_path(component, path) for name, path in _SETTING_PATHS.items()}
     for name, offered in _OFFERED_VALUES.items():  # An unsupported value is not offered, but stays in the JSON.
@@ -169,88 +168,66 @@ def _current_settings(document: FormDocument, part: PlacedComponent) -> dict[str
         CHECKS: [*check_rows(component), {}],
         LIMITS: [*limit_rows(component), {}],
         "inside": part.inside,
-        "places": _parent_choices(document, part),
-        "conditions": display_condition_choices(document, part, str(settings["shown"] or "")),
     }
 
 
-def _settings_fields(document: FormDocument, part: PlacedComponent) -> list[Mapping[str, object]]:
+def _settings_fields(document: FormDocument, part: PlacedComponent) -> Fields:
     """Return the fields of the settings form for a component's kind."""
     component = part.component
     kind = component_kind(component)
-    fields = [*_wording_fields(kind), *_kind_specific_fields(kind, component)]
+    fields = _wording_fields(kind) | _kind_specific_fields(kind, component)
     if kind == "datetime" and component.get("subtype") != "time":
-        fields += [_checkbox("day_off", _("Warn if it is a holiday")), limits_field(document, part)]
-    placement_fields: list[Mapping[str, object]] = []
+        fields["day_off"] = Checkbox(_("Warn if it is a holiday"))
+        fields[LIMITS] = limits_field(document, part)
+    placement: Fields = {}
     if kind not in WITHOUT_ANSWER:
         hint = _(
             "Conditions and later steps refer to the answer by this name. If empty, it is generated from the label."
         )
-        placement_fields.append(
-            text_field("name", _("Name of the answer"), hint=hint, longest=MAX_KEY_LENGTH, required=False)
-        )
-    if _parent_choices(document, part):
-        placement_fields.append(choice_field("inside", _("Parent group"), required=False, valuesKey="places"))
-    if display_condition_choices(document, part, str(_read_path(component, _SETTING_PATHS["shown"]) or "")):
-        hint = _("Leave empty to always show the field.")
-        placement_fields.append(
-            choice_field("shown", _("Show only when"), hint=hint, required=False, valuesKey="conditions")
-        )
-    fields += input_option_fields(kind)
-    if placement_fields:
-        fields.append({"type": GROUP, "label": _("Name and place"), "components": placement_fields})
-    return fields
+        placement["name"] = Text(_("Name of the answer"), hint=hint, limit=MAX_KEY_LENGTH, required=False)
+    if parents := _parent_choices(document, part):
+        placement["inside"] = picker(_("Parent group"), parents)
+    current_condition = str(_read_path(component, _SETTING_PATHS["shown"]) or "")
+    if conditions := display_condition_choices(document, part, current_condition):
+        placement["shown"] = picker(_("Show only when"), conditions, hint=_("Leave empty to always show the field."))
+    return fields | input_option_fields(kind) | grouped(_("Name and place"), placement)
 
 
-def _wording_fields(kind: str) -> list[Mapping[str, object]]:
+def _wording_fields(kind: str) -> Fields:
     """Return the settings fields for a component's label, help text or static text."""
     if kind == "text":
         hint = _("An empty line starts a new paragraph; lines that start with “- ” make a list.")
-        return [{**text_field("text", _("Text"), hint=hint, longest=10_000), "type": "textarea"}]
-    label = text_field("label", _("Heading") if kind == GROUP else _("Field label"), required=kind != GROUP)
-    return [label] if kind == GROUP else [label, text_field("hint", _("Help text"), longest=1000, required=False)]
+        return {"text": LongText(_("Text"), hint=hint, limit=10_000)}
+    if kind == GROUP:
+        return {"label": Text(_("Heading"), limit=300, required=False)}
+    return {"label": Text(_("Field label"), limit=300), "hint": Text(_("Help text"), limit=1000, required=False)}
 
 
-def _kind_specific_fields(kind: str, component: Component) -> list[Mapping[str, object]]:
+def _kind_specific_fields(kind: str, component: Component) -> Fields:
     """Return the fields that only some kinds have."""
-    fields: list[Mapping[str, object]] = []
+    fields: Fields = {}
     if convertible := next((kinds for kinds in _CONVERTIBLE_KINDS if kind in kinds), None):
-        values = choices([(other_kind, str(KINDS[other_kind].label)) for other_kind in convertible])
-        fields.append(choice_field("type", _("Kind"), values=values))
+        fields["type"] = Choice(_("Kind"), {other_kind: str(KINDS[other_kind].label) for other_kind in convertible})
     if kind not in {"", OUTCOME, *WITHOUT_ANSWER}:
         required_labels = {"checkbox": _("It must be ticked to continue"), LIST: _("At least one row is needed")}
-        fields.append(_checkbox("required", required_labels.get(kind, _("Required field"))))
+        fields["required"] = Checkbox(required_labels.get(kind, _("Required field")))
     if (options := options_field(kind, component)) is not None:
-        fields.append(options)
+        fields["options"] = options
     if kind == "textfield":
-        kinds = choices([("email", _("an email address")), ("phone", _("a telephone number"))])
-        fields.append(choice_field("text_kind", _("Required format"), required=False, values=kinds))
+        formats = {"email": _("an email address"), "phone": _("a telephone number")}
+        fields["text_kind"] = Choice(_("Required format"), formats, required=False)
     if kind in {"textfield", "textarea"}:
-        fields.append(_number_field("longest", _("Maximum length"), digits=0, minimum=1))
+        fields["longest"] = Number(_("Maximum length"), required=False, places=0, minimum=Decimal(1))
     if kind == "number":
-        fields += [
-            text_field("unit", _("Unit after the number"), hint=_("For example baht"), longest=40, required=False),
-            _number_field("least", _("Minimum value")),
-            _number_field("most", _("Maximum value")),
-            _number_field("digits", _("Maximum decimal places"), digits=0, minimum=0),
-        ]
+        fields["unit"] = Text(_("Unit after the number"), hint=_("For example baht"), limit=40, required=False)
+        fields["least"] = Number(_("Minimum value"), required=False)
+        fields["most"] = Number(_("Maximum value"), required=False)
+        fields["digits"] = Number(_("Maximum decimal places"), required=False, places=0, minimum=Decimal(0))
     if kind == "datetime":
-        kinds = choices([("date", _("a date")), ("time", _("a time")), ("datetime", _("a date with a time"))])
-        fields += [
-            choice_field("subtype", _("Input type"), values=kinds),
-            _checkbox("not_past", _("Not before today")),
-        ]
+        subtypes = {"date": _("a date"), "time": _("a time"), "datetime": _("a date with a time")}
+        fields["subtype"] = Choice(_("Input type"), subtypes)
+        fields["not_past"] = Checkbox(_("Not before today"))
     return fields
-
-
-def _checkbox(key: str, label: str) -> Mapping[str, object]:
-    return {"type": "checkbox", "key": key, "label": label}
-
-
-def _number_field(
-    key: str, label: str, *, digits: int | None = None, minimum: int | None = None
-) -> Mapping[str, object]:
-    return {"type": "number", "key": key, "label": label, "decimalDigits": digits, "validate": {"min": minimum}}
 
 
 def _parent_choices(document: FormDocument, part: PlacedComponent) -> list[PickerOption]:

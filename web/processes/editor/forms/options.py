@@ -5,15 +5,19 @@ The options of an outcome field are the buttons that complete a task, and they h
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Any, Final
 
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
 
-from web.core.forms.page_forms import text_field
+from web.core.record_forms import Checkbox, FieldSet, Rows, Text
+from web.core.task_forms import Field
 from web.core.task_forms.schema_reader import read_option
 from web.core.text.labels import OUTCOMES
-from web.processes.editor.forms.document import LIST, Component, extension_settings
+from web.processes.editor.forms.document import Component, extension_settings
 from web.processes.editor.forms.field_keys import key_from_label
 from web.processes.editor.forms.field_types import OUTCOME, component_kind
 
@@ -22,24 +26,32 @@ _WITH_OPTIONS: Final = frozenset({"radio", "select", "checklist", OUTCOME})
 _DYNAMIC_OPTION_PROPERTIES: Final = ("valuesKey", "valuesExpression")
 
 
-def options_field(kind: str, component: Component) -> Mapping[str, object] | None:
+class OptionFields(FieldSet):
+    """One option of a choice."""
+
+    label = Text(_l("Option label"), limit=300, required=False)
+    explain = Text(_l("What happens then"), limit=300, required=False)
+    code = Text(_l("Stored value"), limit=100, required=False, folded=True, stays_folded=True)
+    reason = Checkbox(_l("A reason must be given"), folded=True, stays_folded=True)
+    quiet = Checkbox(_l("Show as a secondary button"), folded=True, stays_folded=True)
+
+
+class OptionRows(Rows[OptionFields]):
+    """The options, which the user can reorder."""
+
+    @override
+    def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
+        return replace(super().schema_field(numbers, name_prefix), ordered=True)
+
+
+def options_field(kind: str, component: Component) -> OptionRows | None:
     """Return the list field for editing options, or None if the field has none or gets them from process data."""
     if kind not in _WITH_OPTIONS or any(component.get(name) for name in _DYNAMIC_OPTION_PROPERTIES):
         return None
-    row = [text_field("label", _("Option label"), longest=300, required=False)]
-    collapsed_fields = [text_field("code", _("Stored value"), longest=100, required=False)]
-    if kind == OUTCOME:
-        row.append(text_field("explain", _("What happens then"), longest=300, required=False))
-        collapsed_fields.append({"type": "checkbox", "key": "reason", "label": _("A reason must be given")})
-        collapsed_fields.append({"type": "checkbox", "key": "quiet", "label": _("Show as a secondary button")})
-    return {
-        "type": LIST,
-        "path": "options",
-        "label": _("Options"),
-        "description": _("Rows without a label are ignored."),
-        "saanphaen": {"ordered": True},
-        "components": [*row, *({**field, "saanphaen": {"folded": "always"}} for field in collapsed_fields)],
-    }
+    rows = OptionRows(_("Options"), OptionFields, required=False, hint=_("Rows without a label are ignored."))
+    if kind != OUTCOME:
+        rows.fields = {key: rows.fields[key] for key in ("label", "code")}
+    return rows
 
 
 def option_rows(component: Component) -> list[dict[str, Any]]:

@@ -17,7 +17,6 @@ from flask_babel import gettext as _
 
 from engine import Draft, DraftState, Problem, form_ids
 from web.core.composition import Reading, evaluate
-from web.core.forms.page_forms import add_error
 from web.core.task_forms import (
     BoundForm,
     DifferentLine,
@@ -46,6 +45,7 @@ from web.processes.editor.forms.field_types import KINDS, OUTCOME, answer_key_of
 from web.processes.editor.forms.form_properties import FormProperties
 from web.processes.editor.views import last_editor_name
 from web.processes.text.diagrams import step_names_by_setting
+from web.processes.text.editor_forms import refuse_setting
 from web.processes.text.findings import DescribedProblem, describe_problems
 from web.processes.text.forms import form_title
 
@@ -121,7 +121,7 @@ class FormPage:
         name = bound.values.get("name") or ""
         if current_name and name not in ("", current_name) and is_answer_referenced(self.files, current_name):
             message = _("Steps or tables refer to this answer as “%(name)s”, so the name is kept.", name=current_name)
-            add_error(bound, "name", message)
+            refuse_setting(bound, "name", message)
         return bound
 
     def referenced_keys(self, part_id: str) -> list[str]:

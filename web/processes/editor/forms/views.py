@@ -12,21 +12,24 @@ from dataclasses import replace
 from itertools import chain, count
 from typing import Any, Final
 
-from flask import abort, flash, redirect, render_template, request, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import DraftNotEditable, DraftState, form_ids
 from web.core.composition import reading
+from web.core.inputs import Code, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm, DifferentLine
+from web.core.text.typed_text import TooMuchText, too_long_message
 from web.processes.blueprint import blueprint
 from web.processes.drafts.file_pages import (
     ChangedMeanwhile,
     Changes,
+    FileAction,
     Files,
     StepReassigned,
     assign_to_origin_step,
@@ -38,7 +41,13 @@ from web.processes.drafts.file_pages import (
     save_file_changes,
 )
 from web.processes.editor.concurrent_edits import BASELINE_INPUT, Inputs, MergedInputs
-from web.processes.editor.forms.actions import FORM_ACTIONS, apply_submission, read_submission, unsaved_values
+from web.processes.editor.forms.actions import (
+    FORM_ACTIONS,
+    apply_submission,
+    read_submission,
+    submitted_inputs,
+    unsaved_values,
+)
 from web.processes.editor.forms.document import FormDocument
 from web.processes.editor.forms.form_properties import FormName, FormProperties, write_form_properties
 from web.processes.editor.forms.page import FormPage, open_form_page, read_form_documents
@@ -47,6 +56,21 @@ from workflows.organization.roles import ADMINISTRATOR
 
 ViewResult = Response | str | tuple[str, int]
 _EMPTY_FORM: Final = {"type": "default", "schemaVersion": 17, "components": []}
+
+
+class FormQuery(Query):
+    """The form to edit, and the field that is open in it."""
+
+    form = Code()
+    field = Code()
+
+
+class FormChange(FileAction):
+    """The form to change, and the state of it that the user saw."""
+
+    form = Code()
+    baseline = Parameter(str, name=BASELINE_INPUT)
+    over = Code()
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/forms")
@@ -63,7 +87,7 @@ def draft_forms(draft_id: int) -> str:
 def draft_form(draft_id: int) -> str:
     """Show the form editor with a preview."""
     with reading() as read:
-        return open_form_page(read, draft_id, request.args.get("form", ""), request.args.get("field", "")).render()
+        return open_form_page(read, draft_id, FormQuery().form, FormQuery().field).render()
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/form/preview")
@@ -72,7 +96,7 @@ def draft_form(draft_id: int) -> str:
 def preview_form(draft_id: int) -> Response:
     """Report which fields of the preview are hidden for the entered values. Nothing is stored."""
     with reading() as read:
-        preview = open_form_page(read, draft_id, request.args.get("form", "")).preview(request.form.to_dict(flat=False))
+        preview = open_form_page(read, draft_id, FormQuery().form).preview(submitted_inputs())
     return autosave_response("form-preview", hidden=[] if preview is None else preview.hidden_boxes)
 
 
@@ -88,15 +112,12 @@ def save_form(draft_id: int) -> ViewResult:
             return _conflict_response(page, unsaved_values())
         # The action "take" removes a field. If that is the open field, its submitted settings are ignored.
         is_removed = submission.action == "take" and submission.target == submission.field
-        form_data = request.form.to_dict(flat=False)
-        merged = (
-            page.merge(request.form[BASELINE_INPUT], form_data)
-            if BASELINE_INPUT in request.form and not is_removed
-            else None
-        )
+        form_data = submitted_inputs()
+        baseline = FormChange().baseline
+        merged = page.merge(baseline, form_data) if baseline is not None and not is_removed else None
         bound = None if is_removed else page.bind_submitted_settings(form_data if merged is None else merged.inputs)
         # `over` is the hash of a conflicting state that the user has seen and chosen to overwrite.
-        if merged is not None and merged.conflicts and request.form.get("over") != page.content_hash:
+        if merged is not None and merged.conflicts and FormChange().over != page.content_hash:
             return _conflict_response(page, page.compare_settings(bound, merged.conflicts), bound)
         if bound is not None and bound.errors:
             return (
@@ -124,6 +145,11 @@ def save_form(draft_id: int) -> ViewResult:
             and not changed_by_others
             and submission.seen_hash != submission.initial_hash,
         )
+    except TooMuchText as error:
+        message = too_long_message(len(error.text), error.longest)
+        with reading() as read:
+            page = open_form_page(read, draft_id, submission.form, submission.field)
+            return page.render(settings=bound, new_field=submission.new_field, label_error=message), 422
     except (ChangedMeanwhile, DraftNotEditable):
         with reading() as read:
             page = open_form_page(read, draft_id, submission.form, submission.field)
@@ -179,7 +205,7 @@ def begin_form(draft_id: int) -> ViewResult:
 def name_form(draft_id: int) -> ViewResult:
     """Save a form's name and submit texts. Renaming also updates the steps that use the form."""
     with reading() as read:
-        page = open_form_page(read, draft_id, request.form.get("form", ""))
+        page = open_form_page(read, draft_id, FormChange().form)
         form = FormProperties(draft_id, page.name, page.document, form_ids(page.files))
 
     def change(files: Files) -> Changes:
@@ -209,7 +235,7 @@ def name_form(draft_id: int) -> ViewResult:
 @describe_route(_l("Remove a form from a draft"), expect.RECORD_ADMINS.checked)
 def remove_form(draft_id: int) -> ViewResult:
     """Remove a form from a draft, unless a step uses it."""
-    name = request.form.get("form", "")
+    name = FormChange().form
     with reading() as read:
         files = read.drafts.files(draft_id)
         file = form_ids(files).get(name) or abort(404)
@@ -218,7 +244,7 @@ def remove_form(draft_id: int) -> ViewResult:
             "“%(form)s” is used at: %(steps)s. Choose another form there first.", form=name, steps=", ".join(steps)
         )
         return _render_list(draft_id, error_message=message), 422
-    save_file_changes(draft_id, lambda _files: {file: None}, revision=request.form.get("revision", type=int))
+    save_file_changes(draft_id, lambda _files: {file: None}, revision=FormChange().revision)
     flash(_("Removed. This can be undone."), "done")
     return redirect(url_for("processes.draft_forms", draft_id=draft_id, **read_origin_params()), code=303)
 
@@ -245,6 +271,7 @@ def _render_list(draft_id: int, *, new: FormName | None = None, error_message: s
             steps_by_form=used,
             name_form=new or FormName(),
             refused=error_message,
+            seen=FileAction(),
             assigned=origin_step_setting(files, read_origin_params(), "form"),
             came=read_origin_params(),
         )

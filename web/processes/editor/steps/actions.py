@@ -10,10 +10,11 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from flask import flash, redirect, url_for
+from flask import flash, redirect, request, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -27,7 +28,7 @@ from engine import (
 )
 from web.core.composition import reading, transact
 from web.core.task_forms import BoundForm
-from web.core.text.typed_text import clean_text, validate_text_length
+from web.core.text.typed_text import TooMuchText, clean_text, too_long_message, validate_text_length
 from web.processes.editor.building_blocks import BUILDING_BLOCKS, EVENTS
 from web.processes.editor.steps.page import open_steps_page, step_hash
 from web.processes.editor.views import requested_diagram_name
@@ -137,6 +138,11 @@ STEP_ACTIONS: Final[dict[str, StepAction]] = {
 }
 
 
+def submitted_values() -> MultiDict[str, str]:
+    """Return the inputs of a page of the list editor, which depend on the step and the action."""
+    return request.form
+
+
 def save_step_change(
     draft_id: int, form_data: FormData, action: StepAction, *, form: BoundForm | None = None
 ) -> Response | tuple[str, int]:
@@ -172,6 +178,9 @@ def save_step_change(
         status = 409
     except ChangeRefused as error:
         error_message = str(REFUSALS[str(error.facts["why"])])
+        status = 422
+    except TooMuchText as error:
+        error_message = too_long_message(len(error.text), error.longest)
         status = 422
     except (DeploymentRejected, LimitExceeded):
         error_message = str(_("This cannot be saved: the file is too large or contains no diagram."))

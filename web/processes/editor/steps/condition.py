@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import flash, redirect, request, url_for
+from flask import flash, redirect, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
@@ -10,13 +10,21 @@ from engine import (
     DiagramSteps,
 )
 from web.core.composition import reading
+from web.core.inputs import Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.editor.steps.actions import REFUSALS, FormData, StepAction, save_step_change
+from web.processes.editor.steps.actions import REFUSALS, FormData, StepAction, save_step_change, submitted_values
 from web.processes.editor.steps.page import open_steps_page
+from web.processes.inputs import StepQuery
 from workflows.organization.roles import ADMINISTRATOR
+
+
+class ConditionQuery(StepQuery):
+    """An outgoing path of the step, or one of the step's own conditions."""
+
+    condition = Code()
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/condition")
@@ -24,10 +32,11 @@ from workflows.organization.roles import ADMINISTRATOR
 @describe_route(_l("View a path's condition"), expect.RECORD_ADMINS)
 def draft_condition(draft_id: int) -> Response | str:
     """Show the form for a condition. If the condition no longer exists, redirect to its step."""
-    condition_id = request.args.get("condition", "")
+    query = ConditionQuery()
+    condition_id = query.condition
     with reading() as read:
-        page = open_steps_page(read, draft_id, request.args.get("file", ""))
-        row = page.row_of_step(request.args.get("step", ""))
+        page = open_steps_page(read, draft_id, query.file)
+        row = page.row_of_step(query.step)
         form = page.condition_form(row, condition_id)
         return (
             page.render_condition(row, condition_id, form.open())
@@ -41,7 +50,7 @@ def draft_condition(draft_id: int) -> Response | str:
 @describe_route(_l("Set a path's condition"), expect.RECORD_ADMINS)
 def save_condition(draft_id: int) -> Response | tuple[str, int]:
     """Save a condition. If the user added a variable, reopen the page to ask for its comparison."""
-    form_data = request.form.to_dict()
+    form_data = submitted_values().to_dict()
     condition_id = form_data.get("condition", "")
     with reading() as read:
         page = open_steps_page(read, draft_id, form_data.get("file", ""))
@@ -51,7 +60,7 @@ def save_condition(draft_id: int) -> Response | tuple[str, int]:
             # The category "late" displays the message as an error.
             flash(str(REFUSALS["unknown"]), "late")
             return _redirect_to_step(draft_id, page.file, row.step.id)
-        bound = form.submit(request.form.to_dict(flat=False))
+        bound = form.submit(submitted_values().to_dict(flat=False))
         if bound.errors:
             return page.render_condition(row, condition_id, bound), 422
         text, is_default_flow = form.submitted_condition(bound.values)

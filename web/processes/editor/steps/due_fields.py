@@ -12,9 +12,10 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.forms.page_forms import choice_field, text_field
+from web.core.record_forms import Choice, Text, WholeNumber
 from web.core.task_forms.numbers import CALENDAR_DAYS, WORKING_DAYS, mismatched_unit, normalize_numbers
-from web.processes.text.choices import Choices, PickerOption
+from web.processes.text.choices import Choices
+from web.processes.text.editor_forms import Fields, grouped, picker
 from web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, read_due, write_due
 from workflows.organization.roles import UnitKind
 
@@ -79,11 +80,9 @@ def due_date_from_values(values: Mapping[str, object]) -> str:
     return write_due(Due(kind, days, calendar_unit=str(values.get("due_whose") or "")))
 
 
-def due_field_group(form_values: dict[str, object], choices: Choices) -> Mapping[str, object]:
-    """Return the due date fields as a group, and add the options of their drop-down lists to `form_values`."""
+def due_field_group(form_values: Mapping[str, object], choices: Choices) -> Fields:
+    """Return the due date fields as a group."""
     areas = [choice for kind in _HOLIDAY_AREA_KINDS for choice in choices[f"unit-{kind}"]]
-    form_values["due_step_choices"] = with_current_choice(choices["steps"], str(form_values.get("due_step") or ""))
-    form_values["due_whose_choices"] = with_current_choice(areas, str(form_values.get("due_whose") or ""))
     kinds = {
         "working-days": _("Working days after the task opens"),
         "calendar-days": _("Calendar days after the task opens"),
@@ -99,67 +98,38 @@ def due_field_group(form_values: dict[str, object], choices: Choices) -> Mapping
     is_cycle_step = f'due_kind = "{CYCLE}"'
     has_offset = 'due_side != null and due_side != ""'
     is_day_count = 'due_kind in ("working-days", "calendar-days")'
-    fields = [
-        choice_field("due_kind", _("Due"), required=False, values=_options(kinds)),
-        choice_field(
-            "due_step",
-            _("Step of the calendar"),
-            required=False,
-            valuesKey="due_step_choices",
-            conditional=show_only_if(is_cycle_step),
+    fields: Fields = {
+        "due_kind": Choice(_("Due"), kinds, required=False),
+        "due_step": picker(
+            _("Step of the calendar"), choices["steps"], form_values.get("due_step"), hide=unless(is_cycle_step)
         ),
-        choice_field(
-            "due_side",
+        "due_side": Choice(
             _("Before or after that step"),
+            sides,
             hint=_("Leave it empty for the day itself."),
             required=False,
-            values=_options(sides),
-            conditional=show_only_if(is_cycle_step),
+            hide=unless(is_cycle_step),
         ),
-        {
-            **days_field("due_days", _("Number of days")),
-            "conditional": show_only_if(f"{is_day_count} or ({is_cycle_step} and {has_offset})"),
-        },
-        choice_field(
-            "due_whose",
+        "due_days": days_field(
+            _("Number of days"), hide=unless(f"{is_day_count} or ({is_cycle_step} and {has_offset})")
+        ),
+        "due_whose": picker(
             _("Use the holidays of"),
+            areas,
+            form_values.get("due_whose"),
             hint=_("Leave it empty for those of the unit whose plan or case it is."),
-            required=False,
-            valuesKey="due_whose_choices",
-            conditional=show_only_if(is_day_count),
+            hide=unless(is_day_count),
         ),
-        {
-            **text_field("due_text", _("Expression"), required=False, longest=1000),
-            "conditional": show_only_if(f'due_kind = "{OTHER}"'),
-        },
-    ]
-    return {"type": "group", "label": _("Deadline"), "components": fields}
-
-
-def show_only_if(condition: str) -> Mapping[str, str]:
-    """Return the `conditional` setting that shows a field only while a condition is true."""
-    return {"hide": f"=not({condition})"}
-
-
-def days_field(key: str, label: str, *, required: bool = False) -> Mapping[str, object]:
-    """Return a field for a whole number of days."""
-    validate = {"required": required, "min": 0, "max": MAX_DAYS}
-    return {
-        "type": "number",
-        "key": key,
-        "label": label,
-        "decimalDigits": 0,
-        "appearance": {"suffixAdorner": _("days")},
-        "validate": validate,
+        "due_text": Text(_("Expression"), required=False, limit=1000, hide=unless(f'due_kind = "{OTHER}"')),
     }
+    return grouped(_("Deadline"), fields)
 
 
-def with_current_choice(choices: Sequence[PickerOption], current_value: str) -> list[PickerOption]:
-    """Return the options of a drop-down list, adding the diagram's present value if it is not among them."""
-    if not current_value or any(choice["value"] == current_value for choice in choices):
-        return list(choices)
-    return [*choices, {"value": current_value, "label": current_value}]
+def unless(condition: str) -> str:
+    """Return the expression that hides a field unless a condition is true."""
+    return f"=not({condition})"
 
 
-def _options(labels: Mapping[str, str]) -> list[PickerOption]:
-    return [{"value": value, "label": label} for value, label in labels.items()]
+def days_field(label: str, *, required: bool = False, hide: str = "") -> WholeNumber[int | None]:
+    """Return a field for a whole number of days."""
+    return WholeNumber(label, required=required, within=range(MAX_DAYS + 1), unit=_("days"), hide=hide)

@@ -15,7 +15,8 @@ from flask_babel import gettext as _
 
 from engine import ElementKind, EventKind, Step
 from web.core.composition import Reading
-from web.core.forms.page_forms import add_error, choice_field, office_field, page_form, schema, text_field
+from web.core.forms.page_forms import OFFICES
+from web.core.record_forms import Checkbox, Choice, LongText, Search, Text
 from web.core.task_forms import BoundForm
 from web.processes.editor.steps.due_fields import (
     days_field,
@@ -23,11 +24,11 @@ from web.processes.editor.steps.due_fields import (
     due_field_group,
     due_field_values,
     required_due_field,
-    show_only_if,
     strip_due_unit,
-    with_current_choice,
+    unless,
 )
 from web.processes.text.choices import Choices, PickerOption, unit_kind_of_role
+from web.processes.text.editor_forms import Fields, editor_form, picker, refuse_setting
 from web.processes.text.expressions.diagram_values import (
     default_unit_of_role,
     for_provinces_and_clusters,
@@ -79,7 +80,7 @@ MAX_TEXT_LENGTH: Final = 5000
 def open_step_form(read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue]) -> BoundForm:
     """Return a step's form, filled with its settings from the diagram."""
     form_values, fields = _values_and_fields(step, choices, results)
-    return _mark_needed_fields(page_form(read, schema("step", *fields)).open(form_values))
+    return _mark_needed_fields(editor_form(read, fields).open(form_values))
 
 
 def submit_step_form(
@@ -88,31 +89,31 @@ def submit_step_form(
     """Return a step's form with the submitted values and their errors."""
     form_values, fields = _values_and_fields(step, choices, results)
     form_data, wrong_unit = strip_due_unit(form_data)
-    bound = _mark_needed_fields(page_form(read, schema("step", *fields)).submit(form_values, form_data))
+    bound = _mark_needed_fields(editor_form(read, fields).submit(form_values, form_data))
     if step.kind is not ElementKind.USER_TASK:
         return bound
     needed = required_due_field(bound.values)
     if wrong_unit:
-        add_error(bound, "due_days", wrong_unit)
+        refuse_setting(bound, "due_days", wrong_unit)
     elif (
         needed
         and bound.values.get(needed) is None
         and not any(control.error for control in bound.walk() if control.field.key == needed)
     ):
-        add_error(bound, needed, _("This is needed for the kind of due date that you chose."))
+        refuse_setting(bound, needed, _("This is needed for the kind of due date that you chose."))
     role = str(bound.values.get("role") or "")
     unit = str(bound.values.get("unit") or "")
     units = choices.get(f"unit-{unit_kind_of_role(role)}", ())
     default_unit = default_unit_of_role(role) if unit_kind_of_role(role) else ""
     office = str(bound.values.get("office") or "")
     if office and get_unit(read.session, office).kind != unit_kind_of_role(role):
-        add_error(bound, "office", _("This office has no such role. Choose another office, or another role."))
+        refuse_setting(bound, "office", _("This office has no such role. Choose another office, or another role."))
     elif (
         unit
         and not (default_unit and unit in {default_unit, NATION})
         and all(choice["value"] != unit for choice in units)
     ):
-        add_error(
+        refuse_setting(
             bound,
             "unit",
             _(
@@ -168,14 +169,10 @@ def _mark_needed_fields(form: BoundForm) -> BoundForm:
     return form
 
 
-def _values_and_fields(
-    step: Step, choices: Choices, results: Sequence[KnownValue]
-) -> tuple[dict[str, object], list[Mapping[str, object]]]:
-    """Return the initial values of a step's form, including its drop-down options, and the form's fields."""
+def _values_and_fields(step: Step, choices: Choices, results: Sequence[KnownValue]) -> tuple[dict[str, object], Fields]:
+    """Return the initial values of a step's form, and the form's fields."""
     form_values: dict[str, object] = {"name": step.name, **step.settings}
-    fields: list[Mapping[str, object]] = [
-        text_field("name", _("Name"), longest=MAX_NAME_LENGTH, required=False),
-    ]
+    fields: Fields = {"name": Text(_("Name"), limit=MAX_NAME_LENGTH, required=False)}
     labels = {
         "role": _("Assigned to"),
         "form": _("Form"),
@@ -189,82 +186,79 @@ def _values_and_fields(
         form_values |= {"role": role, unit_key: "" if unit == OFFICE_VARIABLE else unit}
     for name in _PICKED_SETTINGS.get(step.kind, ()):
         if name != "role":
-            fields.append(_picker(name, labels[name], choices[_CHOICE_LIST_BY_SETTING[name]], form_values))
+            fields[name] = picker(labels[name], choices[_CHOICE_LIST_BY_SETTING[name]], form_values.get(name))
         else:
             by_answer = result_fields(step.settings.get("role", ""), results, choices["roles"], form_values)
-            fields += [
-                _picker(name, labels[name], [*choices["roles"], *result_choices(results)], form_values),
-                *by_answer,
-            ]
-            fields += _unit_fields(choices, form_values)
+            fields[name] = picker(labels[name], [*choices["roles"], *result_choices(results)], form_values.get(name))
+            fields |= by_answer
+            fields |= _unit_fields(choices, form_values)
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
-        fields.append(text_field("result", _("Name of the result"), required=False, longest=100))
+        fields["result"] = Text(_("Name of the result"), required=False, limit=100)
     if step.kind is ElementKind.USER_TASK:
         form_values |= due_field_values(step.settings.get("due", ""))
-        fields.append(due_field_group(form_values, choices))
+        fields |= due_field_group(form_values, choices)
         hint = _("Sets who is reminded and when. Leave empty to use the default for the role or process.")
-        fields.append(_picker("ladder", _("Escalation policy"), choices["ladders"], form_values, hint=hint))
+        fields["ladder"] = picker(_("Escalation policy"), choices["ladders"], form_values.get("ladder"), hint=hint)
     if step.event is EventKind.MESSAGE:
-        fields.append(_picker("message", _("Message"), choices["messages"], form_values))
+        fields["message"] = picker(_("Message"), choices["messages"], form_values.get("message"))
         hint = _("Used to match a message to the case that is waiting for it.")
-        fields.append(_picker("key", _("Relates to"), choices["keys"], form_values, hint=hint))
+        fields["key"] = picker(_("Relates to"), choices["keys"], form_values.get("key"), hint=hint)
     if step.event is EventKind.TIMER:
-        fields += _wait_fields(step, form_values)
+        fields |= _wait_fields(step, form_values)
     if step.kind in ACTIVITY_KINDS:
-        documentation = text_field(
-            "documentation", _("Description and purpose"), longest=MAX_TEXT_LENGTH, required=False
-        )
-        fields += [{**documentation, "type": "textarea"}, *_law_fields(choices, form_values)]
+        fields["documentation"] = LongText(_("Description and purpose"), limit=MAX_TEXT_LENGTH, required=False)
+        fields |= _law_fields(choices, form_values)
     return form_values, fields
 
 
-def _unit_fields(choices: Choices, form_values: dict[str, object]) -> list[Mapping[str, object]]:
+def _unit_fields(choices: Choices, form_values: dict[str, object]) -> Fields:
     """Return the fields for a role's unit: a list of areas, and an office search for roles within a province."""
     areas = [choice for kind in _AREAS for choice in choices[f"unit-{kind}"]]
-    unit = _picker(
-        "unit", _("In which unit"), areas, form_values, hint=_("Leave it empty for the unit whose plan or case it is.")
-    )
     hints = [
         _("The step then always goes to this one office, also for the plans of all other provinces."),
         _("While it has the task, it reads the plan and the edition sent to it, never a working copy."),
         _("If empty, this is the office for which a case is started; a plan has none."),
     ]
-    office = office_field("office", _("Find an office by its name"), hint=" ".join(hints), required=False)
     at_office = f"list contains({json.dumps(_OFFICE_ROLES)}, role)"
-    no_area = {"hide": f'=role != null and (starts with(role, "{RESULT_PREFIX}") or {at_office})'}
-    return [{**unit, "conditional": no_area}, {**office, "conditional": show_only_if(f"role != null and {at_office}")}]
+    no_area = f'=role != null and (starts with(role, "{RESULT_PREFIX}") or {at_office})'
+    hint = _("Leave it empty for the unit whose plan or case it is.")
+    return {
+        "unit": picker(_("In which unit"), areas, form_values.get("unit"), hint=hint, hide=no_area),
+        "office": Search(
+            _("Find an office by its name"),
+            OFFICES,
+            hint=" ".join(hints),
+            required=False,
+            hide=unless(f"role != null and {at_office}"),
+        ),
+    }
 
 
-def _law_fields(choices: Choices, form_values: dict[str, object]) -> list[Mapping[str, object]]:
+def _law_fields(choices: Choices, form_values: dict[str, object]) -> Fields:
     """Return radio buttons that show each legal basis in full, and a text field for a different one."""
     current_law = str(form_values.get("law") or "")
-    laws = with_current_choice(choices["laws"], current_law)
-    extra_options: list[PickerOption] = [
-        {"value": NO_LAW, "label": _("Not given")},
-        {"value": OTHER_LAW, "label": _("Other (enter your own)")},
-    ]
-    form_values |= {"law": current_law or NO_LAW, "law_choices": [extra_options[0], *laws, extra_options[1]]}
-    picked = choice_field("law", _("Legal basis"), required=False, valuesKey="law_choices")
-    other = text_field("other_law", _("Another legal basis"), longest=1000)
-    conditional = show_only_if(f'law = "{OTHER_LAW}"')
-    return [{**picked, "type": "radio"}, {**other, "type": "textarea", "conditional": conditional}]
+    form_values["law"] = current_law or NO_LAW
+    law = picker(_("Legal basis"), choices["laws"], current_law)
+    law.choices = {NO_LAW: _("Not given"), **law.choices, OTHER_LAW: _("Other (enter your own)")}
+    law.radio = True
+    return {
+        "law": law,
+        "other_law": LongText(_("Another legal basis"), limit=1000, hide=unless(f'law = "{OTHER_LAW}"')),
+    }
 
 
-def _wait_fields(step: Step, form_values: dict[str, object]) -> list[Mapping[str, object]]:
+def _wait_fields(step: Step, form_values: dict[str, object]) -> Fields:
     """Return the fields for a timer's duration, or none if only an expression can represent it."""
     wait = read_wait(step.settings.get("time", "P0D"))
     if wait is None:
-        return []
+        return {}
     form_values |= {"time": wait[0], "whole": wait[1]}
     statutory_label = _("A statutory period: where its last day is a holiday, it ends on the next working day")
-    fields = [
-        days_field("time", _("Days to wait"), required=True),
-        {"type": "checkbox", "key": "whole", "label": statutory_label},
-    ]
+    fields: Fields = {"time": days_field(_("Days to wait"), required=True), "whole": Checkbox(statutory_label)}
     if step.attached_to:
         form_values["at_due"] = step.settings.get("at") == AT_DUE
         at_due = _("On the step's due date (the number of days is used only if it has none)")
-        fields.append({"type": "checkbox", "key": "at_due", "label": at_due})
+        fields["at_due"] = Checkbox(at_due)
     return fields
 
 
@@ -272,14 +266,6 @@ def _role_and_unit(step: Step) -> tuple[str, str] | None:
     """Return a step's role and unit, or None if its assignment cannot be chosen from the lists."""
     assignment = read_assignee(step.settings.get("role", ""))
     return assignment if assignment is not None and unit_kind_of_role(assignment[0]) else None
-
-
-def _picker(
-    name: str, label: str, choices: Sequence[PickerOption], form_values: dict[str, object], *, hint: str = ""
-) -> Mapping[str, object]:
-    """Return a drop-down field, and add its options, including the diagram's present value, to `form_values`."""
-    form_values[f"{name}_choices"] = with_current_choice(choices, str(form_values.get(name) or ""))
-    return choice_field(name, label, hint=hint, required=False, valuesKey=f"{name}_choices")
 
 
 def result_choices(results: Sequence[KnownValue]) -> list[PickerOption]:
@@ -295,15 +281,16 @@ def result_fields(
     results: Sequence[KnownValue],
     roles: Sequence[PickerOption],
     form_values: dict[str, object],
-) -> list[Mapping[str, object]]:
+) -> Fields:
     """Return a role field for each answer of each result, and add the fields' values to `form_values`.
 
     A result's fields are shown only while that result is selected.
     """
-    fields: list[Mapping[str, object]] = []
+    fields: Fields = {}
+    role_labels = {role["value"]: role["label"] for role in roles}
     for number, variable in enumerate(results):
         assignment = _assignment_by_result(variable, current_assignment)
-        conditional = show_only_if(f'role = "{RESULT_PREFIX}{variable.name}"')
+        hide = unless(f'role = "{RESULT_PREFIX}{variable.name}"')
         if (parsed := read_by_result(current_assignment)) is not None and parsed.value == variable.name:
             form_values["role"] = RESULT_PREFIX + variable.name
         answer_rows = {
@@ -318,7 +305,7 @@ def result_fields(
             _ELSE: (_("For any other answer, or none"), assignment.otherwise),
         }.items():
             form_values[f"by_{number}_{key}"] = _role_of_group(group) or None
-            fields.append({**choice_field(f"by_{number}_{key}", label, values=list(roles)), "conditional": conditional})
+            fields[f"by_{number}_{key}"] = Choice(label, role_labels, hide=hide)
     return fields
 
 

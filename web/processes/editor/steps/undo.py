@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import flash, redirect, request, url_for
+from flask import flash, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
@@ -15,12 +15,14 @@ from engine import (
     form_ids,
 )
 from web.core.composition import reading, transact
+from web.core.inputs import Code, Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.changes.drafts import describe_draft_changes, summarise_changes
 from web.processes.drafts.file_pages import read_origin_params
+from web.processes.inputs import RevisionAction
 from workflows.organization.roles import ADMINISTRATOR
 
 _RETURN_ENDPOINTS: Final = {
@@ -30,16 +32,24 @@ _RETURN_ENDPOINTS: Final = {
 }
 
 
+class UndoAction(RevisionAction):
+    """The page to return to."""
+
+    place = Code()
+    key = Code()
+    file = Parameter(str)
+
+
 @blueprint.post("/processes/drafts/<int:draft_id>/undo")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Undo the latest change from the list"), expect.RECORD_ADMINS)
 def undo_step(draft_id: int) -> Response:
     """Undo the latest change that was made from the list, or on another page about the draft's files."""
-    revision = request.form.get("revision", 0, type=int)
+    action = UndoAction()
 
     def undo(uow: UnitOfWork) -> str:
         changed = uow.drafts.files(draft_id)
-        uow.drafts.undo(draft_id, revision=revision)
+        uow.drafts.undo(draft_id, revision=action.revision)
         return summarise_changes(describe_draft_changes(uow, draft_id, uow.drafts.files(draft_id), changed))
 
     try:
@@ -47,9 +57,9 @@ def undo_step(draft_id: int) -> Response:
     except StateConflict:
         # The category "due" displays the message as a warning.
         flash(_("This can no longer be undone because the draft has changed since."), "due")
-    source_page = request.form.get("place", "")
+    source_page = action.place
     # The ID of the form or decision that the user had open.
-    key = request.form.get("key", "")
+    key = action.key
     if key and source_page == "decisions":  # That page redirects to the list if the decision no longer exists.
         return redirect(
             url_for("processes.draft_decision", draft_id=draft_id, decision=key, **read_origin_params()), code=303
@@ -60,4 +70,4 @@ def undo_step(draft_id: int) -> Response:
                 url_for("processes.draft_form", draft_id=draft_id, form=key, **read_origin_params()), code=303
             )
     endpoint = _RETURN_ENDPOINTS.get(source_page, "processes.draft_steps")
-    return redirect(url_for(endpoint, draft_id=draft_id, file=request.form.get("file")), code=303)
+    return redirect(url_for(endpoint, draft_id=draft_id, file=action.file), code=303)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from flask import request
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
@@ -23,9 +22,10 @@ from web.processes.editor.concurrent_edits import (
     displayed_inputs,
     merge_inputs,
 )
-from web.processes.editor.steps.actions import STEP_ACTIONS, FormData, StepAction, save_step_change
+from web.processes.editor.steps.actions import STEP_ACTIONS, FormData, StepAction, save_step_change, submitted_values
 from web.processes.editor.steps.forms import step_settings_from_form
 from web.processes.editor.steps.page import open_steps_page
+from web.processes.inputs import StepQuery
 from workflows.organization.roles import ADMINISTRATOR
 
 
@@ -35,7 +35,7 @@ from workflows.organization.roles import ADMINISTRATOR
 def draft_steps(draft_id: int) -> str:
     """List the steps of a draft in the order in which they come."""
     with reading() as read:
-        return open_steps_page(read, draft_id, request.args.get("file", "")).render_list()
+        return open_steps_page(read, draft_id, StepQuery().file).render_list()
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/step")
@@ -44,8 +44,8 @@ def draft_steps(draft_id: int) -> str:
 def draft_step(draft_id: int) -> str:
     """Show one step with everything that can be changed about it."""
     with reading() as read:
-        page = open_steps_page(read, draft_id, request.args.get("file", ""))
-        return page.render_step(page.row_of_step(request.args.get("step", "")))
+        page = open_steps_page(read, draft_id, StepQuery().file)
+        return page.render_step(page.row_of_step(StepQuery().step))
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/step")
@@ -56,11 +56,11 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
 
     A background request made while the user types saves nothing, and only reports which fields are hidden.
     """
-    form_data = request.form.to_dict()
+    form_data = submitted_values().to_dict()
     with reading() as read:
         page = open_steps_page(read, draft_id, form_data.get("file", ""), validate=not is_background_request())
         row = page.row_of_step(form_data.get("step", ""))
-        inputs: Inputs = request.form.to_dict(flat=False)
+        inputs: Inputs = submitted_values().to_dict(flat=False)
         if is_background_request():
             return autosave_response("step-form", hidden=page.submitted_step_form(row, inputs).hidden_boxes)
         conflicts = frozenset[str]()
@@ -99,4 +99,4 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
 @describe_route(_l("Add, move, connect or remove steps"), expect.RECORD_ADMINS)
 def change_steps(draft_id: int, act: str) -> Response | tuple[str, int]:
     """Change which steps there are and how they follow each other."""
-    return save_step_change(draft_id, {**request.form.to_dict(), "act": act}, STEP_ACTIONS[act])
+    return save_step_change(draft_id, {**submitted_values().to_dict(), "act": act}, STEP_ACTIONS[act])

@@ -11,19 +11,19 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping, Sequence
-from typing import Final
+from typing import Any, Final
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import ElementKind, Step, Way, walk_from
 from web.core.composition import Reading
-from web.core.forms.page_forms import add_error, choice_field, date_field, page_form, schema, text_field
+from web.core.record_forms import Checkbox, Choice, Day, FormField, Group, Number, Text
 from web.core.task_forms import BoundForm
 from web.core.task_forms.numbers import with_commas
 from web.core.text.formatting import bangkok_date, long_date
 from web.core.text.translated_names import translated
-from web.processes.text.choices import PickerOption
+from web.processes.text.editor_forms import Fields, editor_form, grouped, refuse_setting
 from web.processes.text.expressions.conditions import (
     AND,
     COMPARISONS,
@@ -63,7 +63,7 @@ class ConditionForm:
         self._values = {value.name: value for value in values}
         self._condition = read_condition(text) or Condition(())
         self._initial_values: dict[str, object] = {}
-        self._form = page_form(read, schema("condition", *self._fields()))
+        self._form = editor_form(read, self._fields())
 
     def open(self) -> BoundForm:
         """Return the form filled in from the diagram."""
@@ -76,15 +76,15 @@ class ConditionForm:
             return bound
         kind = self._kind(bound.values)
         if kind == FREE_EXPRESSION and not bound.values.get("expression"):
-            add_error(bound, "expression", _("Write the expression, or choose another kind of condition."))
+            refuse_setting(bound, "expression", _("Write the expression, or choose another kind of condition."))
         if kind != STRUCTURED:
             return bound
         if not self._remaining_clauses(bound.values) and not bound.values.get("more"):
-            add_error(bound, "more", _("Choose what is compared."))
+            refuse_setting(bound, "more", _("Choose what is compared."))
         for number, _clause in self._remaining_clauses(bound.values):
             empty = bound.values.get(f"value{number}") is None
             if empty and bound.values.get(f"comparison{number}") not in _WITHOUT_VALUE:
-                add_error(bound, f"value{number}", _("Say what it is compared with."))
+                refuse_setting(bound, f"value{number}", _("Say what it is compared with."))
         return bound
 
     def submitted_condition(self, values: Mapping[str, object]) -> tuple[str, bool]:
@@ -107,9 +107,9 @@ class ConditionForm:
         numbered = enumerate(self._condition.clauses, start=1)
         return [(number, clause) for number, clause in numbered if values.get(f"gone{number}") is not True]
 
-    def _fields(self) -> list[Mapping[str, object]]:
+    def _fields(self) -> Fields:
         """Return the fields, and record their initial values."""
-        fields: list[Mapping[str, object]] = []
+        fields: Fields = {}
         conditional_kinds = {STRUCTURED: _("When this condition is met"), FREE_EXPRESSION: _("By an expression")}
         kind_labels = {ALWAYS: _("Without a condition"), **conditional_kinds}
         current_kind = ALWAYS
@@ -121,26 +121,23 @@ class ConditionForm:
             kind_labels = {ALWAYS: _("Always"), OTHERWISE: _("When no other condition is met"), **conditional_kinds}
             current_kind = OTHERWISE if self._path.otherwise else current_kind
             self._initial_values["name"] = self._path.name
-            fields.append(text_field("name", _("Path label"), required=False, longest=255))
+            fields["name"] = Text(_("Path label"), required=False, limit=255)
         self._initial_values["when"] = current_kind
-        fields.append(choice_field("when", _("When"), values=_options(kind_labels)))
+        fields["when"] = Choice(_("When"), kind_labels)
         for number, clause in enumerate(self._condition.clauses, start=1):
-            fields.append(self._clause_fields(number, clause))
+            fields |= self._clause_fields(number, clause)
         if len(self._condition.clauses) > 1:
             self._initial_values["joint"] = self._condition.joint
             joints = {AND: _("All conditions are met"), OR: _("Any condition is met")}
-            fields.append(choice_field("joint", _("Combine conditions"), values=_options(joints)))
+            fields["joint"] = Choice(_("Combine conditions"), joints)
         value_labels = {name: value.label for name, value in self._values.items()}
         hint = _("Choose a value and save, then set what to compare it with.")
-        fields.append(
-            choice_field("more", _("Add a condition on"), hint=hint, required=False, values=_options(value_labels))
-        )
+        fields["more"] = Choice(_("Add a condition on"), value_labels, hint=hint, required=False)
         self._initial_values["expression"] = self._text
-        expression = text_field("expression", _("Expression"), required=False, longest=1000)
-        fields.append({"type": "group", "label": _("Advanced"), "components": [expression]})
+        fields["expression"] = Text(_("Expression"), required=False, limit=1000, group=Group(_("Advanced")))
         return fields
 
-    def _clause_fields(self, number: int, clause: Clause) -> Mapping[str, object]:
+    def _clause_fields(self, number: int, clause: Clause) -> Fields:
         value = self._values.get(clause.variable, KnownValue(clause.variable, clause.variable))
         fitting = COMPARISONS_BY_KIND.get(value.kind, tuple(COMPARISONS))
         operators = {
@@ -149,15 +146,15 @@ class ConditionForm:
             if operator in fitting or operator == clause.comparison
         }
         # A removed clause is not validated.
-        unless_removed = {"conditional": {"hide": f"=gone{number} = true"}}
+        is_removed = f"=gone{number} = true"
         self._initial_values[f"comparison{number}"] = clause.comparison
         self._initial_values[f"value{number}"] = _field_value(value, clause)
-        parts = [
-            {**choice_field(f"comparison{number}", _("Comparison"), values=_options(operators)), **unless_removed},
-            {**_value_field(f"value{number}", value, clause), **unless_removed},
-            {"type": "checkbox", "key": f"gone{number}", "label": _("Remove this condition")},
-        ]
-        return {"type": "group", "label": value.label, "components": parts}
+        fields: Fields = {
+            f"comparison{number}": Choice(_("Comparison"), operators, hide=is_removed),
+            f"value{number}": _value_field(value, clause, is_removed),
+            f"gone{number}": Checkbox(_("Remove this condition")),
+        }
+        return grouped(value.label, fields)
 
     def _read_clause(self, number: int, clause: Clause, values: Mapping[str, object]) -> Clause:
         known_value = self._values.get(clause.variable)
@@ -214,30 +211,26 @@ def _describe_clause(clause: Clause, known_value: KnownValue | None) -> str:
     return f"{label} {_(COMPARISONS[clause.comparison])} {value}"
 
 
-def _value_field(key: str, value: KnownValue, clause: Clause) -> Mapping[str, object]:
+def _value_field(value: KnownValue, clause: Clause, hide: str) -> FormField[Any]:
     label = _("Compared with")
     if value.kind == "choice":
         options = dict(value.choices)
         options.setdefault(clause.value, clause.value)
         non_empty = {code: text for code, text in options.items() if code}
-        return choice_field(key, label, required=False, values=_options(non_empty))
+        return Choice(label, non_empty, required=False, hide=hide)
     if value.kind == "yes-no":
-        return choice_field(key, label, required=False, values=_options({_YES: _("yes"), "false": _("no")}))
+        return Choice(label, {_YES: _("yes"), "false": _("no")}, required=False, hide=hide)
     if value.kind == "date":
-        return date_field(key, label, required=False)
+        return Day(label, required=False, hide=hide)
     if value.kind == "number":
-        return {"type": "number", "key": key, "label": label, "appearance": {"suffixAdorner": value.unit}}
-    return text_field(key, label, required=False)
+        return Number(label, required=False, unit=value.unit, hide=hide)
+    return Text(label, limit=300, required=False, hide=hide)
 
 
 def _field_value(value: KnownValue, clause: Clause) -> object:
     if value.kind == "date" and clause.kind == "date":
         return dt.date.fromisoformat(clause.value)
     return clause.value or None
-
-
-def _options(labels: Mapping[str, str]) -> list[PickerOption]:
-    return [{"value": value, "label": label} for value, label in labels.items()]
 
 
 def guess_path_answer(value: KnownValue, path: Way | None, steps: Sequence[Step]) -> str:

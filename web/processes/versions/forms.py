@@ -1,0 +1,34 @@
+"""The inputs of the pages of a process version."""
+
+from __future__ import annotations
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.inputs import Code, Parameter, Query
+from web.core.record_forms import Form, LongText
+
+
+class StageQuery(Query):
+    """The stage to show, and which of its cases are listed."""
+
+    stage = Code()
+    call = Parameter(str)
+    step = Code()
+    only = Code()
+    cases = Code()
+    seen = Code()  # the fingerprint of what a polling page shows
+
+
+class VersionHistoryQuery(Query):
+    """The filter and pages of a version's history."""
+
+    state = Parameter(str)
+    after = Parameter(str)
+    versions_after = Parameter(str)
+
+
+class RestoreForm(Form):
+    """Proposes restoring an earlier version."""
+
+    reason = LongText(_l("Why?"), limit=1_000, height=2)
+    seen = Code()
