@@ -10,7 +10,7 @@ import json
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from decimal import Decimal, InvalidOperation
+from decimal import Decimal
 from enum import StrEnum
 from itertools import chain
 from typing import Any, Final
@@ -26,8 +26,10 @@ from web.core.text.years import reader_year
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.numbers import format_plain, format_trimmed
 from workflows.core.typed_values.dates import read_date
+from workflows.core.typed_values.numbers import parse_number
 
 _SHORT_YEAR_FIRST: Final = re.compile(r"^(?=[4-9]\d-\d\d-\d\d$)")  # 40 to 99 cannot be a day of the month.
+_NUMBER_LITERAL: Final = re.compile(r"[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d{1,4})?")
 _ANSWERS: Final = {"true": True, "yes": True, "ใช่": True, "false": False, "no": False, "ไม่ใช่": False, "ไม่": False}
 _COLLAPSE_LENGTH: Final = 200  # Values with more characters are collapsed.
 _ELLIPSIS: Final = "…"
@@ -281,11 +283,8 @@ def _to_input(value: object) -> tuple[ValueKind, str]:
 
 
 def _parse_number(text: str) -> int | Decimal:
-    ungrouped = text.replace(",", "")
-    try:
-        number = Decimal(ungrouped)
-    except InvalidOperation as error:
-        raise UnreadableValue(_("Enter a number, using digits and at most one decimal point.")) from error
-    if not number.is_finite():
+    """Read a FEEL or JSON literal, or a number as people type it."""
+    number = Decimal(text) if _NUMBER_LITERAL.fullmatch(text) else parse_number(text)
+    if number is None:
         raise UnreadableValue(_("Enter a number, using digits and at most one decimal point."))
-    return int(ungrouped) if ungrouped.lstrip("+-").isdecimal() else number
+    return int(number) if number.as_tuple().exponent == 0 else number

@@ -165,7 +165,8 @@ def _read_amount(field: Field, typed: str, unit: str) -> Decimal:
     if number is None:
         raise Wrong(str(INVALID_AMOUNT))
     is_rate = (field.decimal_digits or 0) > _SATANG_PLACES
-    if parse_baht(str(int(number)) if is_rate else typed, unit, signed=True) is None:
+    has_own_limit = field.maximum is not None and number > 0
+    if parse_baht(str(int(number)) if is_rate else typed, unit, signed=True, limited=not has_own_limit) is None:
         raise Wrong(str(INVALID_AMOUNT))
     has_extra_places = -int(number.as_tuple().exponent) > _SATANG_PLACES
     return Decimal(format_trimmed(number, grouped=False)) if has_extra_places else number

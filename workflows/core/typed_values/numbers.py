@@ -44,13 +44,14 @@ _BAHT_SPELLINGS: Final = (
 )
 
 
-def parse_baht(text: str, unit: str = BAHT, *, signed: bool = False) -> int | None:
+def parse_baht(text: str, unit: str = BAHT, *, signed: bool = False, limited: bool = True) -> int | None:
     """Return an amount in satang. A percentage, a fraction of a satang and more than one trillion baht are refused.
 
     Args:
         text: `1,250.50`, `฿5,000`, `5,000.-`, `1.5 ลบ.`, `2 ล้าน 5 แสน` or `ห้าพันบาทถ้วน`.
         unit: What a bare number counts, such as `ล้านบาท` (million baht).
         signed: Whether a negative amount, `-500` or `(500)`, is accepted.
+        limited: False if the caller checks its own maximum instead of one trillion baht.
     """
     number = parse_number(text, unit)
     if number is None or (number < 0 and not signed):
@@ -58,7 +59,7 @@ def parse_baht(text: str, unit: str = BAHT, *, signed: bool = False) -> int | No
     with localcontext(prec=_MAX_LENGTH):
         baht = number * _split_unit(unit)[0]
         satang = to_satang(baht)
-        return satang if to_baht(satang) == baht and abs(satang) <= MAX_SATANG else None
+        return satang if to_baht(satang) == baht and (not limited or abs(satang) <= MAX_SATANG) else None
 
 
 def parse_percent(text: str) -> Decimal | None:

@@ -10,9 +10,11 @@ import pytest
 from tests.support.core.task_forms import form, typed
 from web.budget.monitoring.spending.forms import Percent
 from web.core.record_forms.fields import Money, Number, TypedDay, WholeNumber
+from web.core.task_forms import process_variables
 from web.core.task_forms.values import Wrong, read_value
 from web.core.text.value_messages import INVALID_AMOUNT, INVALID_YEAR
 from web.plans.projects.fields import normalise_field_text
+from web.processes.text.tables.cells import cell_to_feel
 from workflows.budget.action_plans.ranking.commands import RankingAmountInvalid
 from workflows.core.money import format_baht
 from workflows.core.thai import SHORT_MONTHS, comparison_key
@@ -162,3 +164,21 @@ def test_the_limits_of_a_year_are_shown_in_the_readers_era():
     field = WholeNumber("Year", within=range(2560, 2581))
     assert in_record_form(field, "2010") == "Year must be 2017 or more."
     assert in_record_form(field, "2040") == "Year must be 2037 or less."
+
+
+def test_a_declared_maximum_replaces_the_limit_of_one_trillion_baht():
+    product = form({"type": "number", "key": "value", "label": "GPP (baht)", "validate": {"max": 10**13}})
+
+    assert product.submit({}, typed(value="5,700,000,000,000")).values["value"] == 57 * 10**11
+    assert product.submit({}, typed(value="10,000,000,000,001")).errors
+    assert product.submit({}, typed(value="5,700,000,000,000.555")).errors
+
+
+@pytest.mark.parametrize("text", ["250000", "๒๕๐,๐๐๐", "2 แสน 5 หมื่น", "2.5e5"])
+def test_a_repaired_variable_accepts_typed_numbers_and_literals(text):
+    assert process_variables.read_value("number", text, str) == 250_000
+
+
+@pytest.mark.parametrize("text", ["1/10/2570", "๑ ต.ค. ๗๐", "1 October 2027", "2027-10-01", 'date("2027-10-01")'])
+def test_a_decision_table_accepts_typed_dates_and_literals(text):
+    assert cell_to_feel(f"≥ {text}", "date", is_test=True) == '>= date("2027-10-01")'

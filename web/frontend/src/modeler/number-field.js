@@ -36,6 +36,17 @@ export function Figure({ id, element, label, getValue, setValue, translate, unit
     if (number !== null && number !== savedValue) setValue(number);
   };
   const isInvalid = typed !== undefined && read(typed) === null;
+  const eventBus = useService("eventBus");
+  // Invalid input is not on the command stack, so Undo discards it instead of the edit before it.
+  useEffect(() => {
+    if (!isInvalid) return undefined;
+    const discard = () => {
+      setTyped(undefined);
+      return true;
+    };
+    eventBus.on("invalidInput.discard", discard);
+    return () => eventBus.off("invalidInput.discard", discard);
+  }, [eventBus, isInvalid]);
   const typedKind = isInvalid && dayKind && readDuration(typed, durations)?.kind;
   const isWrongDayKind = typedKind && typedKind !== dayKind;
   const message = isWrongDayKind ? "Enter {unit}, not {other}. Until then, {value} is used." : whole ? "Write a whole number from {min} to {max}. Until then, {value} is used." : "Write a number, for example 7. Until then, {value} is used.";

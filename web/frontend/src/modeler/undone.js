@@ -11,6 +11,7 @@ export function startUndoMessages(modeler, status, file) {
   for (const [action, can] of [["undo", "canUndo"], ["redo", "canRedo"]]) {
     const runOriginal = stack[action].bind(stack);
     stack[action] = async () => {
+      if (action === "undo" && modeler.get("eventBus").fire("invalidInput.discard")) return;
       if (!stack[can]()) return;
       const previousXml = currentXml();
       const replaced = runOriginal();

@@ -24,7 +24,7 @@ from web.core.text.translated_names import translated
 from web.core.text.years import reader_year
 from web.processes.text.expressions.known_values import KnownValuesByName
 from web.processes.text.tables.ranges import parse_bounds
-from workflows.core.fiscal_years import from_either_era, to_common_year
+from workflows.core.typed_values.dates import read_date
 from workflows.core.typed_values.numbers import BAHT
 
 ChoiceLabels = Mapping[str, str]
@@ -38,7 +38,10 @@ _ANYTHING: Final = frozenset({"", "-"})
 _LITERAL: Final = r'"(?:[^"\\]|\\.)*"'
 _LITERALS: Final = re.compile(rf"{_LITERAL}(?:\s*,\s*{_LITERAL})*")
 _SINGLE_LITERAL: Final = re.compile(_LITERAL)
-_DAY: Final = re.compile(r"(?<!\d)(\d{1,2})/(\d{1,2})/(\d{4}|\d{2})(?!\d)")
+# Finds what may be a date within a condition. It skips quoted texts, so that a FEEL literal stays as it is.
+_DAY: Final = re.compile(
+    r'"[^"]*"|(?<!\d)(?P<day>\d{4}-\d\d-\d\d|\d\d?(?:[/.-]\d\d?[/.-]|[ก-๙A-Za-z. -]{2,30})(?:\d{4}|\d\d))(?!\d)'
+)
 _FEEL_DATE: Final = re.compile(r'date\(\s*"(\d{4})-(\d{2})-(\d{2})"\s*\)')
 _VALUE_PATTERNS: Final = {NUMBER: r"-?\d+(?:\.\d+)?", DATE: r'date\(\s*"\d{4}-\d{2}-\d{2}"\s*\)'}
 _DASH_RANGES: Final = {kind: re.compile(rf"({value})\s*[-–]\s*({value})") for kind, value in _VALUE_PATTERNS.items()}
@@ -57,7 +60,6 @@ _UNARY_TESTS: Final = {
 # Splits alternatives at a comma or the Thai "or", except in "or equal to".
 _OR: Final = re.compile(r", |หรือ(?!เท่ากับ)")
 _OPERATOR_SYMBOLS: Final = (("≥", ">="), ("≤", "<="))
-_MIN_BUDDHIST_YEAR: Final = 2400
 
 
 def usable_choice_labels(choices: Iterable[tuple[str, str]]) -> ChoiceLabels:
@@ -161,8 +163,8 @@ def parse_trial_value(
         truth = {"true": True, "false": False}.get(_boolean_literal(text)) if kind == YES_NO else None
         return truth if truth is not None else next((value for value, label in labels.items() if label == text), text)
     if kind == DATE:
-        match = _FEEL_DATE.fullmatch(_DAY.sub(_date_to_feel, plain_digits(text)))
-        return dt.date(int(match[1]), int(match[2]), int(match[3])) if match else text
+        match = _FEEL_DATE.fullmatch(plain_digits(text))
+        return dt.date(int(match[1]), int(match[2]), int(match[3])) if match else read_date(text) or text
     number = normalize_numbers(text, unit or BAHT)
     return Decimal(number) if _SINGLE_VALUES[NUMBER].fullmatch(number) else text
 
@@ -221,10 +223,5 @@ def _boolean_literal(typed: str) -> str:
 
 def _date_to_feel(match: re.Match[str]) -> str:
     """Convert a matched date to FEEL. An impossible date is left as typed, for validation to report."""
-    day, month, year = (int(part) for part in match.groups())
-    year = from_either_era(year)
-    try:
-        date = dt.date(to_common_year(year) if year >= _MIN_BUDDHIST_YEAR else year, month, day)
-    except ValueError:
-        return match[0]
-    return f'date("{date.isoformat()}")'
+    day = read_date(match["day"]) if match["day"] else None
+    return f'date("{day.isoformat()}")' if day else match[0]
