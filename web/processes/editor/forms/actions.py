@@ -18,7 +18,7 @@ from flask_babel import lazy_gettext as _l
 
 from engine import DiagramSteps, form_ids
 from web.core.task_forms import DifferentLine, FormSchemaError
-from web.core.text.typed_text import validate_text_length
+from web.core.text.typed_text import too_long_message, validate_text_length
 from web.processes.drafts.file_pages import ChangedMeanwhile, Changes, Files, change_steps_using, is_background_request
 from web.processes.editor.forms.document import FormDocument, component_hash
 from web.processes.editor.forms.field_keys import feel_name, is_valid_key
@@ -44,6 +44,12 @@ class EditorSubmission:
     # For "add": the new field's `kind`, its `label`, and the group that it goes `inside`.
     new_field: Mapping[str, str]
     reserved_keys: Collection[str] = ()  # The field keys that other forms use.
+
+    @property
+    def label_error(self) -> str:
+        """The message for a new field's label that is too long, or an empty text."""
+        length = len(self.new_field["label"]) if self.action == "add" else 0
+        return too_long_message(length, MAX_LABEL_LENGTH) if length > MAX_LABEL_LENGTH else ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -87,7 +87,7 @@ _CONVERTIBLE_KINDS: Final = (("textfield", "textarea"), ("radio", "select", "che
 
 def open_settings(read: Reading, document: FormDocument, part: PlacedComponent) -> BoundForm:
     """Return a field's settings form, filled with its current settings."""
-    return editor_form(read, _settings_fields(document, part)).open(_current_settings(document, part))
+    return editor_form(read, _settings_fields(document, part)).open(_current_settings(part))
 
 
 def submit_settings(
@@ -96,7 +96,7 @@ def submit_settings(
     """Return a field's settings form with the submitted values and their errors."""
     unit, label = (next(iter(form_data.get(f"v:{name}", ())), "").strip() for name in ("unit", "label"))
     form_data = {**form_data, **_without_unit(form_data, unit or unit_from_label(label))}
-    bound = editor_form(read, _settings_fields(document, part)).submit(_current_settings(document, part), form_data)
+    bound = editor_form(read, _settings_fields(document, part)).submit(_current_settings(part), form_data)
     name = str(bound.values.get("name") or "")
     if name and not is_valid_key(name):
         refuse_setting(bound, "name", _("This name cannot be used in expressions. Use letters, digits and _."))
@@ -123,7 +123,7 @@ def _without_unit(form_data: Mapping[str, Sequence[str]], unit: str) -> dict[str
 def apply_settings(document: FormDocument, part: PlacedComponent, values: Settings) -> None:
     """Write the changed settings into a field, and leave everything else in it untouched."""
     component = part.component
-    current = _current_settings(document, part)
+    current = _current_settings(part)
     changed = {name: value for name, value in values.items() if not _is_unchanged(current.get(name), value)}
     label = str(values.get("label") or "")
     if "subtype" in changed:
@@ -154,7 +154,7 @@ def _list_setting_rows(values: Settings, name: str) -> Sequence[Mapping[str, Any
     return rows if isinstance(rows, list) else []
 
 
-def _current_settings(document: FormDocument, part: PlacedComponent) -> dict[str, Any]:
+def _current_settings(part: PlacedComponent) -> dict[str, Any]:
     """Return a field's current settings."""
     component = part.component
     settings = {name: _read_path(component, path) for name, path in _SETTING_PATHS.items()}

@@ -24,7 +24,6 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm, DifferentLine
-from web.core.text.typed_text import TooMuchText, too_long_message
 from web.processes.blueprint import blueprint
 from web.processes.drafts.file_pages import (
     ChangedMeanwhile,
@@ -119,11 +118,14 @@ def save_form(draft_id: int) -> ViewResult:
         # `over` is the hash of a conflicting state that the user has seen and chosen to overwrite.
         if merged is not None and merged.conflicts and FormChange().over != page.content_hash:
             return _conflict_response(page, page.compare_settings(bound, merged.conflicts), bound)
-        if bound is not None and bound.errors:
+        if submission.label_error or (bound is not None and bound.errors):
             return (
                 _autosave_failure(page, wrong=bound.errors)
-                if is_background_request()
-                else (page.render(settings=bound), 422)
+                if bound is not None and is_background_request()
+                else (
+                    page.render(settings=bound, new_field=submission.new_field, label_error=submission.label_error),
+                    422,
+                )
             )
     next_field = ""
     seen_hash = submission.seen_hash if merged is None else page.content_hash
@@ -145,11 +147,6 @@ def save_form(draft_id: int) -> ViewResult:
             and not changed_by_others
             and submission.seen_hash != submission.initial_hash,
         )
-    except TooMuchText as error:
-        message = too_long_message(len(error.text), error.longest)
-        with reading() as read:
-            page = open_form_page(read, draft_id, submission.form, submission.field)
-            return page.render(settings=bound, new_field=submission.new_field, label_error=message), 422
     except (ChangedMeanwhile, DraftNotEditable):
         with reading() as read:
             page = open_form_page(read, draft_id, submission.form, submission.field)
