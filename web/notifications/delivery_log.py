@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime as dt
 from dataclasses import dataclass
-from functools import cache
 from typing import Any, Final
 
 from flask import Blueprint, flash, redirect, render_template, url_for
@@ -162,7 +161,6 @@ class DeliveryRow:
     is_held_up: bool  # Long overdue, because no worker is running or the server does not respond.
 
 
-@cache
 def _page(read: Reading, criteria: LogCriteria, *, people: Hits | None = None, name: str = "") -> str:
     deliveries = find_deliveries(read.session, criteria.filter, limit=PAGE_SIZE + 1, before=int_cursor("before"))
     page_rows, pagination = cursor_page("before", deliveries, PAGE_SIZE, lambda delivery: delivery.id)

@@ -16,6 +16,7 @@ from web.core.composition import Reading, composition
 from web.core.inputs import Action, Code, Many, OneOf, Parameter, QueryOrAction
 from web.core.outbound.http_client import AddressForbidden, check_url
 from web.core.record_forms import Choice, Form, Text
+from web.core.record_forms.field_set import Submission
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.notifications.messages import list_notifications
@@ -67,6 +68,13 @@ class MuteForm(Form):
         self.change(
             "duration", choices={str(days): ngettext("%(num)d day", "%(num)d days", days) for days in MUTE_DAYS}
         )
+
+    @override
+    def submission(self) -> Submission:
+        """Ignore a duration that is not offered, so that the shortest one applies."""
+        submission = super().submission()
+        offered = set(map(str, MUTE_DAYS))
+        return {**submission, "days": [days for days in submission.get("days", []) if days in offered]}
 
     def save(self, uow: UnitOfWork) -> None:
         """Mute the subject from today."""
