@@ -122,6 +122,7 @@ def test_administrators_see_who_has_left_and_close_and_open_the_others(staffed: 
     assert admin.post(f"/users/{kanda.id}/closed", {"closed": "", "reason": "ลาศึกษาต่อ"}).status_code == 303
     assert sign_in(staffed, NUMBER)[0] == 303
 
+    assert admin.post(f"/users/{own.id}/closed", {"closed": "1"}).status_code == 303
     admin.post(f"/users/{own.id}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ"})
     assert admin.get("/users").status_code == 200, "nobody locks themselves out"
     with staffed.engine.reading() as read:

@@ -19,6 +19,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import select
 from sqlalchemy.orm import Session
+from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
@@ -57,6 +58,7 @@ from web.organization.accounts.security_log import log_security_event
 from web.organization.accounts.sign_in_names import address_of_person, sign_in_names_of
 from web.organization.approvals.stored_forms import StorableAction
 from workflows.core.database.ids import MAX_ID, is_valid_id
+from workflows.core.errors import DomainError
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.log import facts_of
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
@@ -99,7 +101,6 @@ class AccountQuery(Query):
 class AccountAction(StorableAction):
     """The values that the buttons of the account pages send."""
 
-    closed = Code()
     identity = Parameter(int, default=0)
     way = Code()
     lockout_key = Code(limit=120, name="key")
@@ -111,6 +112,14 @@ class AccountClosingForm(Form):
     reason = LongText(
         _l("Reason"), limit=MAX_REASON_LENGTH, height=2, hint=_l("The account owner and auditors can see this.")
     )
+    closes = Parameter(lambda text: text == "1", default=False, name="closed")
+
+    @override
+    def show_refusal(self, error: DomainError) -> None:
+        if message := account_error_message(error):
+            self.add_error("reason", message)
+        else:
+            super().show_refusal(error)
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,6 +214,7 @@ def end_sessions(account_id: int) -> Response:
 @describe_route(_l("Reset an account's two-factor authentication"), expect.RECORD_ADMINS)
 def reset_second_factor(account_id: int) -> str | Response | tuple[str, int]:
     """Reset two-factor authentication for a person who has lost their authenticator, and end all their sessions."""
+    _require_account(account_id)
     return _submit(ResetSecondFactor(account_id))
 
 
@@ -214,10 +224,19 @@ def reset_second_factor(account_id: int) -> str | Response | tuple[str, int]:
 @describe_route(_l("Close an account, or open it again"), expect.RECORD_ADMINS.checked)
 def set_closed(account_id: int) -> str | Response | tuple[str, int]:
     """Close or reopen an account with a reason. Closing ends all its sessions. Nobody can close their own."""
+    _require_account(account_id)
     form = AccountClosingForm()
-    if not form.validate():
+    if form.closes and account_id == current_user.account_id:
+        # The command refuses this whatever the reason is, and the page has no form to show again.
+        return _submit(SetAccountClosed(account_id, closed=True, reason=""))
+
+    def command() -> SetAccountClosed:
+        return SetAccountClosed(account_id, form.closes, form.reason)
+
+    if not form.submit_change(command):
         return _render_account(account_id, form), form.status
-    return _submit(SetAccountClosed(account_id, AccountAction().closed == "1", form.reason))
+    report_account_change(command(), None)
+    return _redirect_to_account(account_id)
 
 
 @blueprint.post("/<int:account_id>/office-accounts/take-off")
@@ -226,6 +245,7 @@ def set_closed(account_id: int) -> str | Response | tuple[str, int]:
 @describe_route(_l("Unlink a user's work account"), expect.RECORD_ADMINS)
 def take_identity_off(account_id: int) -> str | Response | tuple[str, int]:
     """Unlink a work account from this account, and end all its sessions."""
+    _require_account(account_id)
     return _submit(_unlink_command(account_id, AccountAction()))
 
 
@@ -235,8 +255,7 @@ def take_identity_off(account_id: int) -> str | Response | tuple[str, int]:
 @describe_route(_l("Give a user a password reset link"), expect.RECORD_ADMINS)
 def send_link(account_id: int) -> str | Response | tuple[str, int]:
     """Give a person a link to set a password, by email or on paper. The old password works until it is used."""
-    with reading() as read:
-        _account_or_404(read, account_id)
+    _require_account(account_id)
     if question := confirm_local_links():
         return question
     if AccountAction().way != "mail":
@@ -330,8 +349,6 @@ def _render_account(account_id: int, closing_form: AccountClosingForm | None = N
 
 
 def _submit(command: AccountCommand[Any]) -> str | Response | tuple[str, int]:
-    with reading() as read:
-        _account_or_404(read, command.account)
     try:
         result = submit_change(command)
     except (AccountChangeRefused, AdministratorNeeded) as error:
@@ -380,6 +397,11 @@ def _uninvited(read: Reading, text: str) -> Sequence[Invitee]:
     """Return the people among the first search results who have no account yet."""
     matches = directory().find_people(read.session, text, Among(others=Others.EVERYBODY), read.now)
     return find_invitees(read.session, now=read.now, persons=[person.id for person in matches.people])
+
+
+def _require_account(account_id: int) -> None:
+    with reading() as read:
+        _account_or_404(read, account_id)
 
 
 def _account_or_404(read: Reading, account_id: int) -> Account:

@@ -17,11 +17,15 @@ class Credentials(Action):
     code = Code()
 
 
-class NextPage(QueryOrAction):
-    """The page to go to afterwards."""
+class NextPage(Action):
+    """The page to go to after a form is sent."""
 
     next = Code()
 
     def url(self, default: str = "") -> str:
         """Return the page's URL if it belongs to this site, and otherwise the default."""
         return safe_page_url(self.next, default)
+
+
+class LinkedNextPage(NextPage, QueryOrAction):
+    """The next page, where a link can name it as well as a form."""

@@ -40,14 +40,15 @@ def test_the_last_administrator_cannot_take_back_the_own_position(drafting: Prod
     other = browser.post(f"/people/{SECOND_ADMIN}", {"act": "call_off", "which": term(drafting, SECOND_ADMIN)})
     mine = {"which": term(drafting, ADMIN)}
 
-    browser.post(f"/people/{ADMIN}", {"act": "call_off", **mine})
-    told = browser.get(f"/people/{ADMIN}").text
+    undone = browser.post(f"/people/{ADMIN}", {"act": "call_off", "why": "บันทึกผิดคน", **mine})
     ended = browser.post(
         "/positions/system_admin@TH", {"act": "end", "which": f"holding:{mine['which']}", "v:reason": "ย้าย"}
     )
 
     assert other.status_code == 303
-    assert "จะไม่เหลือผู้ดูแลระบบที่เข้าสู่ระบบได้" in told
+    assert "จะไม่เหลือผู้ดูแลระบบที่เข้าสู่ระบบได้" in undone.text
+    assert undone.status_code == 422
+    assert 'value="บันทึกผิดคน"' in undone.text
     assert ended.status_code == 422
     assert "จะไม่เหลือผู้ดูแลระบบที่เข้าสู่ระบบได้" in ended.text
 

@@ -49,7 +49,7 @@ from web.organization.accounts.credentials.lockout import Bucket, wait_in_minute
 from web.organization.accounts.credentials.password_hashing import hash_password, is_outdated, matches_password_hash
 from web.organization.accounts.credentials.sessions import EndReason, OpenSession, SignInStage
 from web.organization.accounts.identities import may_use_password
-from web.organization.accounts.inputs import Credentials, NextPage
+from web.organization.accounts.inputs import Credentials, LinkedNextPage, NextPage
 from web.organization.accounts.security_log import log_security_event, log_security_warning
 from web.organization.accounts.sign_in_names import find_account
 
@@ -336,9 +336,9 @@ def _session_awaiting_code(read: Reading) -> OpenSession | None:
 
 def _restart_sign_in() -> Response:
     if current_user.is_authenticated:  # The user returned with the browser's Back button.
-        return redirect(NextPage().url("/"), code=303)
+        return redirect(LinkedNextPage().url("/"), code=303)
     flash(_("The sign-in timed out or was cancelled. Enter your name and password again."), "due")
-    return redirect(url_for("accounts.sign_in", next=NextPage().url() or None), code=303)
+    return redirect(url_for("accounts.sign_in", next=LinkedNextPage().url() or None), code=303)
 
 
 def _wrong_credentials_message(typed: str) -> str:
@@ -374,7 +374,7 @@ def sign_in_error_response(
 
 
 def _code_page(problem: str = "") -> str:
-    next_url = NextPage().url()
+    next_url = LinkedNextPage().url()
     return render_template("accounts/second_step.html", problem=problem, next_url=next_url)
 
 
@@ -393,7 +393,7 @@ def _sign_in_page(problem: str = "", next_url: str = "") -> str:
         if not problem and (reason := browser_session_end_reason())
         else "",
         login=Credentials().login,
-        next_url=safe_page_url(next_url or NextPage().next, ""),
+        next_url=safe_page_url(next_url or LinkedNextPage().next, ""),
         providers=settings.sign_in_providers,
         previous_provider=next(
             (provider for provider in settings.sign_in_providers if provider.key == SignInQuery().left), None

@@ -21,7 +21,7 @@ from web.organization.accounts.authentication.password_form import (
 )
 from web.organization.accounts.credentials import sessions
 from web.organization.accounts.credentials.password_hashing import hash_password
-from web.organization.accounts.inputs import Credentials, NextPage
+from web.organization.accounts.inputs import Credentials, LinkedNextPage, NextPage
 from web.organization.accounts.invites.link_emails import has_mail
 from web.organization.accounts.security_log import log_security_event
 
@@ -79,7 +79,7 @@ def change() -> tuple[str, int] | Response:
 @describe_route(_l("Identity confirmation form"), expect.ANY_USER)
 def confirm() -> str:
     """Ask the user to confirm their identity."""
-    return reauthentication.confirm_page("", NextPage().url())
+    return reauthentication.confirm_page("", LinkedNextPage().url())
 
 
 @blueprint.post("/confirm")
@@ -107,5 +107,5 @@ def _password_page(form: PasswordChangeForm) -> str:
         has_password=reauthentication.has_password(),
         can_reset_by_email=has_mail(composition().settings) and not composition().settings.emergency_account,
         form=form,
-        next_url=NextPage().url(),
+        next_url=LinkedNextPage().url(),
     )

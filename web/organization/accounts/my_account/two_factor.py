@@ -25,7 +25,7 @@ from web.organization.accounts.credentials import sessions, two_factor
 from web.organization.accounts.credentials.permissions_stamp import needs_second_factor
 from web.organization.accounts.credentials.readable_codes import clean_code, grouped
 from web.organization.accounts.credentials.sessions import EndReason, SignInStage
-from web.organization.accounts.inputs import Credentials, NextPage
+from web.organization.accounts.inputs import Credentials, LinkedNextPage
 from web.organization.accounts.reauthentication import requires_reauthentication
 from web.organization.accounts.security_log import log_security_event, log_security_warning
 
@@ -55,7 +55,7 @@ def show() -> str:
         codes_left=codes_left,
         warning_threshold=two_factor.FEW_RECOVERY_CODES,
         is_required=_is_needed(),
-        next_url=NextPage().url(),
+        next_url=LinkedNextPage().url(),
     )
 
 
@@ -82,7 +82,7 @@ def set_up_submit() -> str | tuple[str, int] | Response:
         secret = current_cipher().unseal(SetUpAction().secret, purpose=_purpose())
     except SealBroken:
         flash(_("This page has expired. Start again with a new QR code."), "due")
-        return redirect(url_for("own_factor.set_up", next=NextPage().url() or None), code=303)
+        return redirect(url_for("own_factor.set_up", next=LinkedNextPage().url() or None), code=303)
     with reading() as read:
         code = clean_code(Credentials().code)
         step = two_factor.matching_step(secret, code, read.now)
@@ -158,7 +158,7 @@ def _set_up_page(secret: str, problem: str = "") -> str:
         encrypted_secret=current_cipher().seal(secret, purpose=_purpose()),
         problem=problem,
         is_required=_is_needed(),
-        next_url=NextPage().url(),
+        next_url=LinkedNextPage().url(),
     )
 
 
@@ -168,7 +168,7 @@ def _codes_page(codes: list[str], *, new: bool) -> str:
         codes=codes,
         is_first_set=new,
         login=current_user.login,
-        next_url=NextPage().url() or "/",
+        next_url=LinkedNextPage().url() or "/",
     )
 
 

@@ -12,11 +12,12 @@ from web.core.composition import Reading
 from web.core.inputs import Code, Query
 from web.core.record_forms import Text
 from web.organization.approvals.stored_forms import fill_from_stored
-from web.organization.staffing.forms import MAX_REASON_LENGTH, StaffingForm
+from web.organization.staffing.forms import MAX_REASON_LENGTH, StaffingForm, staffing_field_error
 from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.permissions import rules_for_current_user
 from web.organization.staffing.staff_members.forms import TermForm
 from web.organization.staffing.views import ID_DIGIT_LIMIT
+from workflows.core.errors import DomainError
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm
 from workflows.organization.models import Person, PositionAppointment
@@ -48,6 +49,10 @@ class UndoAppointmentForm(StaffingForm):
     def __init__(self, appointment: PositionAppointment) -> None:
         super().__init__()
         self.appointment_id = appointment.id
+
+    @override
+    def show_refusal(self, error: DomainError) -> None:
+        self.add_error("why", staffing_field_error(error)[1])
 
     @override
     def command(self) -> UndoAppointment:

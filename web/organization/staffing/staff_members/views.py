@@ -81,7 +81,7 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
     """Correct a person's details, transfer them, record their departure, or undo a mistake."""
     sent = StaffingAction()
     action = sent.act
-    if action in CORRECTION_ACTIONS - {CORRECT}:
+    if action in {UNDO_DEPARTURE, UNDO_END}:
         return _undo(person_id, action)
     if action == AT_ONCE:
         return _leave_at_once(person_id)
@@ -89,6 +89,8 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
         member = _get_permitted_person(read, person_id)
         if action == CORRECT:
             form: StaffingForm = TermForm(read, selected_appointment(read, member) or abort(403))
+        elif action == UNDO_APPOINTMENT:
+            form = UndoAppointmentForm(selected_appointment(read, member) or abort(403))
         else:
             form = _form(read, member, sent)
     if form.save():
@@ -117,18 +119,13 @@ def _form(read: Reading, member: Person, sent: StaffingAction) -> StaffingForm:
     return DepartureForm(read, member)
 
 
-def _undo(person_id: str, action: str) -> Response | tuple[str, int]:
-    """Undo a departure, an appointment or the end of a term."""
+def _undo(person_id: str, action: str) -> Response:
+    """Undo a departure or the end of a term."""
     with reading() as read:
         member = _get_permitted_person(read, person_id)
         command: StaffingCommand[Any] = UndoDeparture(person_id)
         if action == UNDO_END:
             command = UndoEnd((selected_appointment(read, member) or abort(403)).id)
-        elif action == UNDO_APPOINTMENT:
-            form = UndoAppointmentForm(selected_appointment(read, member) or abort(403))
-            if not form.validate():
-                return _page(read, member, form), form.status
-            command = form.command()
     try:
         submit_and_confirm(command)
     except DomainError as error:
