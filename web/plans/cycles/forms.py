@@ -12,11 +12,6 @@ from typing_extensions import override
 from web.core.composition import Reading
 from web.core.forms.confirm_questions import Questions, read_answers
 from web.core.forms.date_ranges import DUE_DATE_LIMITS, DateRange, limit_years_from_today
-from web.core.forms.page_forms import (
-    date_field,
-    text_field,
-    with_extensions,
-)
 from web.core.inputs import Code, Many
 from web.core.record_forms import Choice, Day, Form, LongText, Text, WholeNumber
 from web.core.record_forms.field_set import DisplayText, FormField
@@ -197,31 +192,3 @@ class WithdrawalForm(Form):
 
     reissue = Choice[str](_l("Reschedule"))
     reason = LongText(_l("Reason"), limit=2000, hint=_REASON_HINT)
-
-
-def calendar_field(label: str, within: Mapping[str, object]) -> Mapping[str, object]:
-    """Return the list of due dates, whose rows come from the variable `calendar`."""
-    # A FEEL check for each row, in which `after` is the name of the step that must come first.
-    too_early = {
-        "when": "=some other in calendar satisfies other.label = after and other.due > due",
-        "say": _("This date must not come before that of “%(step)s”. Change one of the two.", step="{{after}}"),
-        "refuse": True,
-    }
-    due = date_field("due", _("Due date"), within=within)
-    return {
-        "type": "dynamiclist",
-        "path": "calendar",
-        "label": label,
-        "components": [
-            with_extensions(text_field("label", _("Step")), shown=True),
-            with_extensions(due, checks=[too_early]),
-        ],
-        "allowAddRemove": False,
-        "saanphaen": {"source": "=calendar", "fixedRows": True, "keep": ["step", "after"], "paste": True},
-    }
-
-
-def year_field(key: str, label: str) -> Mapping[str, object]:
-    """Return a required year, which is typed in either era and stored in the Buddhist Era."""
-    limits = {"required": True, "min": MIN_FISCAL_YEAR, "max": MAX_FISCAL_YEAR}
-    return {"type": "number", "key": key, "label": label, "validate": limits, "decimalDigits": 0}
