@@ -24,6 +24,7 @@ from web.core.composition import Reading, directory, reading
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.approvals import may_approve
 from web.core.permissions.installation_scope import serves_one_province
+from web.core.task_forms import told
 from web.processes.blueprint import blueprint
 from web.processes.deadline_impact.page import diagram_urls, impact_view
 from web.processes.drafts.approvers import DraftApprovers, find_draft_approvers
@@ -134,12 +135,7 @@ def render_draft_list(error_message: str = "", form: NewDraftForm | None = None)
 
 
 def render_draft_page(
-    read: Reading,
-    draft_id: int,
-    *,
-    error_message: str = "",
-    action: DraftActionForm | None = None,
-    form: ProposalForm | None = None,
+    read: Reading, draft_id: int, *, error_message: str = "", form: DraftActionForm | ProposalForm | None = None
 ) -> str:
     """Render the page of a draft, with the error message and the user's input after a failed action."""
     draft = read.drafts.get(draft_id)
@@ -167,7 +163,8 @@ def render_draft_page(
         grounds=read.proposals.grounds(draft_id),
         files=sorted(files),
         form=form
-        or ProposalForm(
+        if isinstance(form, ProposalForm)
+        else ProposalForm(
             last_proposal(read, draft), ask_legal_grounds=any(problem.needs_grounds for problem in problems)
         ),
         affected=affected_processes(read, bundles) if draft.state is not DraftState.DEPLOYED else (),
@@ -191,10 +188,20 @@ def render_draft_page(
         law_words=describe_violation,
         form=page.form,
         refused=error_message,
-        action_forms={
-            act: action if action and action.instance == act else DraftActionForm(act) for act in NOTE_LABELS
-        },
+        unsaved_answers=told(form.bound) if form and not _offers_form(page, form) else (),
+        action_forms={act: form if form and form.instance == act else DraftActionForm(act) for act in NOTE_LABELS},
     )
+
+
+def _offers_form(page: DraftPage, form: DraftActionForm | ProposalForm) -> bool:
+    """Return whether the page still has the fields of a submitted form."""
+    state = page.draft.state
+    if isinstance(form, ProposalForm):
+        return state is DraftState.EDITING and not page.has_blocking_errors
+    if form.instance == "withdraw":
+        return state is DraftState.APPROVED
+    is_blocked = form.instance == "approve" and (page.newer_version is not None or page.has_blocking_errors)
+    return state is DraftState.PROPOSED and page.may_approve and not is_blocked
 
 
 @blueprint.app_template_global()

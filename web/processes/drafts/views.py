@@ -43,11 +43,7 @@ from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.drafts.approvers import adopt_draft
 from web.processes.drafts.comments import CommentsOpen, require_answers
-from web.processes.drafts.forms import (
-    DraftActionForm,
-    NewDraftForm,
-    ProposalForm,
-)
+from web.processes.drafts.forms import DraftActionForm, NewDraftForm, ProposalForm
 from web.processes.drafts.labels import refusal_message
 from web.processes.drafts.outdated_drafts import MergeChoice, update_outdated_draft
 from web.processes.drafts.page import render_draft_list, render_draft_page
@@ -233,7 +229,7 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
     form = DraftActionForm(act)
     if not form.validate():
         with reading() as read:
-            return render_draft_page(read, draft_id, error_message=form.errors[0].message, action=form), form.status
+            return render_draft_page(read, draft_id, error_message=form.errors[0].message, form=form), form.status
 
     def perform(uow: UnitOfWork) -> None:
         DRAFT_ACTIONS[act].do(uow, draft_id, form)
@@ -245,7 +241,7 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
             ensure_scenarios_pass(draft_id)
         transact(perform)
     except (DraftChanged, DraftNotEditable):
-        return _redirect_after_conflict(draft_id)
+        return _report_conflict(draft_id, form)
     except (
         InvalidArgument,
         DeploymentRejected,
@@ -255,7 +251,7 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
         ScenariosChanged,
     ) as error:
         with reading() as read:
-            return render_draft_page(read, draft_id, error_message=refusal_message(error), action=form), 422
+            return render_draft_page(read, draft_id, error_message=refusal_message(error), form=form), 422
     flash(str(DRAFT_ACTIONS[act].success_message), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)
 
@@ -277,7 +273,7 @@ def propose_draft(draft_id: int) -> Response | tuple[str, int]:
         ensure_scenarios_pass(draft_id)
         transact(lambda uow: uow.proposals.propose(draft_id, revision=revision, **details))
     except (DraftChanged, DraftNotEditable):
-        return _redirect_after_conflict(draft_id)
+        return _report_conflict(draft_id, form)
     except (InvalidArgument, DeploymentRejected, ScenariosChanged) as error:
         with reading() as read:
             return render_draft_page(read, draft_id, error_message=refusal_message(error), form=form), 422
@@ -295,6 +291,13 @@ def present_at_draft(draft_id: int) -> str:
     )
 
 
-def _redirect_after_conflict(draft_id: int) -> Response:
-    flash(_("This draft has changed since you opened the page: check the current status, then decide again."), "due")
+def _report_conflict(draft_id: int, form: DraftActionForm | ProposalForm) -> Response | tuple[str, int]:
+    """Show the changed draft with the user's note. Redirect if there is none, or an earlier submission saved it."""
+    message = _("This draft has changed since you opened the page: check the current status, then decide again.")
+    with reading() as read:
+        seen_revision = RevisionAction().revision
+        saved_notes = {event.note for event in read.drafts.events(draft_id) if event.revision > seen_revision}
+        if form.note and form.note not in saved_notes:
+            return render_draft_page(read, draft_id, error_message=message, form=form), 409
+    flash(message, "due")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)

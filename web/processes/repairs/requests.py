@@ -30,6 +30,7 @@ from web.core.permissions.approvals import may_approve_repair
 from web.core.permissions.route_guards import opens, requires_admin_or_auditor, requires_role
 from web.core.record_forms import Checklist, EditForm, LongText
 from web.core.record_forms.field_set import Submission
+from web.core.task_forms import told
 from web.processes.blueprint import blueprint
 from web.processes.inputs import ReasonForm, RevisionAction, ShowAllQuery
 from web.processes.repairs.page import instance_title
@@ -160,7 +161,7 @@ def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeApproval
 @describe_route(_l("Repair request"), expect.RECORD_ADMINS_AND_AUDITORS)
 def repair_request(request_id: int) -> str:
     """Show a request: who asks for what and why, and what would happen now."""
-    return _render_request(request_id)
+    return _render_request(_load_request(request_id))
 
 
 @blueprint.post("/processes/repairs/<int:request_id>/<any(approved, refused, withdrawn):answer>")
@@ -174,11 +175,11 @@ def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str,
         requested_repair = get_repair_request(read.session, request_id)
         may_approve = may_approve_repair(read, requested_repair.asked_by)
     if state is RequestState.REFUSED and not form.validate():
-        return _render_request(request_id, form=form), form.status
+        return _render_request(requested_repair, form=form), form.status
     note = form.reason if state is RequestState.REFUSED else form.note
     if state is RequestState.APPROVED and not may_approve:
         return _render_request(
-            request_id, problem=_("You cannot approve your own request. Another administrator must approve it.")
+            requested_repair, problem=_("You cannot approve your own request. Another administrator must approve it.")
         ), 403
     try:
         if state is RequestState.APPROVED:
@@ -187,7 +188,10 @@ def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str,
     except RequestAnswered as answered:
         # If this user has already given the same answer, the form was only submitted twice.
         if (answered.facts["state"], answered.facts["by"]) != (state, current_user.person_id):
-            flash(_("Someone else has already acted on this. Check the current status."), "due")
+            problem = _("Someone else has already acted on this. Check the current status.")
+            if state is RequestState.REFUSED:
+                return _render_request(_load_request(request_id), form=form, problem=problem), 409
+            flash(problem, "due")
             return redirect(url_for("processes.repair_request", request_id=request_id), code=303)
     flash(
         _("Rejected. The requester has been notified.") if state is RequestState.REFUSED else _("Request withdrawn."),
@@ -205,7 +209,7 @@ def _approve(requested_repair: RepairRequested) -> Response | tuple[str, int]:
         verdict = preview_repair_plan(requested_repair.plan)
         if verdict.possible or ObstacleCode.SUSPENDED in {obstacle.code for obstacle in verdict.obstacles}:
             problem = _("The case has moved on since you looked. This is what would happen now.")
-            return _render_request(requested_repair.id, problem=problem if verdict.possible else ""), 409
+            return _render_request(requested_repair, problem=problem if verdict.possible else ""), 409
         with reading() as read:
             names = _step_names(read, requested_repair)
         explanation = " ".join(
@@ -246,9 +250,12 @@ def _render_list(read: Reading, form: ApprovalRuleForm) -> str:
     )
 
 
-def _render_request(request_id: int, *, form: RejectionForm | None = None, problem: str = "") -> str:
+def _load_request(request_id: int) -> RepairRequested:
     with reading() as read:
-        requested_repair = get_repair_request(read.session, request_id)
+        return get_repair_request(read.session, request_id)
+
+
+def _render_request(requested_repair: RepairRequested, *, form: RejectionForm | None = None, problem: str = "") -> str:
     verdict = (
         preview_repair_plan(requested_repair.plan)
         if requested_repair.is_waiting and opens("processes.answer_repair_request")
@@ -270,6 +277,7 @@ def _render_request(request_id: int, *, form: RejectionForm | None = None, probl
             may_approve=may_approve_repair(read, requested_repair.asked_by),
             is_own=requested_repair.asked_by == current_user.person_id,
             form=form or RejectionForm(),
+            unsaved_answers=told(form.bound) if form and not requested_repair.is_waiting else (),
             problem=problem,
         )
 

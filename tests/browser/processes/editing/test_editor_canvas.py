@@ -47,6 +47,14 @@ def test_an_administrator_edits_the_plan_without_scrolling_the_page(desk: Page, 
         expect(days).to_have_value(shown)
         expect(days).to_have_attribute("aria-invalid", str(shown == typed).lower())
 
+    # Undo discards an invalid number and keeps the edit before it.
+    days.fill("many")
+    days.blur()
+    expect(days).to_have_attribute("aria-invalid", "true")
+    desk.evaluate("() => new Promise((done) => requestAnimationFrame(() => setTimeout(done)))")  # the field's effects
+    desk.locator("[data-editor-act=undo]").click()
+    expect(days).to_have_value("21")
+
     desk.locator("#show-submission").click()
     desk.locator("[data-canvas] .bjs-container [data-element-id=sign_submission]").click()
     desk.locator("[data-entry-id=due-kind] select").select_option("working-days")

@@ -148,6 +148,14 @@ def test_an_old_page_of_a_draft_decides_nothing(admin: Browser, office: Office) 
 
     assert "ร่างนี้เปลี่ยนไปหลังจากท่านเปิดหน้านี้" in late.text
     assert "พักไว้" in late.text
+    assert (late.status_code, late.text.count("ช้าไป")) == (409, 1)
+
+    admin.post(f"{draft}/restore", {"revision": 2})
+    outdated = admin.post(f"{draft}/propose", {"revision": 1, "v:note": "ช้าไป"})
+    repeated = [admin.post(f"{draft}/propose", {"revision": 3, "v:note": "ช้าไป"}).status_code for _ in range(2)]
+
+    assert (outdated.status_code, "ช้าไป</textarea>" in outdated.text) == (409, True)
+    assert repeated == [303, 303]
 
 
 def test_a_new_process_begins_with_a_start(admin: Browser) -> None:

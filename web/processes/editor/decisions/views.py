@@ -15,6 +15,7 @@ from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.datastructures import MultiDict
+from werkzeug.exceptions import NotFound
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -125,9 +126,11 @@ def draft_decisions(draft_id: int) -> str:
 def draft_decision(draft_id: int) -> ViewResult:
     """Show a decision as a grid."""
     with reading() as read:
-        if find_table(read.drafts.files(draft_id), DecisionQuery().decision) is None:
+        try:
+            page = open_table_page(read, draft_id, DecisionQuery().decision)
+        except NotFound:
             return _redirect_to_list(draft_id)
-        return open_table_page(read, draft_id, DecisionQuery().decision).render()
+        return page.render()
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decision")

@@ -19,6 +19,7 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
+from web.core.task_forms import told
 from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
@@ -149,4 +150,12 @@ def _describe_follow_up(read: Reading, task: Task, followed: TaskFollowed) -> st
 def _render_reopen_page(read: Reading, task: Task, form: ReopenForm) -> str:
     status = check_reopening(read, task)
     subject = composition().panels.subjects(read, [task.business_key or ""]).get(task.business_key or "")
-    return render_template("tasks/take_back.html", task=task, found=status, form=form, subject=subject, now=read.now)
+    return render_template(
+        "tasks/take_back.html",
+        task=task,
+        found=status,
+        form=form,
+        unsaved_answers=told(form.bound),
+        subject=subject,
+        now=read.now,
+    )
