@@ -14,7 +14,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, current_access
 from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, ByKey
+from web.core.inputs import Action, ByKey, Parameter
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -38,8 +38,8 @@ from workflows.participation.stakeholders.register import StakeholderRegister
 class ListChoices(Action):
     """The user's choices on the preview."""
 
-    fingerprint = Code()
-    sector = Code()
+    fingerprint = Parameter(str, default="")
+    sector = Parameter(str, default="")
     same_as = ByKey("same-")  # the existing office for each row with a similar name
 
 
