@@ -12,7 +12,7 @@ from dataclasses import replace
 from http import HTTPStatus
 from typing import IO, Any, Final
 
-from flask import abort, flash, redirect, request
+from flask import abort, flash, make_response, redirect, request
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
@@ -21,6 +21,7 @@ from web.core.composition import Reading, reading, transact
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import describe_form_refusal, specific_error_message
 from web.core.inputs import Action, Parameter
+from web.core.text.typed_text import TooMuchText, too_long_message
 from web.imports.importer import IMPORTERS, Importer, TableImporter, current_user_office
 from web.imports.pages import import_page, upload_page
 from workflows.core.errors import DomainError
@@ -144,7 +145,10 @@ def save_draft(importer: TableImporter, import_id: int, revision: int | None = N
 
 
 def apply(importer: Importer, import_id: int, return_url: str = "") -> Response:
-    """Handle the preview's form. Redirect to the result, or back to the preview with an error message."""
+    """Handle the preview's form. Redirect to the result, or show the preview again with the reason for a refusal.
+
+    A preview that is outdated or has open questions is loaded afresh, because its entries may no longer fit its rows.
+    """
     try:
         apply_once(importer, import_id)
     except (PreviewOutdated, QuestionsOpen) as error:
@@ -152,18 +156,16 @@ def apply(importer: Importer, import_id: int, return_url: str = "") -> Response:
             if importer.find(read, import_id).is_preview:  # Otherwise a double click has already applied it.
                 # "due" is the flash style for a warning.
                 flash(refusal_of(importer, error), "due")
-    return redirect(return_url or importer.url(import_id), code=303)
-
-
-def apply_or_show_error(importer: Importer, import_id: int) -> Response | tuple[str, int]:
-    """Like `apply`, for a preview with entries of its own. It is shown again if the domain refuses them."""
-    try:
-        return apply(importer, import_id)
+    except TooMuchText as error:
+        message = too_long_message(len(error.text), error.longest)
+        return make_response(import_page(importer, import_id, errors=[message]), HTTPStatus.UNPROCESSABLE_ENTITY)
     except DomainError as error:
         status = http_status_for_error(error)
         if status not in {HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY}:
             raise
-        return import_page(importer, import_id, errors=[describe_form_refusal(error, status).message]), status
+        message = describe_form_refusal(error, status).message
+        return make_response(import_page(importer, import_id, errors=[message]), status)
+    return redirect(return_url or importer.url(import_id), code=303)
 
 
 def apply_once(importer: Importer, import_id: int, revision: int | None = None) -> None:

@@ -10,7 +10,7 @@ from __future__ import annotations
 import hashlib
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -129,7 +129,7 @@ def resolve(incident_id: int) -> Response:
 def repair(incident_id: int) -> str | tuple[str, int] | Response:
     """Set a variable of the plan, with a reason, and try again if that was asked for."""
     form = TypedRepair()
-    form.load_from_form(request.form)
+    form.load_from_request()
     with reading() as read:
         instance_id = read.incidents.get(incident_id).instance_id
         instance_values = (

@@ -169,12 +169,7 @@ def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
         is_valid = not importer.find(read, import_id).is_preview or importer.accepts_details(read)
     if not is_valid:
         return pages.import_page(importer, import_id), 422
-    try:
-        result = flow.apply(importer, import_id)
-    except DomainError as error:
-        status = http_status_for_error(error)
-        flash(describe_form_refusal(error, status).message, "due")
-        return pages.import_page(importer, import_id), status
+    result = flow.apply(importer, import_id)
     with reading() as read:
         stored = importer.find(read, import_id)
         statement = current_statements(read.session, [year_id])[year_id].get(stage_of(stored))

@@ -7,8 +7,8 @@ from dataclasses import dataclass, field
 from typing import Final
 from unicodedata import category
 
+from flask import request
 from flask_babel import gettext as _
-from werkzeug.datastructures import MultiDict
 
 from web.core.composition import evaluate_typed_feel
 from web.core.task_forms.process_variables import UnreadableValue, ValueKind, Variable, read_value
@@ -56,8 +56,9 @@ class TypedRepair:
         """Record an error for a field."""
         self.errors.append(EntryError(html_id, message))
 
-    def load_from_form(self, form: MultiDict[str, str]) -> None:
-        """Copy the input from a submitted form."""
+    def load_from_request(self) -> None:
+        """Copy the input from the submitted form."""
+        form = request.form
         self.entry = form.get("entry", "")
         self.answers = form.to_dict(flat=False)
         self.name = form.get("name", "").strip()

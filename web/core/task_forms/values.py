@@ -32,7 +32,7 @@ MAX_DIGITS = 34
 _DIGITS = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789")
 _ENGLISH_BAHT = re.compile(r"\b(?:(?:million|thousand)s? (?:of )?)?baht\b", re.IGNORECASE)
 _SATANG_PLACES = 2
-_TIME = re.compile(r"([01]?\d|2[0-3])[:.]([0-5]\d)")
+_TIME = re.compile(r"([01]?\d|2[0-3])[:.]?([0-5]\d)")
 _PHONE = re.compile(r"\+?[0-9 ()-]{6,20}")
 _MENTIONS_YEAR = re.compile(r"ปี|พ\.ศ\.|\b[Yy]ear\b")
 _ENDS_AS_YEAR = re.compile(r"^ปี.*พ\.ศ\.\)?\s*$")
@@ -297,7 +297,7 @@ _MAX_DATE_PART_DIGITS = 9  # A longer number could overflow the date constructor
 
 def _read_time(field: Field, raw: RawInputs) -> dt.time | None:
     # "น." is the Thai suffix for a time of day.
-    typed = plain_digits(_first_input(raw, f"{field.name}:time").strip().removesuffix("น.").strip())
+    typed = plain_digits(_first_input(raw, f"{field.name}:time").strip().removesuffix("น.").removesuffix("น").strip())
     if not typed:
         return None
     match = _TIME.fullmatch(typed)

@@ -7,9 +7,7 @@ combines changes to different fields.
 from __future__ import annotations
 
 import datetime as dt
-import re
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from dataclasses import asdict
 
 from flask_babel import lazy_gettext as _l
@@ -33,10 +31,10 @@ from web.core.record_forms import (
     TimeOfDay,
     WholeNumber,
 )
+from web.core.record_forms.field_set import Submission
 from web.participation.committees.labels import SECTIONS, SHARES, SWITCHES
 from workflows.core.calendar import day_of
 from workflows.participation.committees.agenda import MAX_TEXT
-from workflows.participation.committees.errors import InvalidClosingTime
 from workflows.participation.committees.meetings import Schedule, next_number
 from workflows.participation.committees.models import OPEN_STAGES, AgendaSection, Committee, Meeting
 from workflows.participation.committees.permissions import writable_meeting
@@ -161,18 +159,13 @@ class AgendaForm(Form):
 class ClosingForm(Form):
     """The time at which a meeting closed."""
 
-    ends = Text(
-        _l("Meeting closed at"), limit=20, required=False, one_of=True, attributes={"size": "5", "inputmode": "decimal"}
-    )
+    ends = TimeOfDay(_l("Meeting closed at"), required=False, one_of=True)
 
-    def closing_time(self) -> dt.time | None:
-        """Return the time, typed as 12:30 or ๑๒.๓๐ น., or None if it is empty."""
-        if not self.ends:
-            return None
-        if match := re.fullmatch(r"(\d{1,2})[:.]?(\d\d) ?(น\.?)?", self.ends):
-            with suppress(ValueError):
-                return dt.time(int(match[1]), int(match[2]))
-        raise InvalidClosingTime(field="ends")
+    @override
+    def submission(self) -> Submission:
+        """Also accept the time under the name `ends`, which older pages send."""
+        submission = super().submission()
+        return {"ends:time": submission.get("ends", [""]), **submission}
 
 
 class CancellationForm(Form):

@@ -138,7 +138,7 @@ def _meeting_page(
             may_close=may_edit and next_step.case.offers(HOLD, present_user().actor),
             query=MeetingQuery(),
             agenda_form=agenda_form or forms.AgendaForm(),
-            closing_form=closing_form or forms.ClosingForm({"ends": f"{ends:%H:%M}" if ends else ""}),
+            closing_form=closing_form or forms.ClosingForm({"ends": ends}),
             **documents.pack_state(read, meeting),
         )
 
@@ -222,7 +222,7 @@ def _add_items(meeting: Meeting) -> tuple[str, int] | Response:
 
 def _close(meeting: Meeting) -> tuple[str, int] | Response:
     form = forms.ClosingForm()
-    if form.submit(lambda uow: meetings.close(uow, meeting.id, form.closing_time())):
+    if form.submit(lambda uow: meetings.close(uow, meeting.id, form.ends)):
         return redirect_after_save(meeting.id)
     return _meeting_page(meeting.id, closing_form=form), form.status
 

@@ -164,6 +164,6 @@ def read_file(unit: str) -> Response | tuple[str, int]:
 
 @signed_in
 @describe_route(_l("Import a stakeholder list"), expect.UNIT_PLANNERS_AND_SECRETARY)
-def apply(unit: str, import_id: int) -> Response | tuple[str, int]:
+def apply(unit: str, import_id: int) -> Response:
     """Import a previewed list."""
-    return flow.apply_or_show_error(StakeholderImporter(writable_frame(unit).unit), import_id)
+    return flow.apply(StakeholderImporter(writable_frame(unit).unit), import_id)

@@ -6,7 +6,7 @@ step's process ID and element ID, and `SIGN_INVITATION_STEP` is the step that si
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, url_for
@@ -34,7 +34,7 @@ from workflows.participation.opinions.rounds import find_round_of_task
 from workflows.participation.stakeholders.coverage import InviteeMatcher, coverage_of, previous_consultation
 from workflows.participation.stakeholders.errors import InviteesFixed, StakeholderChanged
 from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.participation.stakeholders.queries import list_stakeholders
+from workflows.participation.stakeholders.queries import Stakeholder, list_stakeholders
 from workflows.plans.consultation.consultations import invitations_of
 from workflows.plans.editions.required_files import PLAN_MEETING_STEP, SIGN_INVITATION_STEP
 from workflows.plans.models import Consultation, Document
@@ -51,6 +51,15 @@ class InviteeSelection(Action):
     selected_sector = Parameter(str, name="all")
     cleared_sector = Parameter(str, name="none")
     draft_version = RecordId()
+
+    def chosen_from(self, entries: Iterable[Stakeholder]) -> list[Stakeholder]:
+        """Return the selected entries of the register."""
+        ticked = set(self.offices)
+        return [
+            entry
+            for entry in entries
+            if entry.sector == self.selected_sector or (entry.code in ticked and entry.sector != self.cleared_sector)
+        ]
 
 
 def add_routes(blueprint: Blueprint) -> None:
@@ -72,7 +81,7 @@ def invitees(unit: str, consultation_id: int) -> str:
     return _invitees_page(unit, consultation_id)
 
 
-def _invitees_page(unit: str, consultation_id: int) -> str:
+def _invitees_page(unit: str, consultation_id: int, refused: InviteeSelection | None = None) -> str:
     frame = unit_frame(unit)
     with reading() as read:
         consultation, task = _find_consultation_and_task(read, unit, consultation_id)
@@ -82,13 +91,18 @@ def _invitees_page(unit: str, consultation_id: int) -> str:
         invited = _invitees_of_task(read, task) if task else issued
         planning = task if task and frame.may_write and _may_plan_meeting(read, task) else None
         draft = find_draft(read.session, planning.id) if planning else None
+        chosen = (
+            {entry.code for entry in refused.chosen_from(matcher.entries)}
+            if refused
+            else set(map(matcher.identity, invited))
+        )
         return render_template(
             "stakeholders/invitees.html",
             frame=frame,
             names=matcher,
             task=planning,
             coverage=coverage_of(read.session, matcher, invited, previous),
-            chosen=set(map(matcher.identity, invited)),
+            chosen=chosen,
             others=[name for name in invited if not matcher.find(name)],
             draft_version=draft.version if draft else 0,
         )
@@ -100,34 +114,26 @@ def _invitees_page(unit: str, consultation_id: int) -> str:
 def choose(unit: str, consultation_id: int) -> Response | tuple[str, int]:
     """Put the ticked organisations into the task's draft. Invitees from outside the register stay."""
     writable_frame(unit)
+    selection = InviteeSelection()
     try:
-        return _save_selection(unit, consultation_id)
+        return _save_selection(unit, consultation_id, selection)
     except StakeholderChanged as error:
         flash(specific_error_message(error), "due")
-        return _invitees_page(unit, consultation_id), 409
+        return _invitees_page(unit, consultation_id, selection), 409
 
 
-def _save_selection(unit: str, consultation_id: int) -> Response:
+def _save_selection(unit: str, consultation_id: int, selection: InviteeSelection) -> Response:
     with unit_of_work() as uow:
         task = _find_consultation_and_task(uow, unit, consultation_id)[1]
         if task is None or task.element_id == SIGN_INVITATION_STEP:
             raise InviteesFixed
         task = claim_for_work(uow, task.id)
         matcher = InviteeMatcher(uow.session, unit, uow.now)
-        selection = InviteeSelection()
-        ticked = set(selection.offices)
-        select_all_sector = selection.selected_sector
-        cleared_sector = selection.cleared_sector
-        chosen = (
-            entry
-            for entry in matcher.entries
-            if entry.sector == select_all_sector or (entry.code in ticked and entry.sector != cleared_sector)
-        )
         others = {name: sector for name, sector in _invitees_of_task(uow, task).items() if not matcher.find(name)}
-        invited = {entry.name: entry.sector for entry in chosen} | others
+        invited = {entry.name: entry.sector for entry in selection.chosen_from(matcher.entries)} | others
         _save_invitees_in_draft(uow, task, invited, selection.draft_version or 0)
     flash(_("Invitees: %(count)s", count=len(invited)), "done")
-    if sector := select_all_sector or cleared_sector:
+    if sector := selection.selected_sector or selection.cleared_sector:
         return redirect(url_for(".invitees", unit=unit, consultation_id=consultation_id, _anchor=sector[:20]), 303)
     return redirect(url_for("tasks.show", task_id=task.id), 303)
 

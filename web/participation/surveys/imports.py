@@ -136,9 +136,9 @@ def read_upload(unit: str) -> Response | tuple[str, int]:
 @blueprint.post(f"{UNIT_SURVEYS_PATH}/import/<int:import_id>")
 @signed_in
 @describe_route(_l("Import survey replies"), expect.UNIT_PLANNERS_AND_SECRETARY)
-def apply(unit: str, import_id: int) -> Response | tuple[str, int]:
+def apply(unit: str, import_id: int) -> Response:
     """Import the new replies, or only update the preview."""
-    return flow.apply_or_show_error(ReplyImporter(unit), import_id)
+    return flow.apply(ReplyImporter(unit), import_id)
 
 
 def _lines(text: str) -> tuple[str, ...]:

@@ -49,7 +49,7 @@ class InstanceRepairForm(TypedRepair):
         """Read a submitted form."""
         form = request.form
         repair = cls()
-        repair.load_from_form(form)
+        repair.load_from_request()
         repair.act = RepairAct(form["act"]) if form.get("act") in set(RepairAct) else None
         repair.entry = repair.entry if repair.act is RepairAct.SET else ""
         repair.tokens = tuple(dict.fromkeys(form.getlist("token")))

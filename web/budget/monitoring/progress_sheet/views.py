@@ -10,7 +10,7 @@ import datetime as dt
 from collections.abc import Mapping
 from typing import Any, ClassVar, Final, Self
 
-from flask import Blueprint, abort, flash, request, url_for
+from flask import Blueprint, abort, request, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -20,8 +20,6 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.budget.layout import load_readable_year, load_writable_year
 from web.core.composition import Reading, current_access, reading
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.forms.date_ranges import UNTIL_TODAY
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_files
@@ -50,7 +48,6 @@ from workflows.budget.monitoring.progress_sheet.preview import (
 from workflows.budget.monitoring.progress_sheet.projects import SHEET_UID_PREFIX
 from workflows.budget.readers.progress.records import sum_known_amounts
 from workflows.core.calendar import day_of
-from workflows.core.errors import DomainError
 from workflows.core.fiscal_years import fiscal_year
 from workflows.imports.drafts import draft_of, update_draft
 from workflows.imports.models import ImportKind, StoredImport
@@ -271,12 +268,7 @@ def apply(import_id: int) -> Response | tuple[str, int]:
         is_valid = not (stored.is_preview and stored.content) or importer.accepts(read, stored)
     if not is_valid:
         return pages.import_page(importer, import_id), 422
-    try:
-        return flow.apply(importer, import_id)
-    except DomainError as error:
-        status = http_status_for_error(error)
-        flash(describe_form_refusal(error, status).message, "due")
-        return pages.import_page(importer, import_id), status
+    return flow.apply(importer, import_id)
 
 
 @blueprint.get("/<int:year_id>/sheet.xlsx")

@@ -32,7 +32,7 @@ from web.core.text.areas import area_name
 from web.core.text.imports.causes import file_notices
 from web.core.text.imports.spreadsheets import describe_row_location
 from web.core.text.template_texts import language
-from web.core.text.typed_text import TooMuchText, too_long_message, validate_text_length
+from web.core.text.typed_text import validate_text_length
 from web.imports import flow, pages
 from web.imports.importer import ImportPage, TableImporter
 from web.organization.staffing.confirmations import submit_and_confirm
@@ -305,10 +305,7 @@ def list_change(province: str, list_id: int) -> Response | tuple[str, int]:
     sent = StaffImportAction()
     # A pressed button's value comes last.
     back = url_for("staffing.list_show", province=province, list_id=list_id, show=sent.show[-1:], page=sent.page[-1:])
-    try:
-        return flow.apply(importer, list_id, back)
-    except TooMuchText as error:
-        return pages.import_page(importer, list_id, errors=[too_long_message(len(error.text), error.longest)]), 422
+    return flow.apply(importer, list_id, back)
 
 
 @blueprint.get("/people/import/<province>/<int:list_id>/returned")
