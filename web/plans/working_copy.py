@@ -5,6 +5,7 @@ The plan's own unit sees all of it. Another office sees only the parts that are 
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -19,8 +20,9 @@ from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.queries import load_full_and_assigned_content, load_working_copy
-from workflows.plans.content.storage.working_copy import POLICY, get_writable_plan
+from workflows.plans.content.storage.working_copy import POLICY, get_writable_plan, get_writable_plan_and_share
 from workflows.plans.editions.lifecycle import get_document, latest_edition_status
+from workflows.plans.errors import PlanClosed
 from workflows.plans.models import Document
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import FINAL_STATES
@@ -103,6 +105,22 @@ def load_workspace(
         edition=last_edition if is_draft else last_edition + 1,
         sealed=last_edition if last_edition and not is_draft else None,
     )
+
+
+def load_writable_workspace(read: Reading, cycle: str, unit: str) -> Workspace:
+    """Return the whole working copy of a plan that the user may edit. Raises the errors of `plan_to_write`."""
+    space = load_workspace(read, cycle, unit)
+    get_writable_plan(read, space.key, actor=current_user.actor)
+    return space
+
+
+def ensure_writer(read: Reading, key: str) -> None:
+    """Raise `NotAuthorized` unless the user writes the plan or a part of it.
+
+    A closed plan passes, so that the command refuses it and the form keeps its entries.
+    """
+    with suppress(PlanClosed):
+        get_writable_plan_and_share(read, key, actor=current_user.actor)
 
 
 def reads_working_copy(read: Reading, document: Document) -> bool:

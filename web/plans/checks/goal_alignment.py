@@ -23,7 +23,7 @@ from web.core.permissions.route_guards import signed_in
 from web.plans.checks.alignment_form import AlignmentForm
 from web.plans.checks.blueprint import blueprint
 from web.plans.editions.object_descriptions import name_of
-from web.plans.working_copy import load_workspace, plan_to_write
+from web.plans.working_copy import load_workspace, load_writable_workspace
 from workflows.plans.content.checks.alignment import load_reference_trees, suggested_nodes
 from workflows.plans.content.objects.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
 from workflows.plans.content.objects.tree import Content, Item
@@ -96,8 +96,7 @@ def _page(cycle: str, unit: str, rejected_form: AlignmentForm | None = None) -> 
 def align(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Link an object to goals, or remove a link."""
     with reading() as read:
-        plan_to_write(read, cycle, unit)
-        form = AlignmentForm(load_workspace(read, cycle, unit).content, GoalQuery().uid)
+        form = AlignmentForm(load_writable_workspace(read, cycle, unit).content, GoalQuery().uid)
     if not form.submit(form.save):
         return _page(cycle, unit, form)
     flash(_("The link has been removed.") if form.removes else _("The link is saved."), "done")

@@ -20,7 +20,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import field_title
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.number_question import NumberQuestion
-from web.plans.working_copy import load_workspace, plan_to_write
+from web.plans.working_copy import load_workspace, load_writable_workspace
 from workflows.plans.content.editing import name_resolution
 from workflows.plans.content.editing.office_registration import missing_offices
 from workflows.plans.content.editing.shared_numbers import match_with_answers
@@ -88,8 +88,6 @@ def names(cycle: str, unit: str) -> str:
 @describe_route(_l("Match typed names"), expect.DRAFT_EDITORS)
 def match_names(cycle: str, unit: str) -> Response | str:
     """Match each name to the chosen object, or create a new object for it."""
-    with reading() as read:
-        plan = plan_to_write(read, cycle, unit).plan_key
     matches = NameMatches()
     chosen = matches.chosen
     # "add_rest" holds KEY=CHOICE defaults for the names that the user left unanswered.
@@ -97,10 +95,11 @@ def match_names(cycle: str, unit: str) -> Response | str:
         key, _equals, choice = addition.partition("=")
         chosen[key] = chosen.get(key) or choice
     with reading() as read:
-        question = NumberQuestion(load_workspace(read, cycle, unit), chosen)
+        space = load_writable_workspace(read, cycle, unit)
+        question = NumberQuestion(space, chosen)
         if question.is_open:
             return question.render(NameQuery().field or None)
-    matched_count, stale = transact(lambda uow: match_with_answers(uow, plan, chosen, question.answers))
+    matched_count, stale = transact(lambda uow: match_with_answers(uow, space.key, chosen, question.answers))
     if matched_count:
         flash(_("Names matched throughout the plan: %(count)s", count=matched_count), "done")
     if stale:

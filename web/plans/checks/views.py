@@ -200,7 +200,6 @@ def _page(cycle: str, unit: str, refused_form: AnswerForm | None = None) -> str:
             answered_count=len(answered),
             kind=kind,
             about=about,
-            likenesses=LIKENESSES,
             version_of=version_digest,
             describe_project=lambda uid: describe_object(workspace.content, workspace.content.items[uid]),
             refused=rejected_key,

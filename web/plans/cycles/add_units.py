@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading, transact
+from web.core.composition import Reading, reading
 from web.core.forms.people_picker import heads_country
 from web.core.inputs import Many, Query
 from web.core.permissions import expect
@@ -24,7 +24,7 @@ from web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by
 from web.plans.cycles.views import blueprint, may_manage
 from workflows.budget.action_plans.process.opening import add_to_cycle
 from workflows.install import units_for_cycle
-from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
+from workflows.plans.errors import CycleOutdated, CycleRefused
 from workflows.plans.models import Cycle
 from workflows.plans.process.join_open_cycle import ensure_joinable, proposed_dates
 from workflows.plans.schedule.cycles import get_cycle, units_of
@@ -80,13 +80,9 @@ def join(code: str) -> str | tuple[str, int] | Response:
         if previewed != chosen:
             return _page(joinable, form, chosen, **_joining_preview(read, joinable, chosen))
         units = units_for_cycle(read.session, chosen, read.now)
-    try:
-        transact(lambda uow: add_to_cycle(uow, code, units, form.calendar))
-    except (CycleRefused, CycleOutdated, CalendarRefused):
-        # The category "due" is styled as a warning.
-        flash(_("The cycle has changed in the meantime, and no unit was added. Review it and submit again."), "due")
+    if not form.submit(lambda uow: add_to_cycle(uow, code, units, form.calendar)):
         with reading() as read:
-            return _page(_joinable(read, code), form, chosen), 409
+            return _page(_joinable(read, code), form, chosen), form.status
     flash(ngettext("%(num)d unit has joined the cycle.", "%(num)d units have joined the cycle.", len(units)), "done")
     return redirect(url_for("cycles.cycle", code=code), code=303)
 

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from http import HTTPStatus
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading
+from web.core.composition import Reading, directory, reading
 from web.core.forms.confirm_questions import Questions, read_answers
 from web.core.forms.date_ranges import DUE_DATE_LIMITS, DateRange, limit_years_from_today
 from web.core.inputs import Code, Many
@@ -19,9 +20,13 @@ from web.core.task_forms import Field, FieldType
 from web.core.task_forms.checks import Check
 from web.core.task_forms.date_limits import TODAY
 from web.core.text import labels
+from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
+from workflows.core.errors import DomainError
 from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
+from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
+from workflows.plans.process.undo_reschedule import ConsequenceKind, DateFollowed, ReschedulingConsequence
 from workflows.plans.schedule.cycles import CABINET_VERBS, ENDING_BODIES
 from workflows.plans.schedule.local_calendar import local_calendar_steps
 from workflows.plans.states import CycleKind
@@ -156,6 +161,16 @@ class JoiningForm(UnitsForm):
     )
     previewed = Code(name="seen")
 
+    @override
+    def show_refusal(self, error: DomainError) -> None:
+        if isinstance(error, CycleRefused | CycleOutdated | CalendarRefused):
+            self._status = HTTPStatus.CONFLICT
+            self.problems.append(
+                _("The cycle has changed in the meantime, and no unit was added. Review it and submit again.")
+            )
+        else:
+            super().show_refusal(error)
+
 
 class ReschedulingForm(Form):
     """The new date of a step, for one unit or for all."""
@@ -181,7 +196,7 @@ class ReschedulingForm(Form):
         """Validate the entries and return their questions, which the preview asks together with the effects."""
         self.is_submitted = True
         self.bound, questions = read_answers(self._task_form(read), {}, self.submission())
-        self.values = dict(self.bound.values)
+        self.values = {key: field.to_value(self.bound.values.get(key)) for key, field in self.fields.items()}
         return questions
 
 
@@ -192,3 +207,22 @@ class WithdrawalForm(Form):
 
     reissue = Choice[str](_l("Reschedule"))
     reason = LongText(_l("Reason"), limit=2000, hint=_REASON_HINT)
+
+    @override
+    def show_refusal(self, error: DomainError) -> None:
+        if isinstance(error, DateFollowed):
+            self._status = HTTPStatus.UNPROCESSABLE_ENTITY
+            with reading() as read:
+                self.add_error("reissue", _refusal_message(read, error.followed))
+        else:
+            super().show_refusal(error)
+
+
+def _refusal_message(read: Reading, consequence: ReschedulingConsequence) -> str:
+    actor_name = directory().names_of(read.session, [consequence.by or ""]).get(consequence.by or "", "")
+    facts = {"name": translated(consequence.name), "who": actor_name, "when": date_time(consequence.at)}
+    if consequence.event_kind is ConsequenceKind.ANOTHER_DATE:
+        return str(_("This can no longer be undone: the date was rescheduled on %(when)s. %(who)s", **facts).strip())
+    if consequence.event_kind is ConsequenceKind.DONE:
+        return str(_("This can no longer be undone: “%(name)s” was finished on %(when)s. %(who)s", **facts).strip())
+    return str(_("This can no longer be undone: the inputs of “%(name)s” were closed on %(when)s.", **facts))

@@ -14,14 +14,14 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading
+from web.core.composition import Reading, reading
 from web.core.forms.confirm_effects import NotShown, Question, told_effects, transact_with_what_follows
 from web.core.forms.confirm_questions import Questions, confirmation_context
 from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.text.formatting import date_time, short_date
+from web.core.text.formatting import short_date
 from web.core.text.translated_names import translated
 from web.plans.cycles.forms import WithdrawalForm
 from web.plans.cycles.rescheduling import load_reschedulable_cycle
@@ -29,9 +29,6 @@ from web.plans.cycles.views import blueprint
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling
 from workflows.plans.process.action_preview import rescheduling_effects
 from workflows.plans.process.undo_reschedule import (
-    ConsequenceKind,
-    DateFollowed,
-    ReschedulingConsequence,
     latest_reschedulings,
     undo_rescheduling,
 )
@@ -63,14 +60,15 @@ def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
     with reading() as read:
         cycle, page = load_reschedulable_cycle(read, code)
         form = _form(read, cycle, page)
-    if not form.validate():
-        return _page(page, form), form.status
 
     def undo(uow: UnitOfWork) -> None:
         undo_rescheduling(uow, code, int(form.reissue), reason=form.reason)
 
     try:
-        transact_with_what_follows(undo, further=partial(rescheduling_effects, code), always=True)
+        saved = form.submit(
+            undo,
+            run=lambda act: transact_with_what_follows(act, further=partial(rescheduling_effects, code), always=True),
+        )
     except NotShown as unseen:
         with reading() as read:
             effects = told_effects(read, unseen.effects)
@@ -79,22 +77,10 @@ def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
                 "confirm.html", question=question, shown=effects, **confirmation_context(form.bound, Questions())
             )
             return confirmation, 409 if effects.changed else 200
-    except DateFollowed as refused:
-        with reading() as read:
-            form.add_error("reissue", _refusal_message(read, refused.followed))
-            return _page(page, form), 422
+    if saved is None:
+        return _page(page, form), form.status
     flash(_("The change has been undone and the previous date restored."), "done")
     return redirect(url_for("cycles.calendar", code=code), code=303)
-
-
-def _refusal_message(read: Reading, consequence: ReschedulingConsequence) -> str:
-    actor_name = directory().names_of(read.session, [consequence.by or ""]).get(consequence.by or "", "")
-    facts = {"name": translated(consequence.name), "who": actor_name, "when": date_time(consequence.at)}
-    if consequence.event_kind is ConsequenceKind.ANOTHER_DATE:
-        return str(_("This can no longer be undone: the date was rescheduled on %(when)s. %(who)s", **facts).strip())
-    if consequence.event_kind is ConsequenceKind.DONE:
-        return str(_("This can no longer be undone: “%(name)s” was finished on %(when)s. %(who)s", **facts).strip())
-    return str(_("This can no longer be undone: the inputs of “%(name)s” were closed on %(when)s.", **facts))
 
 
 def _form(read: Reading, cycle: Cycle, page: CyclePage) -> WithdrawalForm:

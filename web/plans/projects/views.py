@@ -32,7 +32,7 @@ from web.plans.projects.grid.cells import NAME_LENGTH, ProjectGrid, Refused
 from web.plans.projects.grid.listing import GridQuery, ProjectListing, grid_url
 from web.plans.projects.office_notices import describe_change_by_others, similar_projects_of_other_offices
 from web.plans.projects.working_copy import load_project_workspace
-from web.plans.working_copy import Workspace, load_workspace
+from web.plans.working_copy import Workspace, ensure_writer, load_workspace
 from web.plans.writing.name_forms import NewObjectForm, SetForm
 from web.plans.writing.offices import AssignmentForm, submit_assignment_form
 from workflows.core.short_names import short_names
@@ -47,7 +47,6 @@ from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.projects.batches import SavedStep
 from workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
 from workflows.plans.content.projects.summaries import ProjectSummary
-from workflows.plans.content.storage.working_copy import get_writable_plan
 
 _ONLY_SETS = ContentObject.kind == Kind.PROJECT_SET
 
@@ -188,6 +187,7 @@ def add(cycle: str, unit: str) -> Response:
     """Add a project and redirect to its form, or add a set."""
     with reading() as read:
         space, _office = load_project_workspace(read, cycle, unit, _ONLY_SETS)
+        ensure_writer(read, space.key)
     form = NewObjectForm()
     is_set = form.kind == Kind.PROJECT_SET
 
@@ -211,14 +211,15 @@ def add(cycle: str, unit: str) -> Response:
 @describe_route(_l("Rename or remove a set of projects"), expect.DRAFT_EDITORS.not_found)
 def change_set(cycle: str, unit: str) -> Response:
     """Rename a set, or remove one that has no projects."""
+    with reading() as read:
+        space = load_workspace(read, cycle, unit, _ONLY_SETS)
+        ensure_writer(read, space.key)
     form = SetForm()
     uid = form.uid
     revision = form.revision
     removes = form.act == "remove"
 
     def rename_or_remove(uow: UnitOfWork) -> None:
-        space = load_workspace(uow, cycle, unit, _ONLY_SETS)
-        get_writable_plan(uow, space.key)
         project_set = space.content.items.get(uid) or abort(404)
         if removes:
             commands.remove(uow, space.key, uid, revision=revision)

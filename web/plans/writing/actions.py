@@ -14,11 +14,12 @@ from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
-from web.core.composition import transact
+from web.core.composition import reading, transact
 from web.core.inputs import Action, Code, Many, Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.plans.working_copy import ensure_writer, resolve_plan_access
 from web.plans.writing.inputs import ReturnTarget
 from web.plans.writing.name_forms import NewObjectForm
 from web.plans.writing.offices import submit_assignment_form
@@ -74,7 +75,9 @@ def begin(cycle: str, unit: str) -> Response:
 @describe_route(_l("Add a part to a plan"), expect.DRAFT_EDITORS)
 def add(cycle: str, unit: str) -> Response:
     """Add an object with a name. Submitting the same form twice adds only one."""
-    key = visible_plan_key(cycle, unit)
+    with reading() as read:
+        key = resolve_plan_access(read, cycle, unit)[0].plan_key
+        ensure_writer(read, key)
     form = NewObjectForm()
     kind = next((editable_kind for editable_kind in form_fields.FIELDS_BY_KIND if editable_kind == form.kind), None)
     parent = form.parent or None
