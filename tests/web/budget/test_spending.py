@@ -149,6 +149,18 @@ def test_an_actual_value_does_not_replace_a_colleagues_unseen(office):
     assert income(office).actual.value == 115
 
 
+def test_an_actual_value_is_read_in_the_indicators_unit(office):
+    open_year(office)
+    register_indicators(office)
+    planner = office.browser("planner")
+    entry = {"v:year": "2025", "v:source": "สศก."}
+    refused = submit(planner, INCOME, entry | {"v:number": "112 คน"})
+    assert refused.status_code == 422
+    assert "112 คน" in refused.text
+    assert submit(planner, INCOME, entry | {"v:number": "112 พันบาท"}).status_code == 303
+    assert income(office).actual.value == 112
+
+
 def income(office):
     return query(office, indicators_for, ["TH-55"])["TH-55"].rows[-1]
 

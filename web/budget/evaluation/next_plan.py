@@ -66,6 +66,8 @@ def _render_lessons(cycle: str, unit: str, refused: LessonAnswerForm | None = No
         document = _own_development_plan(read, cycle, unit)
         scope = previous_scope(read.session, document)
         lessons = lessons_for(read.session, document.plan_key)
+        if refused and refused.refusal and all(entry.lesson.id != refused.lesson_id for entry in lessons):
+            raise refused.refusal  # The lesson has no form any more, so the refusal page shows the typed text.
         requested_id = refused.lesson_id if refused else int_cursor("lesson")
         expanded_id = requested_id or next((entry.lesson.id for entry in lessons if entry.is_open), 0)
         reasons = {entry.lesson.id: entry.answer.reason for entry in lessons if entry.answer}

@@ -23,7 +23,7 @@ from web.core.composition import Reading, reading, transact
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, Code, Parameter
+from web.core.inputs import Action, Code, RecordId
 from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -56,7 +56,7 @@ class SplitAction(Action):
     """The pressed button, and the version of the line's shares that the page showed."""
 
     action = Code()
-    version = Parameter(int, default=0)
+    version = RecordId()
 
 
 class LineProjectForm(Form):
@@ -261,7 +261,7 @@ def save_split(year_id: int, line_id: int) -> Response | str | tuple[str, int]:
         form, kind = _split_form(read, year_id, line_id, request.form)
     if form.errors:
         return _split_page(year_id, line_id, request.form), 422
-    versions = {line_id: SplitAction().version}
+    versions = {line_id: SplitAction().version or 0}
     try:
         transact(lambda uow: confirm_shares(uow, year_id, {line_id: form.shares}, versions=versions))
     except BudgetChanged:
@@ -285,6 +285,7 @@ def add_project(year_id: int, line_id: int) -> Response | tuple[str, int]:
         statement, lines = statement_containing_line(read.session, year_id, line_id)
         kind = statement.kind
     form = LineProjectForm()
+    # Correcting the name would not help if the line has no money left.
     if lines[line_id].remainder <= 0 and not form.validate():
         raise BudgetChanged
     if not form.submit(lambda uow: add_project_for_line(uow, year_id, line_id, form.name)):

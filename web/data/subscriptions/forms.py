@@ -8,11 +8,12 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading, directory
 from web.core.inputs import Action, Button, ByKey, Code, Many, Parameter, Query
-from web.core.record_forms import Choice, EditForm
+from web.core.record_forms import Choice, EditForm, Form, Text
 from web.data.subscriptions.labels import SCHEDULES
 from workflows.data.permissions import access_of
 from workflows.data.subscriptions.models import Subscription
 from workflows.data.subscriptions.queries import managed_subscription, possible_owners
+from workflows.data.subscriptions.urls import MAX_URL_LENGTH
 
 
 class ScheduleForm(EditForm[Subscription]):
@@ -31,10 +32,15 @@ class ScheduleForm(EditForm[Subscription]):
         return managed_subscription(uow.session, self.record.id, access_of(uow.session, uow.actor, uow.now), lock=True)
 
 
-class DatasetSearch(Action):
+class DatasetSearch(Form):
     """The search in a CKAN site, and the datasets that are ticked in its results."""
 
-    address = Code()
+    address = Text(
+        _l("Web address of a dataset or a catalogue"),
+        hint=_l("Copy it from your browser, for example from your province's site at gdcatalog.go.th."),
+        limit=MAX_URL_LENGTH,
+        attributes={"inputmode": "url", "spellcheck": "false"},
+    )
     words = Parameter(str, name="q")  # Only the dataset picker sends them.
     page = Code()
     datasets = Many(str, name="dataset")

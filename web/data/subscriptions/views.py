@@ -69,21 +69,24 @@ def add() -> Response | tuple[str, int]:
     with reading() as read:
         unit = _managed_catalogue(read)
     search = DatasetSearch()
+    if not search.validate():
+        return _list_page("data/subscriptions/index.html", search), search.status
     titles = search.titles
     selected = {key: titles.get(key, "") for key in search.datasets}
     try:
         if not search.subscribe:
-            return _render_dataset_picker(unit, selected), 200
+            return _render_dataset_picker(unit, search, selected), 200
         if not selected:
-            return _render_dataset_picker(unit, selected, errors=[_("Select at least one dataset.")]), 422
+            return _render_dataset_picker(unit, search, selected, errors=[_("Select at least one dataset.")]), 422
         transact(lambda uow: commands.subscribe(uow, unit, search.address, selected))
     except CatalogueFailed as error:
-        errors = [labels.failure_text(error.failure, error.detail)]
+        message = labels.failure_text(error.failure, error.detail)
         if search.words is not None:
             return render_template(
-                "data/subscriptions/pick.html", unit=unit, sent=search, selected=selected, errors=errors
+                "data/subscriptions/pick.html", unit=unit, sent=search, selected=selected, errors=[message]
             ), 422
-        return _list_page("data/subscriptions/index.html", errors=errors), 422
+        search.add_error("address", message)
+        return _list_page("data/subscriptions/index.html", search), search.status
     flash(_("Subscribed. Nothing is imported until you have reviewed it."), "done")
     return redirect(url_for(".index", unit=unit), code=303)
 
@@ -108,11 +111,11 @@ def change(subscription_id: int) -> Response | tuple[str, int]:
         return redirect(url_for(".index", unit=unit), code=303)
     if action.saves_schedule:
         return _save_schedule(subscription_id)
-    if declined_id := action.decline:
+    if (declined_id := action.decline) is not None:
         transact(lambda uow: commands.decline(uow, subscription_id, declined_id))
-    elif ignored_id := action.ignore:
+    elif (ignored_id := action.ignore) is not None:
         transact(lambda uow: commands.ignore_table(uow, subscription_id, ignored_id))
-    elif offered_id := action.again:
+    elif (offered_id := action.again) is not None:
         transact(lambda uow: commands.offer_again(uow, subscription_id, offered_id))
     else:
         transact(lambda uow: commands.refresh_now(uow, subscription_id))
@@ -154,9 +157,8 @@ def _managed_catalogue(read: Reading) -> str:
     return unit
 
 
-def _render_dataset_picker(unit: str, selected: dict[str, str], errors: Sequence[str] = ()) -> str:
+def _render_dataset_picker(unit: str, sent: DatasetSearch, selected: dict[str, str], errors: Sequence[str] = ()) -> str:
     """Query the CKAN site in the form, and render the datasets to choose from."""
-    sent = DatasetSearch()
     address = parse_address(sent.address)
     ckan = Ckan(address.site, CheckedTransport(composition().settings.ckan_hosts), seconds=_SEARCH_SECONDS)
     search = json_text(address.search_text if sent.words is None else sent.words)
@@ -186,7 +188,7 @@ def _render_dataset_picker(unit: str, selected: dict[str, str], errors: Sequence
         )
 
 
-def _list_page(template: str, errors: Sequence[str] = ()) -> str:
+def _list_page(template: str, form: DatasetSearch | None = None) -> str:
     with reading() as read:
         unit = _managed_catalogue(read)
         page = offset_page("page", queries.count_subscriptions(read.session, unit))
@@ -196,8 +198,7 @@ def _list_page(template: str, errors: Sequence[str] = ()) -> str:
             unit=unit,
             page=page,
             subscriptions=rows,
-            sent=DatasetSearch(),
-            errors=errors,
+            form=form or DatasetSearch(),
             **_status_context(read, rows),
         )
 

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from web.core.forms.confirm_questions import GO_BACK
-from web.core.inputs import Action, Button, ByKey, Code, Flag, OneOf, Parameter, Query
+from web.core.inputs import Action, Button, ByKey, Code, Flag, OneOf, Parameter, Query, RecordId
 from web.core.record_forms import Form, Money
-from web.plans.writing.inputs import record_id
 from workflows.plans.content.annual.requests import requested_by_activity
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, Item
@@ -30,8 +29,8 @@ class RankingAction(Action):
     drop = Button()
     neighbour = Code()
     goes_back = Button(name=GO_BACK)
-    first = Parameter(record_id, default=0)
-    last = Parameter(record_id, default=0)
+    first = RecordId()
+    last = RecordId()
 
 
 class AmountsForm(Form):

@@ -196,7 +196,7 @@ def undo(document_id: int) -> Response:
     """Undo a change of amounts or a drop."""
     key = _plan_key(document_id)
     action = RankingAction()
-    step = SavedStep(action.first, action.last)
+    step = SavedStep(action.first or 0, action.last or 0)
     transact(lambda uow: commands.undo(uow, key, step))
     flash(_("The change is undone."), "done")
     return _redirect_to_list(document_id)

@@ -22,8 +22,6 @@ from web.budget.action_plans.screening import labels
 from web.budget.action_plans.screening.imports import ScreeningImporter, may_record, plan_to_screen
 from web.budget.action_plans.screening.labels import PROBLEMS
 from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.error_pages.user_messages import user_message
 from web.core.http.downloads import download
 from web.core.http.request_limits import takes_files, takes_long_form
@@ -62,7 +60,6 @@ from workflows.budget.action_plans.screening.submission import (
     get_submission,
 )
 from workflows.core.charts import Bar, BarChart
-from workflows.core.errors import DomainError
 from workflows.core.files.kinds import XLSX
 from workflows.core.form_values import mapping, text
 from workflows.core.money import format_baht, to_baht
@@ -215,10 +212,6 @@ def save(document_id: int) -> Response | tuple[str, int]:
     except SourceMissing as error:
         form.errors["source"] = user_message(error)
         return _render_screening(document_id, form, revision), 422
-    except DomainError as error:
-        status = http_status_for_error(error)
-        flash(describe_form_refusal(error, status).message, "due")
-        return _render_screening(document_id, form, revision), status
     flash(_("Screening results saved: %(count)s.", count=f"{count:,}"), "done")
     return redirect(url_for(".page", document_id=document_id, page=int_cursor("page")), code=303)
 
