@@ -57,7 +57,7 @@ REASONS = {
     "web/plans/seals/forms.py": "It receives a certificate, which is not kept in the file store.",
     "web/plans/writing/images.py": "It receives the images of the chapter editor.",
     "web/plans/writing/views.py": "The content editor saves while the user types and does its own merging.",
-    "web/public/survey/forms.py": "It reads the form that is generated from a survey's questions.",
+    "web/public/survey/reply_form.py": "It reads the form that is generated from a survey's questions.",
     "web/templates/macros/task_form.html": "It carries the paste report of a list that a diagram's form defines.",
 }
 

@@ -71,7 +71,9 @@ class Parameter(Input[Value]):
     """One value. It is the default if it is missing or `convert` raises a `ValueError`."""
 
     @overload
-    def __init__(self: Parameter[Converted | None], convert: Callable[[str], Converted], *, name: str = "") -> None: ...
+    def __init__(
+        self: Parameter[Converted | None], convert: Callable[[str], Converted | None], *, name: str = ""
+    ) -> None: ...
     @overload
     def __init__(self, convert: Callable[[str], Value], *, default: Value, name: str = "") -> None: ...
     def __init__(self, convert: Callable[[str], Any], *, default: Any = None, name: str = "") -> None:

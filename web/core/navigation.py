@@ -18,6 +18,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import present_user
 from web.core.http.assets import asset
 from web.core.http.url_cache import cached_url_for, with_query
+from web.core.inputs import Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import own_unit
@@ -254,9 +255,15 @@ def index() -> Response:
     return redirect(cached_url_for("tasks.home"), code=303)
 
 
+class _MessagesQuery(Query):
+    """With a draft, the page of message texts is a tab of that process draft."""
+
+    draft_id = Parameter(int)
+
+
 def _current_page() -> NavigationPage | None:
     """Return the requested page if it is declared, otherwise the first declared page of its blueprint."""
-    if request.blueprint == "message_texts" and request.args.get("draft_id", type=int):  # a process draft's tab
+    if request.blueprint == "message_texts" and _MessagesQuery().draft_id:
         return next((page for page in navigation_pages() if page.endpoint == "processes.drafts"), None)
     is_of_a_plan = "cycle" in (request.view_args or ())  # Every page of a plan has the plan's cycle in its path.
     name = "plans" if is_of_a_plan else (request.endpoint or "").partition(".")[0]

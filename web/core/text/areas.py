@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from functools import cache
 
 from flask_babel import gettext as _
@@ -43,15 +42,6 @@ def area_choices(*, clusters_too: bool = False) -> list[tuple[str, str]]:
         *((code, area_name(code)) for code in larger_areas),
         *((code, name) for name, code in sorted_provinces),
     ]
-
-
-def areas_asked(query: Mapping[str, str]) -> tuple[str, str]:
-    """Return the region and cluster filters from the query string of a list.
-
-    A cluster of another region is ignored, because it was selected before the region changed.
-    """
-    region, cluster = (query.get(name, "")[:50] for name in ("region", "cluster"))
-    return region, cluster if is_within(cluster, region) else ""
 
 
 def is_within(cluster: str, region: str) -> bool:

@@ -29,7 +29,7 @@ from web.public.blueprint import blueprint, private_response
 from web.public.form_tokens import TicketCheck, TicketIssuer
 from web.public.invitation.closed import link_closed
 from web.public.opinion_form import grace_period_of, submission_source
-from web.public.survey.forms import ReplyForm, read_reply
+from web.public.survey.reply_form import ReplyForm, read_reply
 from workflows.participation.opinions.intake.rate_limits import Doubt
 from workflows.participation.opinions.public_queries import public_unit
 from workflows.participation.stakeholders.queries import stakeholders_by_code
