@@ -8,6 +8,7 @@ import pytest
 ROOT = Path(__file__).parents[2]
 READS_REQUEST = re.compile(r"request(\(\))?\.(form|args|values|files)\b|\bsent_values\(")
 REASONS = {
+    "web/administration/operations/views.py": "It passes the request to the editor of a process instance's variables.",
     "web/api/common/oauth.py": "OAuth 2.0 prescribes the token request and its errors.",
     "web/api/v2/bodies.py": "It refuses query arguments that an API operation does not know.",
     "web/api/v2/deployments.py": "It receives the files of a deployment.",
@@ -23,7 +24,6 @@ REASONS = {
     "web/budget/statements/views.py": "The grid of shares has an amount for each activity.",
     "web/core/forms/confirm_effects.py": "A confirmation page carries every entry of any form.",
     "web/core/forms/confirm_questions.py": "It asks the plausibility questions of any form.",
-    "web/core/forms/repair_fields.py": "A repair contains the diagram's form for the corrected value.",
     "web/core/http/post_redirect_get.py": "It keeps all arguments in the URL of a stored page.",
     "web/core/http/submitted_forms.py": "It keeps every entry of a refused form.",
     "web/core/http/uploads.py": "It receives uploaded files.",
@@ -57,6 +57,16 @@ REASONS = {
     "web/plans/seals/forms.py": "It receives a certificate, which is not kept in the file store.",
     "web/plans/writing/images.py": "It receives the images of the chapter editor.",
     "web/plans/writing/views.py": "The content editor saves while the user types and does its own merging.",
+    "web/processes/drafts/uploads.py": "It receives the uploaded files of a process.",
+    "web/processes/editor/decisions/views.py": "The decision table editor is a grid.",
+    "web/processes/editor/diagram_submission.py": "It receives the diagram editor's files.",
+    "web/processes/editor/forms/actions.py": "The form editor merges and autosaves a field's settings.",
+    "web/processes/editor/steps/actions.py": "The list editor's inputs depend on the step and the action.",
+    "web/processes/repairs/forms.py": (
+        "A repair contains the diagram's forms for skipped steps and for the corrected value."
+    ),
+    "web/processes/tasks/submission.py": "A task's diagram defines the fields of its form.",
+    "web/processes/translations.py": "The translations are a grid with one input for each text.",
     "web/public/survey/reply_form.py": "It reads the form that is generated from a survey's questions.",
     "web/templates/macros/task_form.html": "It carries the paste report of a list that a diagram's form defines.",
 }
