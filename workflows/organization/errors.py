@@ -89,6 +89,10 @@ class AdministratorNeeded(DomainError):
     """
 
     code = "administrator_needed"
+    user_message = N_(
+        "This is the last administrator who can sign in. First appoint another one with no end date, and have "
+        "them sign in once."
+    )
 
 
 class StaffingRefused(DomainError):

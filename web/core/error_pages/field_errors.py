@@ -16,7 +16,6 @@ from engine import EngineError, ExpressionError, InvalidArgument, InvalidVariabl
 from web.core.error_pages.error_texts import CSRF_TEXT, ERROR_TEXTS_BY_STATUS, request_too_large_text
 from web.core.error_pages.user_messages import user_message
 from web.core.forms.form_dates import notice_period_message
-from web.core.forms.page_forms import last_administrator_message
 from web.core.text.formatting import long_date
 from web.core.text.imports.undo import dependency_sentences
 from web.core.text.labels import BODIES, closed_up, label
@@ -88,8 +87,6 @@ def specific_error_message(error: DomainError | EngineError) -> str:
         return str(opinions_message)
     if isinstance(error, ImportInUse):
         return " ".join([user_message(error), *dependency_sentences(error)])
-    if error.code == "administrator_needed":
-        return last_administrator_message()
     if error.code == "not_the_ending_body":
         body = str(error.facts["ending_body"])
         message = _(

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask_babel import gettext as _
-
 from web.core.composition import Reading, evaluate
 from web.core.forms.confirm_questions import PageForm
 from web.core.forms.form_dates import holiday_name_lookup
@@ -52,13 +50,3 @@ def add_control_error(bound: BoundForm, control: Control, message: str) -> None:
     control.error = message
     others = (error for error in bound.errors if error.html_id != control.first_input_id)
     bound.errors = (*others, FormError(control.first_input_id, message))
-
-
-def last_administrator_message() -> str:
-    """Explain why the last administrator's position or account cannot be ended."""
-    return str(
-        _(
-            "This is the last administrator who can sign in. First appoint another one with no end date, and have "
-            "them sign in once."
-        )
-    )

@@ -13,8 +13,8 @@ from flask_login import current_user
 
 from web.core.composition import Reading
 from web.core.display.people import with_positions
+from web.core.error_pages.user_messages import user_message
 from web.core.forms.change_commands import register_change_command, register_value_kind
-from web.core.forms.page_forms import last_administrator_message
 from web.organization.accounts.account_log import MAX_REASON_LENGTH
 from web.organization.accounts.commands import (
     AccountChangeRefused,
@@ -51,7 +51,7 @@ _LABELS: Final[Mapping[str, LazyString]] = {
 def account_error_message(error: DomainError) -> str:
     """Return why an account command was refused, or an empty string for the usual message."""
     if isinstance(error, AdministratorNeeded):
-        return last_administrator_message()
+        return user_message(error)
     messages = {
         "own": _("This is your own account: another administrator can close it."),
         "reason": _("Write the reason, in at most %(num)s characters.", num=MAX_REASON_LENGTH),

@@ -15,8 +15,8 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from web.core.composition import Reading, directory, reading
+from web.core.error_pages.user_messages import user_message
 from web.core.forms.date_ranges import ISSUED_DATE_LIMITS
-from web.core.forms.page_forms import last_administrator_message
 from web.core.forms.people_picker import People, anybody, holders_of
 from web.core.record_forms import (
     Choice,
@@ -177,7 +177,7 @@ class EndTermForm(StaffingForm):
 def staffing_field_error(error: DomainError) -> tuple[str, str]:
     """Return the field at which to show an error, and the message for it."""
     if isinstance(error, AdministratorNeeded):
-        return "reason", last_administrator_message()
+        return "reason", user_message(error)
     if isinstance(error, PositionTaken):
         return "person", position_taken_message(error)
     if isinstance(error, PeriodRefused):
