@@ -8,7 +8,6 @@ import pytest
 ROOT = Path(__file__).parents[2]
 READS_REQUEST = re.compile(r"request(\(\))?\.(form|args|values|files)\b|\bsent_values\(")
 REASONS = {
-    "web/administration/operations/views.py": "It passes the request to the editor of a process instance's variables.",
     "web/api/common/oauth.py": "OAuth 2.0 prescribes the token request and its errors.",
     "web/api/v2/bodies.py": "It refuses query arguments that an API operation does not know.",
     "web/api/v2/deployments.py": "It receives the files of a deployment.",
@@ -24,6 +23,7 @@ REASONS = {
     "web/budget/statements/views.py": "The grid of shares has an amount for each activity.",
     "web/core/forms/confirm_effects.py": "A confirmation page carries every entry of any form.",
     "web/core/forms/confirm_questions.py": "It asks the plausibility questions of any form.",
+    "web/core/forms/repair_fields.py": "It is the editor of a process instance's variables.",
     "web/core/http/post_redirect_get.py": "It keeps all arguments in the URL of a stored page.",
     "web/core/http/submitted_forms.py": "It keeps every entry of a refused form.",
     "web/core/http/uploads.py": "It receives uploaded files.",

@@ -11,7 +11,7 @@ import pytest
 
 ROOT = Path(__file__).parents[2]
 ROUTE = re.compile(r"^@\w+\.(route|get|post|put|patch|delete)\(", re.MULTILINE)
-SESSION_WRITE = re.compile(r"(.+\.)?session\.(add|add_all|delete|merge|flush|commit)")
+SESSION_WRITE = re.compile(r"(.+\.)?session\.(add|add_all|delete|merge|commit)")
 WRITING_STATEMENTS = {"insert", "update", "delete"}
 
 

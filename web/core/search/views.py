@@ -62,6 +62,7 @@ def index() -> str:
         return render_template(
             _PARTS.get(arguments.part, "search/index.html"),
             query=correct_typing(query[:MAX_LENGTH]),
+            part=arguments.part,
             terms=search.terms,
             is_cut=original_terms.is_cut,
             is_rewritten=search.terms.words != original_terms.words,

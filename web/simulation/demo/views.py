@@ -22,7 +22,7 @@ from werkzeug.wrappers import Response
 from engine import SYSTEM
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.http.preferences import LANGUAGES, PreferenceChoice, safe_page_url, select_locale, set_session_language
-from web.core.inputs import Action, OneOf
+from web.core.inputs import Action, OneOf, Query
 from web.core.outbound.smtp.demo_mailbox import DemoMailbox
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import public
@@ -44,6 +44,7 @@ _ANY_LOCAL_PORT: Final = r"http://(?:127\.0\.0\.1|localhost|\[::1\]):\d+"  # the
 _NOTIFICATION: Final = re.compile(r"/notifications/(\d{1,15})\b")
 
 PAGE_SIZE: Final = 30
+_TONES: Final = ("active", "due", "late", "done", "neutral")
 _SHARE_LANGUAGE: Final = frozenset({"accounts.demo_switch", "preferences.language", "demo.advance"})
 _ADVANCING: Final = threading.Lock()
 blueprint = Blueprint("demo", __name__, url_prefix="/demo")
@@ -114,6 +115,12 @@ def install_demo(app: Flask) -> None:
     install_search_translation(app, translate_text)
 
 
+class ComponentFilter(Query):
+    """The sample filter on the page of components."""
+
+    tone = OneOf(_TONES, default="")
+
+
 class ClockAdvance(Action):
     """How far the demo's clock advances."""
 
@@ -148,7 +155,13 @@ def _start_in_browser_language() -> None:
 def components() -> str:
     """Show the components of staff pages to contributors."""
     pagination = offset_page("page", 3, size=1)
-    return render_template("demo/components.html", pagination=pagination, now=composition().engine.clock.now())
+    return render_template(
+        "demo/components.html",
+        tones=_TONES,
+        chosen=ComponentFilter().tone,
+        pagination=pagination,
+        now=composition().engine.clock.now(),
+    )
 
 
 @blueprint.post("/clock")
