@@ -31,6 +31,13 @@ def test_the_marks_that_an_editor_sends_along_are_no_text_to_copy() -> None:
     assert SentForm([*marks, ("name", "ร่างแผน")], {}).texts == ["ร่างแผน"]
 
 
+def test_numbers_and_single_words_can_be_copied_but_tokens_cannot() -> None:
+    typed = {"v:amount": "250,000.50", "count": "7", "name": "OTOP", "email": "plan@example.org"}
+    internal = {"revision": "3", "form_token": "abc", "v:proof:kept": "abc", "base": "0f" * 16}
+
+    assert SentForm(list((internal | typed).items()), {}).texts == list(typed.values())
+
+
 def test_a_refusal_stands_at_its_field_also_the_second_time(product: Product) -> None:
     admin = product.browser(product.holder("system_admin@TH").actor.id, "system_admin@TH")
     with product.app.test_request_context():

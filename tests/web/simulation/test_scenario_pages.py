@@ -171,6 +171,7 @@ def test_a_trial_that_has_changed_elsewhere_is_looked_at_before_it_is_kept(admin
     told = admin.post(f"{trial.address}/keep", {"name": "อนุมัติตามปกติ", "mark": "old"}, follow_redirects=True)
 
     assert "การทดลองนี้เปลี่ยนไปแล้วในหน้าต่างอื่น" in told.text
+    assert "อนุมัติตามปกติ</textarea>" in told.text
 
 
 def test_the_next_draft_of_a_process_has_the_scenarios_of_its_version(admin: Browser, office: Office) -> None:

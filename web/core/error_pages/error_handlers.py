@@ -44,6 +44,7 @@ from web.core.error_pages.error_texts import (
     is_over_the_limit,
     request_too_large_text,
 )
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.error_pages.refused_forms import lacks_session, nearest_page, refused_form_source, render_refusal
 from web.core.http.csrf_tokens import has_stale_csrf_token
 from web.core.http.oversized_forms import RecoveredForm, recover_oversized_form
@@ -169,7 +170,8 @@ def _refused_form_page(error: Exception, status: int) -> Response | None:
         if (has_stale_csrf_token() or is_oversized_form()) and lacks_session():
             return _session_ended_page()
         if not request.headers.get("HX-Request"):
-            return make_response(render_refusal(error, status, source), status)
+            message = describe_form_refusal(error, status).message
+            return make_response(render_refusal(message, status, source), status)
     except Exception:  # The general error page needs no database, and also shows the input.
         log.exception("error_page_failed")
     return None

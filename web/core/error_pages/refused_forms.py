@@ -1,4 +1,4 @@
-"""Renders the page for a refusal that a form's view does not handle, and finds the way back to the form."""
+"""Renders the page for a refusal that a form cannot show itself, and finds the way back to the form."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ from flask import current_app, render_template, request, url_for
 from flask_login import current_user
 from werkzeug.exceptions import HTTPException
 
-from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.error_pages.other_positions import fitting_positions
 from web.core.http.csrf_tokens import has_stale_csrf_token, is_same_origin
 from web.core.http.submitted_forms import SentForm, find_sent_form, form_source_url, is_oversized_form
@@ -31,14 +30,14 @@ def lacks_session() -> bool:
     return not is_public and not current_user.is_authenticated
 
 
-def render_refusal(error: Exception, status: int, source: str) -> str:
-    """Render the error's message with the typed texts, and with the whole form if sending it again can succeed."""
+def render_refusal(message: str, status: int, source: str) -> str:
+    """Render a refusal's message with the typed texts, and with the whole form if sending it again can succeed."""
     sent = find_sent_form()
     has_navigation = current_user.is_authenticated and not (current_user.must_choose or current_user.must_enrol)
     return render_template(
         "refused.html",
         shell="base.html" if has_navigation else "plain.html",
-        message=describe_form_refusal(error, status).message,
+        message=message,
         sent=sent or SentForm((), {}),
         can_send_again=sent is not None and _can_send_again(sent),
         is_unread=is_oversized_form(),

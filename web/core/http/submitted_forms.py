@@ -38,8 +38,13 @@ _CREDENTIAL_BLUEPRINTS = frozenset(
         "own_factor",
     }
 )
-# Matches an email address, a URL or the number of an official letter.
-_ADDRESS_OR_NUMBER = re.compile(r"[^@]+@[^@]+\.\w+|https?://.+|[\d.]+/\d+")
+# Matches a digest, a UUID or a random token.
+_TOKEN = re.compile(r"(?=.*\d)(?=.*[A-Za-z])[\w=-]{24,}")
+# Matches the names of fields in which a single word or number identifies a record, an option or a button.
+_CODE_FIELD = re.compile(
+    r"(.+[:_-])?(id|uid|kind|token|revision|version|kept|shown|attached)|promise:.+"
+    r"|about|act|auth|batch|capacity|district|edition|fingerprint|mark|newest|run|secret|step|task|which"
+)
 _INTERNAL_FIELD = re.compile(
     r"draft_base|draft_version|began|ways|once|shown|seen|seen_name|effects|check_answers|sure|sure_before|next|back_\w+|(was|paste_report|version):.+"
     r"|.+:(row|chosen|pasted-at|ticked|fill|unpaste|set-all|put-together)"
@@ -97,10 +102,16 @@ def whole_dates(entries: Mapping[str, str]) -> dict[str, str]:
 
 
 def looks_typed(name: str, value: str) -> bool:
-    """Return whether an entry looks like typed text, and not like an internal field, option code or token."""
+    """Return whether an entry looks like typed text, and not like an internal field, option code or token.
+
+    A request does not distinguish a typed word from the code of an option. An entry in doubt counts as typed, so that
+    nothing is lost.
+    """
     if _INTERNAL_FIELD.fullmatch(name):
         return False
-    return " " in value.strip() or not value.isascii() or _ADDRESS_OR_NUMBER.fullmatch(value) is not None
+    if " " in value.strip() or not value.isascii():
+        return True
+    return bool(value.strip()) and not (_CODE_FIELD.fullmatch(name) or _TOKEN.fullmatch(value))
 
 
 def form_source_url() -> str:

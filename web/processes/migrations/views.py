@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from http import HTTPStatus
 from typing import Any, Final
 
 from flask import abort, flash, redirect, render_template, url_for
@@ -173,7 +174,9 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
             lambda uow: uow.migration_batches.begin(plan, **batch_options, reason=form.reason, idempotency_key=key)
         )
     except (InstanceNotFound, StateConflict):
-        flash(_("None of these cases runs on this version any more: nothing was changed."), "due")
+        form.add_error("run", _("None of these cases runs on this version any more: nothing was changed."))
+        with reading() as read:
+            return _render_page(read, source, form, form), HTTPStatus.CONFLICT
     return redirect(url_for("processes.moved", definition_id=definition_id), code=303)
 
 

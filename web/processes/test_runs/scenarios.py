@@ -7,6 +7,8 @@ are warnings, and those flashed as "late" are errors.
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -16,6 +18,7 @@ from werkzeug.wrappers import Response
 from engine import DeploymentRejected, UnitOfWork
 from web.core.composition import reading, transact
 from web.core.error_pages.field_errors import specific_error_message
+from web.core.error_pages.refused_forms import render_refusal
 from web.core.inputs import Action, Parameter
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -25,7 +28,7 @@ from web.processes.test_runs.forms import (
     ScenarioForm,
 )
 from web.processes.test_runs.page import trial_page
-from web.processes.test_runs.views import find_unchanged_trial_run, redirect_to_changed_trial_run
+from web.processes.test_runs.views import find_unchanged_trial_run
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.simulation.test_runs.environment import environment_for_draft
 from workflows.simulation.test_runs.runner import play_script
@@ -84,19 +87,19 @@ def keep_scenario(draft_id: int) -> Response | tuple[str, int]:
     """Save the current test run and its result as a named scenario."""
     form = ScenarioForm(instance="scenario")
     person = current_user.person_id
-    back = redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
     with reading() as read:
         stored_run = find_unchanged_trial_run(read, draft_id)
-        if stored_run is None:
-            return redirect_to_changed_trial_run(draft_id)
-        files_hash = hash_files(read.drafts.files(draft_id))
-        try:
+    if stored_run is None:
+        return _conflict_page(draft_id, _("The test run has changed in another window: check the current status."))
+    try:
+        with reading() as read:
+            files_hash = hash_files(read.drafts.files(draft_id))
             with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
                 # Keep only the moves that could be replayed.
                 script = stored_run.script.truncated(len(trial_run.applied_moves))
                 outcome = outcome_of(trial_run, script)
-        except DeploymentRejected:
-            return back
+    except DeploymentRejected:
+        return _conflict_page(draft_id, _("Fix the errors before starting a test run."))
     if not form.validate():
         return _render_refusal(stored_run, form)
     name = " ".join(form.name.split())
@@ -109,10 +112,10 @@ def keep_scenario(draft_id: int) -> Response | tuple[str, int]:
     except ScenarioNameTaken as error:
         form.add_error("name", f"“{name}”: {specific_error_message(error)}")
         return _render_refusal(stored_run, form)
-    if is_saved:
-        flash(_("Saved as a scenario. It is replayed before the draft is proposed and before it is approved."), "done")
-    else:
-        flash(_("A draft has twenty scenarios at most: remove one first."), "due")
+    if not is_saved:
+        form.add_error("name", _("A draft has twenty scenarios at most: remove one first."))
+        return _render_refusal(stored_run, form)
+    flash(_("Saved as a scenario. It is replayed before the draft is proposed and before it is approved."), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="scenarios"), code=303)
 
 
@@ -146,6 +149,12 @@ def act_on_scenarios(draft_id: int, act: str) -> Response:
         transact(lambda uow: begin_trial(uow.session, draft_id, person, script, revision=revision, now=uow.now))
         return redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="scenarios"), code=303)
+
+
+def _conflict_page(draft_id: int, message: str) -> tuple[str, int]:
+    """Show the typed name on a page of its own, because the test run that the form belonged to is gone."""
+    back = url_for("processes.try_draft", draft_id=draft_id)
+    return render_refusal(message, HTTPStatus.CONFLICT, back), HTTPStatus.CONFLICT
 
 
 def _render_refusal(stored_run: StoredTrialRun, form: ScenarioForm) -> tuple[str, int]:
