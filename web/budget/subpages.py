@@ -14,7 +14,7 @@ from sqlalchemy import select
 
 from web.budget.layout import TABS
 from web.core.search.sources import SearchRequest
-from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages
+from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages, view
 from web.core.text.translated_names import translated
 from web.core.text.years import format_year
 from web.plans.search import searched_plans
@@ -93,6 +93,7 @@ SUBPAGES: Final = (
         ),
         Subpage("ministry_answers.page", "replies คำตอบกระทรวง", template="action_plans/ministries/answers.html"),
         Subpage("objections.page", "object disagree ทักท้วง", template="action_plans/ministries/agency_plans.html"),
+        view("ranking.show", _l("Ranked requests to ministries (จ.3)"), list="ministries"),
         locate=_own_action_plan,
     ),
     subpages(
@@ -111,7 +112,7 @@ SUBPAGES: Final = (
         ),
         Subpage(
             "budget.projects",
-            "late delayed status standby reserve list Y2 site visits โครงการล่าช้า โครงการสำรอง ลงพื้นที่ตรวจเยี่ยม",
+            "late delayed status standby reserve list Y2 โครงการล่าช้า โครงการสำรอง",
             template="budget/projects.html",
         ),
         Subpage("budget.history", "budget", template="budget/history.html"),
@@ -146,8 +147,16 @@ SUBPAGES: Final = (
             "risks alerts ความเสี่ยง สัญญาณเตือนภัย แจ้งเตือนล่วงหน้า คำเตือน",
             template="monitoring/signals/index.html",
         ),
-        Subpage("project_changes.index", "transfers amendments โอนเปลี่ยนแปลง", template="project_changes/index.html"),
-        Subpage("project_changes.new", "transfer cancel โอนเปลี่ยนแปลง", template="project_changes/form.html"),
+        Subpage(
+            "project_changes.index",
+            "transfers amendments move money between projects โอนเงินระหว่างโครงการ โอนเปลี่ยนแปลง",
+            template="project_changes/index.html",
+        ),
+        Subpage(
+            "project_changes.new",
+            "transfer cancel move money funds between projects ย้ายเงิน โอนเงินระหว่างโครงการ โอนเปลี่ยนแปลง",
+            template="project_changes/form.html",
+        ),
         Subpage("plan_indicators.index", "KPI targets", template="monitoring/indicators/index.html"),
         Subpage("monitoring.promises", "commitments คำมั่น", template="monitoring/overview/promises.html"),
         Subpage("delivery_releases.show", "publish", template="monitoring/releases/show.html"),
@@ -158,12 +167,13 @@ SUBPAGES: Final = (
             names=(_l("Results"),),
             template="evaluation/show.html",
         ),
+        view("budget.projects", _l("Record a site visit"), "projects visits photographs ลงพื้นที่ตรวจเยี่ยมโครงการ"),
         locate=_current_year,
     ),
     subpages(
         Subpage(
             "monitoring.index",
-            "standby projects โครงการสำรอง",
+            "standby record move money between projects โอนเงินระหว่างโครงการ โครงการสำรอง",
             names=(*(page.label for tab in TABS for page in (tab, *tab.subpages)), _l("Site visits")),
         ),
         Subpage(

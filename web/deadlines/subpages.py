@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.search.subpages import Subpage, subpages
+from web.core.search.subpages import Subpage, subpages, view
+from web.deadlines.analytics.labels import TABS
+
+_TAB_KEYWORDS: Final = {"returns": "plans sent back returned rejected แผนถูกส่งกลับ ตีกลับ"}
 
 SUBPAGES: Final = (
     subpages(
@@ -15,5 +18,6 @@ SUBPAGES: Final = (
         Subpage("holidays.hours", "office settings", template="holidays/hours.html"),
         Subpage("holidays.changes", "history ประวัติวันหยุด", template="holidays/changes.html"),
         Subpage("ladders.ahead", "escalation reminders", template="ladders/ahead.html"),
+        *(view("analytics.index", title, _TAB_KEYWORDS.get(tab, ""), tab=tab) for tab, title in TABS.items()),
     ),
 )

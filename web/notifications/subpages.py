@@ -4,15 +4,24 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.search.subpages import Subpage, subpages
+from flask_babel import lazy_gettext as _l
+
+from web.core.search.subpages import Subpage, subpages, view
 
 SUBPAGES: Final = (
     subpages(
-        Subpage("notifications.index", "alerts unread ยังไม่อ่าน", template="notifications/index.html"),
+        Subpage("notifications.index", "alerts", template="notifications/index.html"),
         Subpage(
             "notification_settings.show",
-            "email e-mail LINE digest calendar feed ตั้งค่าอีเมล",
+            "email e-mail LINE digest ตั้งค่าอีเมล",
             template="notifications/settings.html",
+        ),
+        view("notifications.index", _l("Unread"), "notifications alerts การแจ้งเตือน ยังไม่อ่าน", show="unread"),
+        view(
+            "notification_settings.show",
+            _l("Calendar subscription"),
+            "subscribe sync feed mobile phone Google Outlook iCal ปฏิทินในโทรศัพท์มือถือ",
+            _anchor="feed",
         ),
     ),
 )

@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from typing import Final
 
+from flask_babel import lazy_gettext as _l
+
 from web.core.permissions.installation_scope import own_unit
 from web.core.search.sources import SearchRequest
-from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages
+from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages, view
 from web.core.text.areas import area_name
-from workflows.organization.geography import NATION
+from workflows.organization.geography import NATION, provinces
+
+_IMPORT_KEYWORDS: Final = "upload staff list users Excel CSV อัปโหลด เจ้าหน้าที่ ผู้ใช้"
 
 
 def _own_office(_search: SearchRequest) -> SubpageTarget:
@@ -16,6 +20,11 @@ def _own_office(_search: SearchRequest) -> SubpageTarget:
     if unit == NATION:
         unit = own_unit() or unit
     return SubpageTarget({"unit": unit}, area_name(unit))
+
+
+def _own_province(_search: SearchRequest) -> SubpageTarget | None:
+    unit = position_unit()
+    return SubpageTarget({"province": unit}, area_name(unit)) if unit in provinces() else None
 
 
 SUBPAGES: Final = (
@@ -33,6 +42,19 @@ SUBPAGES: Final = (
             "staffing.index", "roles acting orders บทบาทและตำแหน่ง คำสั่งรักษาราชการแทน", template="staffing/index.html"
         ),
         Subpage("inviting.show", "invite users เชิญผู้ใช้", template="accounts/invite.html"),
+        view("inviting.show", _l("Without an account"), "people staff บุคลากร"),
+        view(
+            "inviting.show",
+            _l("Invited, not yet signed in"),
+            "people users never logged pending invitations ไม่เคยเข้าสู่ระบบ",
+            show="invited",
+        ),
+        view(
+            "users.index",
+            _l("Unblock an account"),
+            "user locked out lockout blocked cannot sign in บัญชีถูกล็อก เข้าสู่ระบบไม่ได้",
+        ),
+        Subpage("staffing.list_provinces", _IMPORT_KEYWORDS),
         Subpage("confirmations.index", "pending approvals รออนุมัติ", template="approvals/index.html"),
     ),
     subpages(
@@ -49,4 +71,5 @@ SUBPAGES: Final = (
         Subpage("staffing.new_office", "add create เพิ่มหน่วยงาน", template="staffing/new_office.html"),
         locate=own_area,
     ),
+    subpages(Subpage("staffing.list_form", _IMPORT_KEYWORDS, title=_l("Import people")), locate=_own_province),
 )

@@ -12,8 +12,9 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from web.core.search.sources import SearchRequest
-from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages
+from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages, view
 from web.core.text.translated_names import translated
+from web.participation.opinions.labels import QUEUES, RELEASES
 from web.plans.subpages import own_plans
 from web.plans.working_copy import plan_url_arguments
 from workflows.organization.geography import provinces
@@ -59,6 +60,7 @@ SUBPAGES: Final = (
         Subpage("partnerships.new", "new add MOU", template="partnerships/form.html"),
         Subpage("partnerships.commitments", "contributions การสนับสนุน", template="partnerships/commitments.html"),
         Subpage("partnerships.offer_list", "private sector ข้อเสนอเอกชน", template="partnerships/offers.html"),
+        view("partnerships.offer_list", _l("Decided offers"), decided=1),
         locate=own_area,
     ),
     subpages(
@@ -74,6 +76,8 @@ SUBPAGES: Final = (
             names=(_l("What you said, what we did"),),
             template="opinions/report.html",
         ),
+        *(view("opinions.held", title, state=state) for state, title in QUEUES.items() if state != "held"),
+        *(view("opinions.release", title, view=name) for name, title in RELEASES.items()),
         locate=_newest_round,
     ),
 )

@@ -11,7 +11,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.search.sources import SearchRequest
-from web.core.search.subpages import Subpage, SubpageTarget, subpages
+from web.core.search.subpages import Subpage, SubpageTarget, subpages, view
 from web.core.text.translated_names import translated
 from web.plans.search import searched_plans
 from web.plans.working_copy import plan_url_arguments, reads_working_copy
@@ -75,6 +75,12 @@ SUBPAGES: Final = (
         ),
         Subpage("papers.letters", "letterhead submission invitation หัวหนังสือ หัวกระดาษ", template="papers/letters.html"),
         Subpage("plans.plan", "timeline", title=_l("History"), arguments={"tab": "history"}),
+        view("plans.plan", _l("Evidence"), tab="proof"),
+        view("plans.plan", _l("Remarks"), tab="observations"),
+        view("plans.plan", _l("Data requests"), "provincial input", tab="data"),
+        view("plans.plan", _l("Diagram"), tab="diagram"),
+        view("plans.plan", _l("Due dates"), tab="dates"),
+        view("plans.plan", _l("Opinions"), tab="consultations"),
         Subpage("paper_records.index", "scans สแกนเอกสาร", template="paper_records/index.html"),
         Subpage(
             "plan_exchange.index",
@@ -107,14 +113,21 @@ SUBPAGES: Final = (
         locate=_working_copy,
     ),
     subpages(
-        Subpage("cycles.cycle", "all provinces status สถานะทุกจังหวัด", template="cycles/board.html"),
-        Subpage("cycles.calendar", "schedule deadlines", template="cycles/calendar.html"),
+        Subpage(
+            "cycles.cycle", "all provinces status สถานะทุกจังหวัด", names=(_l("Board"),), template="cycles/board.html"
+        ),
+        Subpage(
+            "cycles.calendar",
+            "schedule deadlines",
+            names=(_l("Schedule and changes"),),
+            template="cycles/calendar.html",
+        ),
         Subpage(
             "cycles.decisions",
             "decisions resolutions policy criteria มติ นโยบาย หลักเกณฑ์",
             template="cycles/decisions.html",
         ),
-        Subpage("cycles.remarks", "observations", template="cycles/remarks.html"),
+        Subpage("cycles.remarks", "observations", names=(_l("Open remarks"),), template="cycles/remarks.html"),
         locate=_newest_cycle,
     ),
 )

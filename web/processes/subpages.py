@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.search.subpages import Subpage, subpages
+from web.core.search.subpages import Subpage, subpages, view
+from web.processes.tasks.inbox_page.lists import TABS
 
 SUBPAGES: Final = (
     subpages(
         Subpage("processes.new_matter", "new request เริ่มเรื่องใหม่", template="processes/matters.html"),
         Subpage("processes.deploy", "upload deploy import process BPMN", template="processes/deploy.html"),
+        *(view("tasks.inbox", title, "tasks งาน", tab=tab.value) for tab, title in TABS.items()),
     ),
 )

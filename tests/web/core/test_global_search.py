@@ -253,6 +253,9 @@ def test_an_odd_search_gets_a_message(site, query, message):
         (PLANNER, "project results", "evaluation.year"),
         (ADMIN, "tweak outgoing mail settings", "deliveries.index"),
         (ADMIN, "อยากตั้งค่าอีเมล", "deliveries.index"),
+        (ADMIN, "locked out", "users.index"),
+        (PLANNER, "record project visit", "budget.projects"),
+        (PLANNER, "move money between projects", "project_changes.new"),
         ("nesdc@TH", "policy criteria", "action_rules.tables"),
     ],
 )
@@ -273,6 +276,33 @@ def test_every_offered_page_opens(site, role, monkeypatch):
 
     assert len(links) > 30
     assert [link for link in links if not site.opens(position, link)] == []
+
+
+@pytest.mark.parametrize(
+    ("query", "ending"),
+    [
+        ("import people Excel", "/people/import"),
+        ("import staff list", "/people/import"),
+        ("calendar phone", "#feed"),
+        ("invited never signed in", "?show=invited"),
+        ("plans sent back", "?tab=returns"),
+        ("rework", "?tab=returns"),
+    ],
+)
+def test_a_view_or_form_is_a_result_of_its_own(site, query, ending):
+    assert any(link.endswith(ending) for link in site.links(ADMIN, query))
+
+
+def test_the_closest_pages_are_offered_beside_records(site):
+    site.add_opinion("zeppelin calendar subscription")
+
+    assert site.links(PLANNER, "zeppelin calendar subscription", "opinions")
+    assert any(link.endswith("#feed") for link in site.links(PLANNER, "zeppelin calendar subscription"))
+
+
+def test_the_national_staff_page_leads_to_the_import_of_a_province(site):
+    assert 'href="/people/import"' in site.browser(ADMIN).get("/offices/TH").text
+    assert 'href="/people/import/TH-52"' in site.browser(ADMIN).get("/people/import").text
 
 
 def test_the_title_of_a_help_page_leads_to_it_first(site):

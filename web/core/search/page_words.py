@@ -66,6 +66,15 @@ def read_searchable_text(
     return SearchablePageText(endpoint, tuple(dict.fromkeys(titles)), " ".join(dict.fromkeys((*titles, *texts))))
 
 
+def read_view_text(title: LazyString | str, keywords: str) -> SearchablePageText:
+    """Read the words of a tab or view. It has no endpoint, so the help of its page does not lead to it."""
+    titles = []
+    for code in LANGUAGES:
+        with force_locale(code):
+            titles.append(str(title))
+    return SearchablePageText("", tuple(titles), " ".join((*titles, keywords)))
+
+
 @cache
 def page_routes() -> dict[str, Route]:
     """Return the first GET row of each endpoint in the access table."""

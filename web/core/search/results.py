@@ -53,26 +53,43 @@ def find_groups(
 ) -> tuple[SearchRequest, list[SearchResultGroup]]:
     """Search for a text. If no page matches by its own words, offer the pages that the matching help explains.
 
-    If there is still no useful match, offer the pages that have most of the words.
+    The pages that have most of the words follow them.
     """
     search, groups = _search_with_fallbacks(read, query, only_group=only_group, limit=limit)
     keys = [group.key for group in groups]
     if search.terms.is_searchable and only_group in ("", "pages") and "pages" not in keys:
+        explained = _collect_groups(replace(search, through_help=True), ["pages"], limit)
+        has_results = _has_useful_match([*groups, *explained])
+        basic_search = replace(search, terms=basic_terms(query[:MAX_LENGTH]))
+        closest = _closest_pages(basic_search, limit, has_results=has_results)
         position = keys.index("help") if "help" in keys else len(keys)
-        groups[position:position] = _collect_groups(replace(search, through_help=True), ["pages"], limit)
-        if not _has_useful_match(groups):
-            groups[:0] = _closest_pages(replace(search, terms=basic_terms(query[:MAX_LENGTH])), limit)
+        groups[position:position] = _merge_pages([*explained, *closest], limit)
         groups.sort(key=lambda group: group.matches[0].rank)
     return search, groups
 
 
-def _closest_pages(search: SearchRequest, limit: int) -> list[SearchResultGroup]:
-    """Return the pages that have the most words of a search, and at least half of them."""
+def _closest_pages(search: SearchRequest, limit: int, *, has_results: bool) -> list[SearchResultGroup]:
+    """Return the pages that have the most words of a search, and at least half of them.
+
+    Beside other results a page needs two words, because the name of a record often shares one with some page.
+    """
     word_count = len(search.terms.long_words)
-    for minimum in reversed(range(ceil(word_count / 2), word_count)):
+    half = ceil(word_count / 2)
+    minimums = range(max(half, 2), word_count + 1) if has_results else range(half, word_count)
+    for minimum in reversed(minimums):
         if groups := _collect_groups(replace(search, min_page_words=minimum), ["pages"], limit):
             return groups
     return []
+
+
+def _merge_pages(groups: Sequence[SearchResultGroup], limit: int) -> list[SearchResultGroup]:
+    """Join groups of pages in their order, and list each page once."""
+    matches: list[Match] = []
+    for group in groups:
+        listed = [match.record for match in matches]
+        matches += (match for match in group.matches if match.record not in listed)
+    has_more = len(matches) > limit or any(group.has_more for group in groups)
+    return [SearchResultGroup("pages", matches[:limit], has_more)] if matches else []
 
 
 def _search_with_fallbacks(

@@ -16,7 +16,7 @@ from flask_babel import LazyString
 from web.core.composition import present_user
 from web.core.permissions.access_terms import NO_POSITION, ExpectedResponse
 from web.core.permissions.route_guards import opens
-from web.core.search.page_words import SearchablePageText, page_routes, read_searchable_text
+from web.core.search.page_words import SearchablePageText, page_routes, read_searchable_text, read_view_text
 from web.core.search.pages import is_navigation_match
 from web.core.search.sources import Result, SearchRequest, SearchSource
 from web.core.text.areas import area_name
@@ -42,6 +42,7 @@ class Subpage:
     arguments: Mapping[str, Any] = field(default_factory=dict)  # a tab or an anchor
     names: tuple[LazyString | str, ...] = ()  # other titles, such as the label of its tab
     template: str = ""  # The template whose headings are searched.
+    is_view: bool = False  # whether only its own title and keywords are searched
 
 
 class SubpageTarget(NamedTuple):
@@ -58,6 +59,11 @@ SubpageMatch = tuple[Subpage, SubpageTarget]
 def subpages(*pages: Subpage, locate: Locate | None = None) -> SearchSource[SubpageMatch]:
     """Return the source for some pages. `locate` finds their record, and runs only if one of them matches."""
     return SearchSource("pages", partial(_find, pages, locate), _describe)
+
+
+def view(endpoint: str, title: LazyString, keywords: str = "", **arguments: object) -> Subpage:
+    """Return a tab, view or section of a page as a result of its own. `arguments` select it in the URL."""
+    return Subpage(endpoint, keywords, title, arguments, is_view=True)
 
 
 def position_unit() -> str:
@@ -79,7 +85,7 @@ def _find(
         rank = _searchable_words(page).rank(search)
         if rank is None or not _is_offered(page, has_record=locate is not None):
             continue
-        if is_navigation_match(search, page.endpoint):
+        if not page.is_view and is_navigation_match(search, page.endpoint):
             continue
         if target := search.shared(locate) if locate else SubpageTarget({}):
             yield rank, (page, target)
@@ -100,10 +106,13 @@ def _title(page: Subpage) -> str:
 
 @lru_cache(maxsize=512)
 def _searchable_words(page: Subpage) -> SearchablePageText:
+    if page.is_view:
+        return read_view_text(page.title or "", page.keywords)
     return read_searchable_text(page.endpoint, page.template, (page.title or "", *page.names), [page.keywords])
 
 
 def _describe(_search: SearchRequest, matches: Sequence[SubpageMatch]) -> Iterator[Result]:
     for page, target in matches:
         url = url_for(page.endpoint, **target.arguments, **page.arguments)
-        yield Result(title=_title(page), url=url, icon="arrow-right", context=[target.name])
+        parent = page_routes()[page.endpoint].description if page.is_view else ""
+        yield Result(title=_title(page), url=url, icon="arrow-right", context=[target.name or parent])

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, Final, Self
 
-from flask import abort, current_app, flash, request, url_for
+from flask import abort, current_app, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -26,7 +26,7 @@ from web.core.inputs import Action, Button, Code, Many, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
-from web.core.permissions.route_guards import may_open, signed_in
+from web.core.permissions.route_guards import may_open, requires_role, signed_in
 from web.core.record_forms import Form, Text
 from web.core.text.areas import area_name
 from web.core.text.imports.causes import file_notices
@@ -66,6 +66,7 @@ from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.geography import provinces
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.staff_import.applying import ListChanged, preview_staff_import
 from workflows.organization.staff_import.people_matching import written_name
 from workflows.organization.staff_import.preview import StaffImportChoices, StaffImportProposal
@@ -132,9 +133,7 @@ class StaffImporter(TableImporter):
 
     @override
     def form(self, read: Reading, /) -> ImportPage:
-        province_choices = (
-            [option for option in served_area_choices() if option[0] in provinces()] if heads_country(read) else ()
-        )
+        province_choices = _province_choices() if heads_country(read) else ()
         return self._page("staffing/list_form.html", provinces=province_choices)
 
     @override
@@ -269,6 +268,17 @@ class StaffImporter(TableImporter):
         return ImportPage(template, {"province": self.province, "province_name": area_name(self.province), **context})
 
 
+@blueprint.get("/people/import")
+@requires_role(ADMINISTRATOR)
+@describe_route(_l("Import people"), expect.ADMINS)
+def list_provinces() -> str | Response:
+    """Ask which province a staff list covers, unless the installation serves only one."""
+    choices = _province_choices()
+    if len(choices) == 1:
+        return redirect(url_for("staffing.list_form", province=choices[0][0]), code=303)
+    return render_template("staffing/list_provinces.html", provinces=choices)
+
+
 @blueprint.get("/people/import/<province>")
 @signed_in
 @describe_route(_l("The form for a staff list of a province"), expect.OFFICE_HEADS)
@@ -328,6 +338,10 @@ def _stored_import(uow: UnitOfWork, stored_form: StoredForm) -> ImportStaffList:
     return ImportStaffList(
         stored_form.arguments["province"], stored.id, selection, _reason(form), file_name=stored.name
     )
+
+
+def _province_choices() -> list[tuple[str, str]]:
+    return [option for option in served_area_choices() if option[0] in provinces()]
 
 
 def _importer(province: str) -> StaffImporter:
