@@ -153,11 +153,12 @@ class ByKey(Input[dict[str, str]]):
     """The values whose names start with a prefix, by the rest of the name, such as one choice for each row."""
 
     def __init__(self, prefix: str) -> None:
-        super().__init__(name=prefix)
+        super().__init__()
+        self.prefix = prefix
 
     @override
     def read(self, sent: MultiDict[str, str]) -> dict[str, str]:
-        return {name.removeprefix(self.name): value for name, value in sent.items() if name.startswith(self.name)}
+        return {name.removeprefix(self.prefix): value for name, value in sent.items() if name.startswith(self.prefix)}
 
 
 class Flag(Input[bool]):

@@ -163,7 +163,7 @@ def apply(importer: Importer, import_id: int, return_url: str = "") -> Response:
         status = http_status_for_error(error)
         if status not in {HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY}:
             raise
-        message = describe_form_refusal(error, status).message
+        message = describe_form_refusal(error, status)
         return make_response(import_page(importer, import_id, errors=[message]), status)
     return redirect(return_url or importer.url(import_id), code=303)
 

@@ -63,15 +63,15 @@ def test_each_code_has_its_rule_or_is_named_here_with_why_it_needs_none() -> Non
         for code, one in found.items()
         if http_status_for_error(one) != 404
     }
-    general = {describe_form_refusal(Exception(), status).message for status in (403, 409, 413, 422)}
+    general = {describe_form_refusal(Exception(), status) for status in (403, 409, 413, 422)}
 
-    without = {code for code, refusal in told.items() if refusal.message in general}
+    without = {code for code, refusal in told.items() if refusal in general}
 
     assert without == NOT_FROM_A_PAGE | NO_REFUSAL | TOLD_BY_ITS_VIEW | SAID_BY_STATUS | SOMEBODY_WAS_FASTER
-    assert all(told[code].is_outdated for code in SOMEBODY_WAS_FASTER)
+    assert all(told[code] == describe_form_refusal(Exception(), 409) for code in SOMEBODY_WAS_FASTER)
     assert set(ENGINE_MESSAGES) <= set(found)
-    assert told["role_name_taken"].message == "Another role has this name. Give another one."
-    assert told["task_already_claimed"].message.startswith("Someone else has claimed this task.")
+    assert told["role_name_taken"] == "Another role has this name. Give another one."
+    assert told["task_already_claimed"].startswith("Someone else has claimed this task.")
 
 
 @pytest.mark.usefixtures("english")

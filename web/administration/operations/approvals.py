@@ -154,7 +154,7 @@ def why_outdated(command: ChangeCommand[Any] | None, error: DomainError | Engine
         if custom_refusal is not None and isinstance(error, DomainError) and not is_general
         else ""
     )
-    return str(message or describe_form_refusal(error, HTTPStatus.CONFLICT).message)
+    return str(message or describe_form_refusal(error, HTTPStatus.CONFLICT))
 
 
 @blueprint.get("/approvals")

@@ -235,7 +235,7 @@ def confirm(year_id: int) -> Response | tuple[str, int]:
         return matching_page(year_id), 409
     except DomainError as error:
         status = http_status_for_error(error)
-        flash(describe_form_refusal(error, status).message, "due")
+        flash(describe_form_refusal(error, status), "due")
         return matching_page(year_id), status
     flash(_("Matches confirmed: %(count)s.", count=sum(map(len, matches))), "done" if matches else "due")
     return _redirect_to_matching(year_id, MatchingQuery().kind)
@@ -269,7 +269,7 @@ def save_split(year_id: int, line_id: int) -> Response | str | tuple[str, int]:
         return _split_page(year_id, line_id, {key: text for key, text in request.form.items() if key != "version"}), 409
     except DomainError as error:
         status = http_status_for_error(error)
-        flash(describe_form_refusal(error, status).message, "due")
+        flash(describe_form_refusal(error, status), "due")
         return _split_page(year_id, line_id, request.form), status
     flash(_("The shares have been saved."), "done")
     return _redirect_to_matching(year_id, kind)

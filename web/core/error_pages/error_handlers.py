@@ -170,7 +170,7 @@ def _refused_form_page(error: Exception, status: int) -> Response | None:
         if (has_stale_csrf_token() or is_oversized_form()) and lacks_session():
             return _session_ended_page()
         if not request.headers.get("HX-Request"):
-            message = describe_form_refusal(error, status).message
+            message = describe_form_refusal(error, status)
             return make_response(render_refusal(message, status, source), status)
     except Exception:  # The general error page needs no database, and also shows the input.
         log.exception("error_page_failed")

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping
-from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Final
 
@@ -58,14 +57,6 @@ _OUTDATED_PAGE_CODES: Final = frozenset(
 """Error codes that, like status 409, mean that somebody else has changed the data that the page showed."""
 
 
-@dataclass(frozen=True, slots=True)
-class Refusal:
-    """The message for a rejected form."""
-
-    message: str
-    is_outdated: bool = False  # the page's data has changed, and the user must see that before overwriting it
-
-
 def error_field_keys(error: DomainError) -> tuple[str, ...]:
     """Return the keys of the fields in which the user may fix an error, the most relevant first."""
     field_key = error.facts.get("field")
@@ -105,30 +96,28 @@ def specific_error_message(error: DomainError | EngineError) -> str:
     return rule.replace("%(limit)s", long_date(limit)) if isinstance(limit, dt.date) else rule
 
 
-def describe_form_refusal(error: Exception, status: int) -> Refusal:
+def describe_form_refusal(error: Exception, status: int) -> str:
     """Return the message to show for any error that rejected a form."""
     if isinstance(error, CSRFError):
-        return Refusal(f"{CSRF_TEXT.happened} {CSRF_TEXT.safe}")
+        return f"{CSRF_TEXT.happened} {CSRF_TEXT.safe}"
     if isinstance(error, RequestEntityTooLarge):
         error_text = request_too_large_text()
-        return Refusal(f"{error_text.happened} {error_text.safe} {error_text.todo}")
+        return f"{error_text.happened} {error_text.safe} {error_text.todo}"
     return _command_refusal(error, status)
 
 
-def _command_refusal(error: Exception, status: int) -> Refusal:
+def _command_refusal(error: Exception, status: int) -> str:
     message = specific_error_message(error) if isinstance(error, DomainError | EngineError) else ""
     is_outdated = status == HTTPStatus.CONFLICT or getattr(error, "code", "") in _OUTDATED_PAGE_CODES
     if status == HTTPStatus.NOT_FOUND:
-        return Refusal(_("This item no longer exists. Check the current status."), is_outdated=True)
+        return str(_("This item no longer exists. Check the current status."))
     if message:
-        return Refusal(message, is_outdated)
+        return message
     if is_outdated:
         remedy = _("Check the current status and decide again.")
-        return Refusal(f"{ERROR_TEXTS_BY_STATUS[HTTPStatus.CONFLICT].happened} {remedy}", is_outdated=True)
+        return f"{ERROR_TEXTS_BY_STATUS[HTTPStatus.CONFLICT].happened} {remedy}"
     if status == HTTPStatus.FORBIDDEN:
-        return Refusal(
-            f"{ERROR_TEXTS_BY_STATUS[status].happened} {_('Ask the head of your unit, or an administrator.')}"
-        )
+        return f"{ERROR_TEXTS_BY_STATUS[status].happened} {_('Ask the head of your unit, or an administrator.')}"
     if status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-        return Refusal(_("The answers are too long in total. Shorten the longest and submit again."))
-    return Refusal(_("This cannot be done with these entries. Check them, or tell the administrator."))
+        return str(_("The answers are too long in total. Shorten the longest and submit again."))
+    return str(_("This cannot be done with these entries. Check them, or tell the administrator."))

@@ -144,7 +144,7 @@ class Form(FieldSet, Action):
         row = row if isinstance(row, int) else None
         file_keys = {file.key for file in self.files}
         key = next((key for key in error_field_keys(error) if key in file_keys or self._control_for(key, row)), "")
-        self.add_error(key, describe_form_refusal(error, http_status_for_error(error)).message, row=row)
+        self.add_error(key, describe_form_refusal(error, http_status_for_error(error)), row=row)
 
     def submission(self) -> Submission:
         """Return the inputs of the request. An override can rename those that older clients send."""

@@ -88,7 +88,7 @@ def save(cycle: str, unit: str, uid: str) -> Response:
     except ContentRefused as error:
         if is_script or error.facts.get("field") == "base":
             raise
-        flash(describe_form_refusal(error, HTTPStatus.UNPROCESSABLE_ENTITY).message, "late")
+        flash(describe_form_refusal(error, HTTPStatus.UNPROCESSABLE_ENTITY), "late")
         return make_response(_unsaved_page(cycle, unit, uid, submitted), HTTPStatus.UNPROCESSABLE_ENTITY)
     message = _("Saved at %(time)s", time=clock_time(now))
     if outcome is None:

@@ -191,7 +191,7 @@ def act_on_instance(instance_id: str, act: str) -> str | tuple[str, int] | Respo
             return saved.result
     except (InstanceNotActive, RepairRefused) as error:
         status = http_status_for_error(error)
-        form.add_error("reason", describe_form_refusal(error, status).message)
+        form.add_error("reason", describe_form_refusal(error, status))
     with reading() as read:
         return _render_instance_page(read, instance_id, form), status or form.status
 

@@ -84,7 +84,7 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
         form.refuse("evidence", describe_file_refusal(error, ""))
     except DomainError as error:
         status = http_status_for_error(error)
-        form.refuse("request", describe_form_refusal(error, status).message)
+        form.refuse("request", describe_form_refusal(error, status))
     if form.errors:
         return _render_proposal(document_id, uid, form.errors, (original, submitted)), status
     flash(_("The request is saved and checked."), "done")

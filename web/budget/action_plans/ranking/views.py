@@ -136,7 +136,7 @@ def move(document_id: int) -> Response:
         if not wants_json:
             return _render_refusal(document_id, error, f"rank-{action.uid}")
         status = http_status_for_error(error)
-        return make_response({"code": error.code, "title": describe_form_refusal(error, status).message}, status)
+        return make_response({"code": error.code, "title": describe_form_refusal(error, status)}, status)
     message = _(
         "“%(name)s” moved from rank %(old)s to %(new)s. Its running total is %(total)s baht.",
         name=shortened(before.item.body.name, 60),
@@ -212,7 +212,7 @@ def _render_refusal(document_id: int, error: DomainError, html_id: str) -> Respo
     status = http_status_for_error(error)
     if status not in {HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY}:
         raise error
-    message = describe_form_refusal(error, status).message
+    message = describe_form_refusal(error, status)
     return make_response(_render_current_list(document_id, FormError(html_id, message)), status)
 
 

@@ -217,7 +217,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
             record_reports(uow, year_id, reply.reports)
     except DomainError as error:
         status = http_status_for_error(error)
-        refusal = FormError("report-form", describe_form_refusal(error, status).message)
+        refusal = FormError("report-form", describe_form_refusal(error, status))
         with reading() as read:
             frame, widget = _load_report_form(read, year_id)
             return _render_report_form(frame, widget, WidgetState(widget, state.inputs), [refusal]), status
