@@ -20,7 +20,7 @@ from web.core.http.assets import install_assets
 from web.core.http.cookies import install_cookie
 from web.core.http.extensions import babel, csrf
 from web.core.http.post_redirect_get import register as install_kept_pages
-from web.core.http.preferences import babel_locale, select_locale
+from web.core.http.preferences import select_locale
 from web.core.http.request_limits import install_request_limits
 from web.core.http.security_headers import install_security_headers
 from web.core.http.submitted_forms import page_of_forms
@@ -52,7 +52,7 @@ def _install_request_handling(app: Flask, settings: Settings) -> None:
     install_request_logging(app)
     install_security_headers(app)
     install_errors(app)
-    babel.init_app(app, locale_selector=babel_locale)
+    babel.init_app(app, locale_selector=select_locale)
     install_request_limits(app)
     csrf.init_app(app)
     install_assets(app)

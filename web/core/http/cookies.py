@@ -2,14 +2,8 @@
 
 from __future__ import annotations
 
-import hashlib
-from typing import Any, Final
-
-import orjson
 from flask import Flask, Request, Response, has_request_context
-from flask.json.tag import TaggedJSONSerializer
 from flask.sessions import SecureCookieSession, SecureCookieSessionInterface, SessionMixin
-from itsdangerous import URLSafeTimedSerializer
 from typing_extensions import override
 
 from web.core.config.settings import Settings
@@ -21,40 +15,13 @@ from web.core.runtime.context_locals import present_request
 COOKIE_NAME = "saanphaen"
 # Browsers accept a `__Host-` cookie only if it is Secure, has the path / and has no Domain attribute.
 SECURE_COOKIE_NAME = f"__Host-{COOKIE_NAME}"
-_FLASK_JSON_OPTIONS: Final = orjson.OPT_SORT_KEYS | orjson.OPT_PASSTHROUGH_DATETIME | orjson.OPT_PASSTHROUGH_SUBCLASS
-
-
-class _FastSessionSerializer(TaggedJSONSerializer):
-    """Serialises like Flask, but skips Flask's eight type checks for strings and Booleans."""
-
-    @override
-    def tag(self, value: Any) -> Any:
-        return value if type(value) is str or type(value) is bool else super().tag(value)
-
-    @override
-    def dumps(self, value: Any) -> str:
-        try:
-            return orjson.dumps(self.tag(value), option=_FLASK_JSON_OPTIONS).decode()
-        except orjson.JSONEncodeError:  # a lone surrogate, a date or a lazily translated string
-            return super().dumps(value)
 
 
 class Cookie(SecureCookieSessionInterface):
     """The session interface. It marks the cookie Secure for every TLS request, even if not configured to."""
 
-    serializer = _FastSessionSerializer()
-    # Flask's default, passed directly so that OpenSSL computes the HMAC
-    digest_method = staticmethod(hashlib.sha1)
-
     def __init__(self, settings: Settings) -> None:
         self._always_secure = settings.cookie_secure
-        self._signing: URLSafeTimedSerializer | None = None
-
-    @override
-    def get_signing_serializer(self, app: Flask) -> URLSafeTimedSerializer | None:
-        if self._signing is None:
-            self._signing = super().get_signing_serializer(app)
-        return self._signing
 
     @override
     def open_session(self, app: Flask, request: Request) -> SecureCookieSession | None:

@@ -2,19 +2,10 @@
 
 from __future__ import annotations
 
-from functools import cached_property
-
-from flask_babel import Babel, Domain
+from flask_babel import Babel
 from flask_login import LoginManager
 
 from web.core.http.csrf_tokens import FormTokens
-from web.core.text.template_texts import Catalogues
-
-
-class _Languages(Babel):  # type: ignore[misc]  # Flask-Babel has no types
-    @cached_property
-    def domain_instance(self) -> Domain:
-        return Catalogues(domain=self.domain)
 
 
 class _Logins(LoginManager):  # type: ignore[misc]  # Flask-Login has no types
@@ -23,6 +14,6 @@ class _Logins(LoginManager):  # type: ignore[misc]  # Flask-Login has no types
         return False
 
 
-babel = _Languages()
+babel = Babel()
 csrf = FormTokens()
 login_manager = _Logins()

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from functools import cache
 from typing import Final
 from urllib.parse import unquote, urlsplit
 
-from babel import Locale
 from flask import Blueprint, Flask, current_app, redirect, request, session, url_for
 from flask_babel import lazy_gettext as _l
 from flask_wtf.csrf import generate_csrf
@@ -54,16 +52,6 @@ def resolve_sign_in_language(uow: UnitOfWork, person: str) -> str:
     if JUST_CHOSEN in session:
         save_language(uow.session, person, select_locale(), now=uow.now)
     return chosen_language(uow.session, person) or select_locale()
-
-
-def babel_locale() -> Locale:
-    """Return the browser's language as a cached `Locale`, so that Flask-Babel need not look it up each time."""
-    return _locale(select_locale())
-
-
-@cache
-def _locale(language: str) -> Locale:
-    return Locale(language)
 
 
 def shortcuts_on() -> bool:

@@ -5,15 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, Final, TypeVar, cast
+from typing import Any, Final, TypeVar
 
 from flask import Flask, Request, abort, current_app
 from itsdangerous import BadData
-from typing_extensions import override
 from werkzeug.datastructures import ImmutableMultiDict, iter_multi_items
 from werkzeug.http import parse_cookie
-from werkzeug.sansio import http as sansio
-from werkzeug.utils import cached_property
 
 from web.core.composition import present_user
 from web.core.http.cookies import COOKIE_NAME, SECURE_COOKIE_NAME, Cookie
@@ -100,13 +97,6 @@ class SanitizedRequest(Request):
 
     parameter_storage_class = SanitizedEntries
     form_data_parser_class = FormReader
-
-    @cached_property
-    @override
-    def cookies(self) -> ImmutableMultiDict[str, str]:
-        """The cookies, read without scanning all headers, because a WSGI server joins repeated headers."""
-        parsed_cookies = sansio.parse_cookie(self.environ.get("HTTP_COOKIE"), cls=self.dict_storage_class)
-        return cast("ImmutableMultiDict[str, str]", parsed_cookies)
 
 
 def _remove_nul(entry: Any) -> Any:

@@ -1,8 +1,8 @@
-"""Configures Flask and Jinja, and removes overhead that this application does not need."""
+"""Configures Flask and Jinja."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, MutableMapping
+from collections.abc import MutableMapping
 from typing import Any
 
 from flask import Flask
@@ -25,14 +25,10 @@ class _Templates(Environment):
 
 
 class Application(Flask):
-    """An application in which nothing is `async`."""
+    """An application whose templates are precompiled and share their globals."""
 
     jinja_environment = _Templates
     jinja_options = {"finalize": without_exponent, "bytecode_cache": CompiledTemplates()}  # noqa: RUF012 - Flask copies it
-
-    @override
-    def ensure_sync(self, func: Callable[..., Any]) -> Callable[..., Any]:
-        return func
 
 
 def configured_application(settings: Settings) -> Flask:

@@ -8,9 +8,8 @@ from functools import lru_cache
 from typing import Final
 
 from babel import Locale
-from babel.support import NullTranslations
-from flask import Flask, g
-from flask_babel import Domain, force_locale, get_locale, get_translations
+from flask import Flask
+from flask_babel import force_locale, get_locale, get_translations
 from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
 from markupsafe import Markup, escape
@@ -18,34 +17,13 @@ from markupsafe import Markup, escape
 from workflows.core.numbers import without_exponent
 
 _TH: Final = "th"
-_REQUEST_GLOBALS: Final = g._get_current_object  # noqa: SLF001
 _THAI_LETTER: Final = re.compile("[\u0e01-\u0e2e]")
 
 
 def language() -> str:
     """Return the language code of the current request, or Thai outside a request."""
-    locale = _cached_locale() or get_locale()
+    locale: Locale | None = get_locale()
     return _TH if locale is None else locale.language
-
-
-def _cached_locale() -> Locale | None:
-    # This runs hundreds of times per page, and Flask-Babel's own lookup takes four times as long.
-    try:
-        locale: Locale | None = _REQUEST_GLOBALS()._flask_babel.babel_locale  # noqa: SLF001
-    except (RuntimeError, AttributeError):  # There is no request, or no locale has been selected yet.
-        return None
-    return locale
-
-
-class Catalogues(Domain):  # type: ignore[misc]  # Flask-Babel has no types
-    """The message catalogues for Python code, with a fast lookup for those that are already loaded."""
-
-    def get_translations(self) -> NullTranslations:
-        """Return the catalogue of the current language."""
-        translations: NullTranslations = (
-            self.cache.get((str(_cached_locale()), self.domain[0])) or super().get_translations()
-        )
-        return translations
 
 
 def written_in(language_code: str, caller: Callable[[], str]) -> str:

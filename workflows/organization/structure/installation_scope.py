@@ -9,7 +9,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, func, select, true
 from sqlalchemy.orm import Session
 
-from engine import Actor, Prepared
+from engine import Actor
 from workflows.core.calendar import day_of
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
@@ -18,9 +18,7 @@ from workflows.organization.models import Adoption, Position, PositionAppointmen
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import ADDED_PREFIX, ADMINISTRATOR, READ_ONLY_ROLES, group
 
-_SERVED: Final = Prepared(
-    select(ScopeChange.serves).where(ScopeChange.id == select(func.max(ScopeChange.id)).scalar_subquery())
-)
+_SERVED: Final = select(ScopeChange.serves).where(ScopeChange.id == select(func.max(ScopeChange.id)).scalar_subquery())
 
 
 class UnknownScope(DomainError):
@@ -35,7 +33,7 @@ class UnknownScope(DomainError):
 @once_per_reading
 def served_unit_code(session: Session) -> str:
     """Return the code of the province or cluster that the installation serves, or `NATION`."""
-    return _SERVED.scalar(session.connection(), {}) or NATION
+    return session.connection().scalar(_SERVED) or NATION
 
 
 def served_at(session: Session, at: dt.datetime) -> str:

@@ -7,10 +7,23 @@ from dataclasses import dataclass
 from functools import cache, lru_cache
 from typing import Final
 
-from sqlalchemy import BindParameter, ColumnElement, Select, Text, bindparam, case, false, literal, or_, select, true
+from sqlalchemy import (
+    BindParameter,
+    ColumnElement,
+    Executable,
+    Select,
+    Text,
+    bindparam,
+    case,
+    false,
+    literal,
+    or_,
+    select,
+    true,
+)
 from sqlalchemy.orm import Session, aliased
 
-from engine import Prepared, Withheld
+from engine import Withheld
 from workflows.core.database.read_cache import is_reading, once_per_key
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Invitation
@@ -73,14 +86,14 @@ def sees_plan(session: Session, sight: Sight, cycle_id: int, unit: str) -> bool:
         return False
     session.flush()
     query = _visible_unit_query(national=sight.is_national, upward=sight.upward)
-    return query.scalar(session.connection(), {"cycle": cycle_id, "unit": unit, **sight.places}) is not None
+    return session.connection().scalar(query, {"cycle": cycle_id, "unit": unit, **sight.places}) is not None
 
 
 @cache
-def _visible_unit_query(*, national: bool, upward: bool) -> Prepared:
+def _visible_unit_query(*, national: bool, upward: bool) -> Executable:
     is_visible = true() if national else _visibility_condition(_HOME, _SEAT, upward=upward)
     matches_unit = (CycleUnit.cycle_id == bindparam("cycle"), CycleUnit.unit == bindparam("unit"))
-    return Prepared(select(CycleUnit.unit).where(*matches_unit, is_visible))
+    return select(CycleUnit.unit).where(*matches_unit, is_visible)
 
 
 def seen_plans(session: Session, sight: Sight, plan_keys: Collection[str]) -> set[str]:

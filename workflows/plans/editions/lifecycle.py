@@ -46,8 +46,6 @@ _PLANS_WITH_CYCLES: Final = (
     .where(Document.plan_key.in_(bindparam("keys")))
 )
 _FILES_OF_EDITION: Final = select(PlanFile).where(PlanFile.edition_id == bindparam("edition")).order_by(PlanFile.id)
-# The key in `Session.info` under which the results of `has_content` are cached.
-_HAS_CONTENT_CACHE_KEY: Final = "plans_with_content"
 
 
 @once_per_reading
@@ -57,7 +55,6 @@ def find_document(session: Session, plan_key: str) -> Document | None:
         return find_documents(session, [plan_key]).get(plan_key)
     session.flush()
     row = _PLAN_BY_KEY.row(session.connection(), {"key": plan_key})
-    session.info.setdefault(_HAS_CONTENT_CACHE_KEY, {})[plan_key] = None if row is None else bool(row["content"])
     return None if row is None else session.get(Document, row["id"])
 
 
@@ -65,9 +62,6 @@ def find_documents(session: Session, plan_keys: Collection[str]) -> dict[str, Do
     """Return plans by their keys, with one statement. Keys that identify no plan are skipped."""
     # Only plan keys contain a slash, so the business keys of other processes need no query.
     rows = _load_plans_with_cycles(session, [key for key in plan_keys if "/" in key])
-    with_content = session.info.setdefault(_HAS_CONTENT_CACHE_KEY, {})
-    for key in plan_keys:
-        with_content[key] = bool(rows[key].content) if key in rows else None
     return {key: row[0] for key, row in rows.items()}
 
 
@@ -80,15 +74,13 @@ def _load_plans_with_cycles(
 
 
 def has_content(session: Session, plan_key: str) -> bool | None:
-    """Return whether any edition of a plan has content, or None if the key identifies no plan.
-
-    The result is cached from the session's last lookup of the plan, so a plan that has only uploaded files needs no
-    extra statement.
-    """
-    if plan_key not in session.info.get(_HAS_CONTENT_CACHE_KEY, ()):
-        find_document(session, plan_key)
-    cached_result: bool | None = session.info[_HAS_CONTENT_CACHE_KEY][plan_key]
-    return cached_result
+    """Return whether any edition of a plan has content, or None if the key identifies no plan."""
+    if is_reading(session):
+        loaded = _load_plans_with_cycles(session, [plan_key] if "/" in plan_key else []).get(plan_key)
+        return None if loaded is None else bool(loaded.content)
+    session.flush()
+    row = _PLAN_BY_KEY.row(session.connection(), {"key": plan_key})
+    return None if row is None else bool(row["content"])
 
 
 def get_document(session: Session, plan_key: str) -> Document:

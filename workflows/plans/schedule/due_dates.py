@@ -14,7 +14,7 @@ from typing import Final
 from sqlalchemy import bindparam, or_, select
 from sqlalchemy.orm import Session
 
-from engine import DueDateCalendar, Prepared, SpelledDueDates, Variables
+from engine import DueDateCalendar, SpelledDueDates, Variables
 from workflows.core.calendar import SAME_DAY, CalendarPeriod, CountedDate, Unit, day_of, end_of, read_period
 from workflows.core.form_values import day as day_in
 from workflows.core.form_values import text
@@ -39,7 +39,7 @@ UNAFFECTED_BY_RETURN: Final = frozenset({"cluster_inputs", "announcement"})
 _DAY_BEFORE: Final = str(CalendarPeriod(-1, Unit.WORKING))
 
 # Selects the unit's own date for a step, or else the date that applies to all units.
-_DUE: Final = Prepared(
+_DUE: Final = (
     select(CycleDue.due, CycleDue.original_due)
     .join(Cycle, Cycle.id == CycleDue.cycle_id)
     .where(Cycle.code == bindparam("cycle"), CycleDue.step == bindparam("step"))
@@ -160,7 +160,7 @@ class CycleDueDates:
         """Return the date of a step in the cycle's calendar, and whether an order has changed it."""
         session.flush()  # the calendar may have been set in this very transaction
         parameters = {"cycle": text(variables, "cycle"), "step": step, "unit": text(variables, "unit")}
-        row = _DUE.row(session.connection(), parameters)
+        row = session.connection().execute(_DUE, parameters).mappings().first()
         return None if row is None else (day_of(row["due"]), row["due"] != row["original_due"])
 
     def _return_day(self, session: Session, plan_key: str) -> dt.date | None:

@@ -13,16 +13,15 @@ import datetime as dt
 import hashlib
 import ipaddress
 import math
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import Any, Final
+from typing import Final
 
-from sqlalchemy import Connection, bindparam, delete, select, type_coerce, update
+from sqlalchemy import Connection, Executable, RowMapping, bindparam, delete, select, update
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
-from sqlalchemy.types import NullType
 
-from engine import Prepared, UtcDateTime
+from engine import UtcDateTime
 from web.core.config.settings import Settings
 from web.organization.accounts.models import Account, Throttle
 
@@ -140,7 +139,7 @@ def network_of(address: str) -> str:
 
 def remaining_wait(session: Session, buckets: Sequence[Bucket], now: dt.datetime) -> dt.timedelta | None:
     """Return how long an attempt must wait, or None if it is allowed. Nothing is written."""
-    rows = (_FIND.row(session.connection(), {"bucket": bucket.key}) for bucket in buckets)
+    rows = (session.connection().execute(_FIND, {"bucket": bucket.key}).mappings().first() for bucket in buckets)
     return _longest_wait([row for row in rows if row is not None], now)
 
 
@@ -160,7 +159,7 @@ def count_attempt(session: Session, buckets: Sequence[Bucket], now: dt.datetime)
             connection, bucket, bucket.limit.remaining_attempts_after(row["attempts"], moment - row["at"]) + 1, moment
         )
     if not all(row["attempts"] for row in rows.values()):  # Purge old buckets whenever a new one is added.
-        _PURGE.run(connection, {"before": now - BUCKET_RETENTION})
+        connection.execute(_PURGE, {"before": now - BUCKET_RETENTION})
     return None
 
 
@@ -169,8 +168,8 @@ def refund_attempt(session: Session, buckets: Sequence[Bucket]) -> None:
     connection = session.connection()
     for bucket in _in_lock_order(buckets):
         if bucket.clears_on_success:
-            _EMPTY.run(connection, {"bucket": bucket.key})
-        elif (row := _LOCK.row(connection, {"bucket": bucket.key})) is not None:
+            connection.execute(_EMPTY, {"bucket": bucket.key})
+        elif (row := connection.execute(_LOCK, {"bucket": bucket.key}).mappings().first()) is not None:
             _write(connection, bucket, max(0.0, row["attempts"] - 1), row["at"])
 
 
@@ -212,7 +211,7 @@ def _in_lock_order(buckets: Sequence[Bucket]) -> list[Bucket]:
     return sorted(buckets, key=lambda bucket: bucket.key)
 
 
-def _lock_bucket(connection: Connection, bucket: Bucket, now: dt.datetime) -> Mapping[str, Any]:
+def _lock_bucket(connection: Connection, bucket: Bucket, now: dt.datetime) -> RowMapping:
     """Lock and return the row of a bucket, creating it if necessary."""
     fresh = {
         "key": bucket.key,
@@ -222,18 +221,16 @@ def _lock_bucket(connection: Connection, bucket: Bucket, now: dt.datetime) -> Ma
         "at": now,
         "free_at": now,
     }
-    row = _UPSERT[connection.dialect.name].row(connection, fresh)
-    assert row is not None
-    return row
+    return connection.execute(_UPSERT[connection.dialect.name], fresh).mappings().one()
 
 
 def _write(connection: Connection, bucket: Bucket, attempts: float, at: dt.datetime) -> None:
     """Store a bucket's number of attempts, and the time at which the next attempt is allowed."""
     free = at + bucket.limit.wait(attempts)
-    _WRITE.run(connection, {"bucket": bucket.key, "count": attempts, "last": at, "free": free})
+    connection.execute(_WRITE, {"bucket": bucket.key, "count": attempts, "last": at, "free": free})
 
 
-def _longest_wait(rows: Iterable[Mapping[str, Any]], now: dt.datetime) -> dt.timedelta | None:
+def _longest_wait(rows: Iterable[RowMapping], now: dt.datetime) -> dt.timedelta | None:
     """Return the longest wait that these buckets require, or None.
 
     The last attempt can be later than `now`, if a clock is ahead or a later transaction finished first. The wait is
@@ -243,22 +240,19 @@ def _longest_wait(rows: Iterable[Mapping[str, Any]], now: dt.datetime) -> dt.tim
     return max((wait for wait in waits if wait > _NO_WAIT), default=None)
 
 
-def _locking_upsert(insert: Callable[..., Any]) -> Prepared:
+def _locking_upsert(insert: Callable[..., postgresql.Insert | sqlite.Insert]) -> Executable:
     statement = insert(Throttle)
     # The update changes nothing, but it locks an existing row.
     upsert = statement.on_conflict_do_update(index_elements=["key"], set_={"key": statement.excluded.key})
-    return Prepared(upsert.returning(_ATTEMPTS, Throttle.at, Throttle.free_at))
+    return upsert.returning(Throttle.attempts, Throttle.at, Throttle.free_at)
 
 
-# Every attempt runs these statements, so they are prepared once.
-# the driver's number, unconverted
-_ATTEMPTS: Final = type_coerce(Throttle.attempts, NullType()).label("attempts")
 _MATCHES_BUCKET: Final = Throttle.key == bindparam("bucket")
-_FIND: Final = Prepared(select(Throttle.at, Throttle.free_at).where(_MATCHES_BUCKET))
-_LOCK: Final = Prepared(select(_ATTEMPTS, Throttle.at).where(_MATCHES_BUCKET).with_for_update())
+_FIND: Final = select(Throttle.at, Throttle.free_at).where(_MATCHES_BUCKET)
+_LOCK: Final = select(Throttle.attempts, Throttle.at).where(_MATCHES_BUCKET).with_for_update()
 _UPSERT: Final = {"sqlite": _locking_upsert(sqlite.insert), "postgresql": _locking_upsert(postgresql.insert)}
-_EMPTY: Final = Prepared(delete(Throttle).where(_MATCHES_BUCKET))
-_WRITE: Final = Prepared(
+_EMPTY: Final = delete(Throttle).where(_MATCHES_BUCKET)
+_WRITE: Final = (
     update(Throttle)
     .where(_MATCHES_BUCKET)
     .values(attempts=bindparam("count"), at=bindparam("last"), free_at=bindparam("free", type_=UtcDateTime()))
@@ -270,4 +264,4 @@ _EXPIRED_KEYS: Final = (
     .limit(_PURGE_BATCH_SIZE)
     .with_for_update(skip_locked=True)
 )
-_PURGE: Final = Prepared(delete(Throttle).where(Throttle.key.in_(_EXPIRED_KEYS)))
+_PURGE: Final = delete(Throttle).where(Throttle.key.in_(_EXPIRED_KEYS))

@@ -8,10 +8,9 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 
-from sqlalchemy import Text, bindparam, func, literal_column, select, union_all, update
+from sqlalchemy import Executable, Text, bindparam, func, literal_column, select, union_all, update
 from sqlalchemy.orm import Session, aliased
 
-from engine import Prepared
 from workflows.organization.models import Person
 from workflows.plans.content.editing.comments import IS_OPEN
 from workflows.plans.content.models import ContentChange, ContentComment, ContentPresence
@@ -68,7 +67,7 @@ class Collaboration:
         return hashlib.sha256(ascii((writers, comment_ids)).encode()).hexdigest()[:16]
 
 
-def _build_query() -> Prepared:
+def _build_query() -> Executable:
     """Build the union of open comments, heartbeats and recent saves. The column `sort` gives a row's type."""
     plan = bindparam("plan", type_=ContentChange.document_id.type)
     since = bindparam("since", type_=ContentChange.at.type)
@@ -116,12 +115,10 @@ def _build_query() -> Prepared:
         recent_changes.c.at,
         *(empty_text.label(f"none{index}") for index in range(5)),
     ).join_from(recent_changes, Person, Person.id == recent_changes.c.actor)
-    return Prepared(
-        union_all(
-            comments.where(comment.document_id == plan, IS_OPEN),
-            present.where(presence.document_id == plan, presence.seen_at >= since),
-            saved.where(recent_changes.c.at >= since, recent_changes.c.act == str(ChangeAction.CHANGED)),
-        )
+    return union_all(
+        comments.where(comment.document_id == plan, IS_OPEN),
+        present.where(presence.document_id == plan, presence.seen_at >= since),
+        saved.where(recent_changes.c.at >= since, recent_changes.c.act == str(ChangeAction.CHANGED)),
     )
 
 
@@ -135,7 +132,8 @@ def load_collaboration(
 
     If `office_positions` is given, only the comments that those positions wrote or own are returned.
     """
-    rows = _COLLABORATION_QUERY.rows(session.connection(), {"plan": document_id, "since": now - RECENT_SAVE_WINDOW})
+    parameters = {"plan": document_id, "since": now - RECENT_SAVE_WINDOW}
+    rows = [dict(row) for row in session.connection().execute(_COLLABORATION_QUERY, parameters).mappings()]
     rows_by_type: dict[str, list[dict[str, Any]]] = {"comment": [], "present": [], "saved": []}
     for row in sorted(rows, key=lambda row: row["id"]):
         rows_by_type[row["sort"]].append(row)

@@ -14,7 +14,7 @@ from typing import Any, Final
 from sqlalchemy import LargeBinary, bindparam, cast, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, Cache, Prepared
+from engine import Actor, Cache
 from workflows.core.database.read_cache import last_per_reading, once_per_reading
 from workflows.core.files.integrity import Damage
 from workflows.core.hooks import Hook
@@ -42,8 +42,8 @@ ACTION_PLAN_CHECKER: Final = Hook[Checker]("action plan checker")
 
 
 _OF_HASH: Final = ContentFile.sha256 == bindparam("sha256")
-_SEALED_TEXT: Final = Prepared(select(ContentFile.body).where(_OF_HASH))
-_SEALED_BYTES: Final = Prepared(select(cast(ContentFile.body, LargeBinary).label("body")).where(_OF_HASH))
+_SEALED_TEXT: Final = select(ContentFile.body).where(_OF_HASH)
+_SEALED_BYTES: Final = select(cast(ContentFile.body, LargeBinary).label("body")).where(_OF_HASH)
 _MAX_FILES_IN_MEMORY: Final = 4  # A page compares a few editions, but an agenda goes through many plans.
 
 
@@ -175,7 +175,7 @@ def _read_sealed(session: Session, sha256: str) -> bytes:
     session.flush()
     # SQLite can return text as bytes, which takes a tenth of the time.
     is_sqlite = session.connection().dialect.name == "sqlite"
-    body: Any = (_SEALED_BYTES if is_sqlite else _SEALED_TEXT).scalar(session.connection(), {"sha256": sha256})
+    body: Any = session.connection().scalar(_SEALED_BYTES if is_sqlite else _SEALED_TEXT, {"sha256": sha256})
     content_bytes: bytes | None = body.encode() if isinstance(body, str) else body
     if content_bytes is None or hashlib.sha256(content_bytes).hexdigest() != sha256:
         raise SealBroken(sha256=sha256, damage=Damage.GONE if content_bytes is None else Damage.ALTERED)
