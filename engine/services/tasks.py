@@ -153,11 +153,13 @@ class Tasks(TaskLists):
         self._tx.emit(TaskAssigned(**event_fields, previous_assignee=row["assignee"], reason=reason))
         return self._save_and_view(instance, updated_row)
 
-    def set_due(self, task_id: str, due_at: dt.datetime | None, *, reason: str = "", order_ref: str = "") -> Task:
+    def set_due(
+        self, task_id: str, due_at: dt.datetime | None, *, reason: str = "", order_ref: str = "", act: str = "set_due"
+    ) -> Task:
         """Change a task's due date. `order_ref` can cite the official order that authorises the change.
 
         This also works while the instance is suspended. Boundary timers marked `saanphaen:at="due"` move with the due
-        date.
+        date. `act` is the action that the authority policy checks, for an application that has a narrower permission.
 
         Raises:
             TaskNotFound: The task does not exist.
@@ -165,7 +167,7 @@ class Tasks(TaskLists):
             NotAuthorized: The actor lacks permission.
         """
         instance, row = self._lock(task_id, require_active=False)
-        check_task(self._tx, "set_due", self._view(instance, row))
+        check_task(self._tx, act, self._view(instance, row))
         (updated_row,) = change_due_dates(
             self._tx, [DueDateChange(instance, row, due_at)], reason=reason, order_ref=order_ref
         )

@@ -58,6 +58,9 @@ class MessageKind(StrEnum):
     `plan_comment` has `business_key`, `group`, `name` and `about` (the name and UID of the commented object), and
     `note` (the comment). Once it is resolved, `result` is `settled`, or `answered` with the answer in `note`.
 
+    `task_note` has `note_id`, `how` (the kind of note), `by`, `group` and any wanted or granted `day`. Unless it is a
+    question, it adds the task's `name` and `business_key`. It never has the note's text.
+
     `data_subscription` has `group`, the `subscription`, the `name` of its dataset, and whether the refresh `failed`.
 
     `own_matter` has `business_key` and `how` (`returned`, or the case's final state). If they are known, it adds `name`
@@ -104,6 +107,7 @@ class MessageKind(StrEnum):
     PLAN_CUT = "plan_cut"  # someone else cut the budget of projects of the recipient's office
     # a comment on plan content was assigned to the recipient, or theirs was resolved
     PLAN_COMMENT = "plan_comment"
+    TASK_NOTE = "task_note"  # a comment, question, request for time or answer on a task concerns the recipient
     DATA_SUBSCRIPTION = "data_subscription"  # a subscribed dataset has changes to review, or cannot be read
     OWN_MATTER = "own_matter"  # a case that the recipient started was returned or has ended
     TAKEN_BACK = "taken_back"  # someone else withdrew, reassigned or released the recipient's task
@@ -175,6 +179,7 @@ OFFICE_HOUR_KINDS: Final = frozenset(
         MessageKind.PLAN_OFFER,
         MessageKind.PLAN_COMMENT,
         MessageKind.PLAN_CUT,
+        MessageKind.TASK_NOTE,
         MessageKind.DATA_SUBSCRIPTION,
     }
 )

@@ -34,6 +34,7 @@ from workflows.organization.safeguards.two_person_rule import (
     actions_needing_approval,
 )
 from workflows.organization.structure.installation_scope import plans_for_served_unit
+from workflows.organization.supervision import responsible_positions, supervisors_of, time_granters_of
 
 EXTRA_POSITION_BY_ACTION: Final[Mapping[str, str]] = dict.fromkeys(
     ("start", "correlate", "activate", "set_due"), CYCLE_MANAGER
@@ -72,6 +73,9 @@ WORK_ACTIONS: Final = frozenset({"claim", "save_draft", "complete"})
 
 CORRECT_ACTION: Final = "correct"
 """The action of correcting a committee's recorded decision. Anybody who may record its decisions may perform it."""
+
+GRANT_TIME: Final = "grant_time"
+"""The action of giving another person's open task a later due date, within a province or cluster."""
 
 AuthorshipCheck = Callable[[Session, Task, str], bool]
 """Returns whether a person wrote the content that they would sign with a task."""
@@ -202,7 +206,7 @@ class Authority:
         Among these people, the assignee may act on the task. The others may act only while the task has no assignee, or
         while the assignee is no longer allowed to do it.
 
-        Nobody may sign content that they wrote, in any position.
+        Nobody may sign content that they wrote, in any position. Superiors within the task's own body may reassign it.
 
         Raises:
             TaskAlreadyClaimed: The action is a claim, but the task is assigned to another person who may do it.
@@ -220,7 +224,13 @@ class Authority:
             if not administers(groups):
                 raise _not_authorized_error(act, actor, task)
             return
-        if act not in REPAIR_ACTIONS or not administers(groups):
+        if act == GRANT_TIME:
+            granters = time_granters_of(responsible_positions(session, task, at))
+            if groups.isdisjoint(granters) or self.is_own_task(session, task, actor.id, at):
+                raise _not_authorized_error(act, actor, task)
+            return
+        supervises = act == "assign" and groups & supervisors_of(responsible_positions(session, task, at))
+        if not supervises and (act not in REPAIR_ACTIONS or not administers(groups)):
             self._check_assignee_or_recorder(session, act, task, actor, at, groups=groups)
         if act == "assign" and not (assignee and self.may_do(session, task, assignee, at)):
             raise NotAuthorized(
@@ -402,6 +412,10 @@ class Authority:
         """Return whether a person may do a task in any of their capacities."""
         groups = self._directory.groups_of(session, Actor(person), at)
         return self._is_candidate(session, task, person, groups, at) and not self._signs_own_work(session, task, person)
+
+    def is_own_task(self, session: Session, task: Task, person: str, at: dt.datetime) -> bool:
+        """Return whether a person has a task, or could claim it in any of their capacities."""
+        return task.assignee == person if task.assignee else self.may_do(session, task, person, at)
 
     def _signs_own_work(self, session: Session, task: Task, person: str) -> bool:
         return self._is_author is not None and self._is_author(session, task, person)

@@ -73,8 +73,8 @@ class Orders:
     def __init__(self, areas_of: AreasOf) -> None:
         self._areas_of = areas_of
 
-    def extend(self, uow: UnitOfWork, task_id: str, order: Order, due: dt.date) -> None:
-        """Extend a deadline to the end of a later day.
+    def extend(self, uow: UnitOfWork, task_id: str, order: Order, due: dt.date, *, action: str = "set_due") -> None:
+        """Extend a deadline to the end of a later day. `action` is the permission that an open task needs.
 
         A task that was completed late counts as on time if it was completed by the new due date.
 
@@ -83,7 +83,7 @@ class Orders:
                 order is incomplete.
             NotAuthorized: The actor may not move due dates.
         """
-        deadline = _check_order_and_load_deadline(uow, task_id, order)
+        deadline = _check_order_and_load_deadline(uow, task_id, order, action)
         moment = self._calendar(uow.session, deadline).due_moment(due)
         if deadline.state in {DeadlineState.PAUSED, DeadlineState.CANCELLED}:
             raise OrderRefused(
@@ -95,7 +95,7 @@ class Orders:
             raise OrderRefused(f"Expected a day up to {last}, but got {due}.", why="far")
         _record_order(uow, deadline, OrderKind.EXTEND, order, due=moment)
         if deadline.ended_at is None:
-            uow.tasks.set_due(task_id, moment, reason=order.reason, order_ref=order.ref)
+            uow.tasks.set_due(task_id, moment, reason=order.reason, order_ref=order.ref, act=action)
             return
         # The task has ended, so only the record of whether it met its deadline changes.
         uow.tasks.check("set_due", uow.tasks.get(task_id))
@@ -174,13 +174,13 @@ def _remaining_period(deadline: Row[Any], paused_on: dt.date, calendar: Calendar
     )
 
 
-def _check_order_and_load_deadline(uow: UnitOfWork, task_id: str, order: Order) -> Row[Any]:
+def _check_order_and_load_deadline(uow: UnitOfWork, task_id: str, order: Order, action: str = "set_due") -> Row[Any]:
     missing = next((name for name in ("number", "authority", "reason") if not getattr(order, name).strip()), None)
     if missing is not None:
         raise OrderRefused(f"Expected an order with its {missing}, but there is none.", why=missing)
     if order.dated > day_of(uow.now):
         raise OrderRefused(f"Expected an order that has been made, but it is dated {order.dated}.", why="dated")
-    uow.tasks.check("set_due", uow.tasks.get(task_id))
+    uow.tasks.check(action, uow.tasks.get(task_id))
     row = uow.session.execute(select(TaskDeadline.__table__).where(_DEADLINE.task_id == int(task_id))).first()
     if row is None:
         raise OrderRefused("Expected a task with a due date, but it has none.", why="none")

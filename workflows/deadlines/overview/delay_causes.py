@@ -70,20 +70,33 @@ def record_cause(
         NotAuthorized: The actor is not in the responsible unit.
         CauseRefused: The step is not late, the cause is unknown, or the note is missing or too long.
     """
-    session = uow.session
-    now = uow.now
-    actor = uow.actor
     note = "\n".join(note.strip().splitlines())
     work_item = _authorized_work_item(uow, extent, deadline_id, "explain", days_off_of)
     if cause not in set(Cause) or len(note) > MAX_NOTE_LENGTH or (cause == Cause.OTHER and not note):
         raise CauseRefused(cause=cause)
     _check_late(work_item)
-    values = {"cause": cause, "note": note, "actor": actor.id, "capacity": actor.capacity, "at": now}
-    connection = session.connection()
-    lock_cause(session, deadline_id)
+    store_cause(uow, deadline_id, work_item.due, cause, note)
+
+
+def store_cause(uow: UnitOfWork, deadline_id: int, due: dt.datetime, cause: str, note: str = "") -> None:
+    """Put a cause on the board and in the deadline's history. The caller checks the actor's permission."""
+    actor = uow.actor
+    values = {"cause": cause, "note": note, "actor": actor.id, "capacity": actor.capacity, "at": uow.now}
+    connection = uow.session.connection()
+    lock_cause(uow.session, deadline_id)
     if not connection.execute(update(DelayCause).where(_DELAY_CAUSE.clock_id == deadline_id).values(values)).rowcount:
         connection.execute(insert(DelayCause).values(clock_id=deadline_id, **values))
-    _record_event(uow, work_item, DeadlineEventKind.EXPLAINED, f"{cause}: {note}" if note else cause)
+    reason = f"{cause}: {note}" if note else cause
+    event = deadline_event_row(
+        deadline_id,
+        DeadlineEventKind.EXPLAINED,
+        uow.now,
+        actor=actor.id,
+        capacity=actor.capacity,
+        due=due,
+        reason=reason,
+    )
+    connection.execute(insert(DeadlineEvent), event)
 
 
 def lock_cause(session: Session, deadline_id: int) -> None:

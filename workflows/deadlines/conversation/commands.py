@@ -1,0 +1,155 @@
+"""Adds comments, questions and answers to the conversation on a task. Writing a note never claims the task."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Final
+
+from engine import NotAuthorized, Task, TaskNotActive
+from workflows.deadlines.conversation.errors import (
+    ConversationClosed,
+    NotAColleague,
+    NoteAlreadyAnswered,
+    NoteNotFound,
+    NoteRefused,
+    TooManyNotes,
+)
+from workflows.deadlines.conversation.models import CaseFile, CaseNote, NoteKind
+from workflows.deadlines.conversation.notifications import notify_of_note
+from workflows.deadlines.conversation.permissions import Participant, are_colleagues, participant_in
+from workflows.deadlines.conversation.queries import addressable_sides, files_of, task_notes
+from workflows.organization.approvals.commands import Attachment
+from workflows.organization.positions.capacities import Directory, capacities_of
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+MAX_TEXT_LENGTH: Final = 2_000
+MAX_NOTES_BY_PERSON: Final = 100
+MAX_NOTES: Final = 500
+"""The most notes on one task. A full conversation still accepts answers and grants, so that it can be settled."""
+
+_ALWAYS_ACCEPTED: Final = frozenset({NoteKind.ANSWER, NoteKind.GRANT, NoteKind.REFUSAL})
+_REPEAT_WINDOW: Final = dt.timedelta(minutes=1)
+_CONTENT: Final = ("kind", "author", "text", "side", "shared_with", "addressee", "cause", "until", "answers_id")
+
+
+def add_comment(
+    uow: UnitOfWork, task_id: str, text: str, *, files: Sequence[Attachment] = (), shared_with: str = ""
+) -> CaseNote:
+    """Add a comment for the actor's side, and for the side `shared_with` if one is given.
+
+    Raises:
+        NotAuthorized: The actor takes no part in the conversation, or cannot address that side.
+    """
+    task, writer = lock_conversation(uow, task_id)
+    if not writer.sides or shared_with not in {"", *addressable_sides(writer, task_notes(uow.session, task_id))}:
+        raise NotAuthorized(act="comment", task_id=task_id)
+    note = CaseNote(kind=NoteKind.COMMENT, text=checked_text(text), side=writer.sides[0], shared_with=shared_with)
+    return save_note(uow, task, note, files)
+
+
+def ask_colleague(
+    uow: UnitOfWork, task_id: str, colleague: str, text: str, *, files: Sequence[Attachment] = ()
+) -> CaseNote:
+    """Ask one person a question, which gives them no access to the task or its case.
+
+    Raises:
+        NotAuthorized: The actor takes no part in the conversation.
+        NotAColleague: The person is the actor, or has no position in the actor's province or organisation.
+    """
+    task, writer = lock_conversation(uow, task_id)
+    if not writer.sides:
+        raise NotAuthorized(act="ask", task_id=task_id)
+    capacities = capacities_of(uow.session, colleague, uow.now) if colleague != writer.person else []
+    if not any(are_colleagues(own, other.position) for own in writer.positions for other in capacities):
+        raise NotAColleague(field="colleague")
+    note = CaseNote(kind=NoteKind.QUESTION, text=checked_text(text), addressee=colleague, awaits_answer=True)
+    return save_note(uow, task, note, files)
+
+
+def answer_question(uow: UnitOfWork, question_id: int, text: str, *, files: Sequence[Attachment] = ()) -> CaseNote:
+    """Answer a question.
+
+    Raises:
+        NoteNotFound: The actor was not asked this question.
+        NoteAlreadyAnswered: The question has an answer.
+    """
+    question = uow.session.get(CaseNote, question_id)
+    if question is None or question.kind != NoteKind.QUESTION or question.addressee != uow.actor.id:
+        raise NoteNotFound
+    task, _writer = lock_conversation(uow, str(question.task_id))
+    uow.session.refresh(question)
+    if not question.awaits_answer:
+        raise NoteAlreadyAnswered
+    note = CaseNote(kind=NoteKind.ANSWER, text=checked_text(text), addressee=question.author, answers_id=question.id)
+    question.awaits_answer = False
+    return save_note(uow, task, note, files)
+
+
+def lock_conversation(uow: UnitOfWork, task_id: str) -> tuple[Task, Participant]:
+    """Lock a task, so that its notes are written one after the other, and return it with the actor's place.
+
+    Raises:
+        ConversationClosed: The task has ended.
+    """
+    try:
+        task = uow.tasks.hold(task_id)
+    except TaskNotActive as error:
+        raise ConversationClosed from error
+    return task, participant_in(uow, task, uow.actor.id, Directory().groups_of(uow.session, uow.actor, uow.now))
+
+
+def checked_text(text: str, *, required: bool = True) -> str:
+    """Return a note's text with plain line breaks.
+
+    Raises:
+        NoteRefused: The text is missing or too long.
+    """
+    text = "\n".join(text.strip().splitlines())
+    if len(text) > MAX_TEXT_LENGTH or (required and not text):
+        raise NoteRefused(field="text")
+    return text
+
+
+def save_note(uow: UnitOfWork, task: Task, note: CaseNote, files: Sequence[Attachment] = ()) -> CaseNote:
+    """Store the actor's note on a locked task and notify its readers. A note that is sent twice is stored once.
+
+    Raises:
+        TooManyNotes: The task or the actor has reached the limit.
+    """
+    note.instance_id = int(task.instance_id)
+    note.task_id = int(task.id)
+    note.author = uow.actor.id
+    note.capacity = uow.actor.capacity
+    note.at = uow.now
+    notes = task_notes(uow.session, task.id)
+    if notes and _repeats(uow, notes[-1], note, files):
+        return notes[-1]
+    own_count = sum(other.author == note.author for other in notes)
+    if note.kind not in _ALWAYS_ACCEPTED and (len(notes) >= MAX_NOTES or own_count >= MAX_NOTES_BY_PERSON):
+        raise TooManyNotes(field="text")
+    uow.session.add(note)
+    uow.session.flush()
+    uow.session.add_all(
+        CaseFile(
+            note_id=note.id,
+            author=note.author,
+            name=file.name,
+            sha256=file.stored.sha256,
+            size=file.stored.size,
+            media_type=file.stored.media_type,
+        )
+        for file in files
+    )
+    notify_of_note(uow, task, note)
+    return note
+
+
+def _repeats(uow: UnitOfWork, last: CaseNote, note: CaseNote, files: Sequence[Attachment]) -> bool:
+    return (
+        note.at - last.at < _REPEAT_WINDOW
+        and all((getattr(last, name) or None) == (getattr(note, name) or None) for name in _CONTENT)
+        and [file.sha256 for file in files_of(uow.session, [last])[last.id]] == [file.stored.sha256 for file in files]
+    )

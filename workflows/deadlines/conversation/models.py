@@ -1,0 +1,66 @@
+"""The tables (case_*) of the notes on tasks and their files. They are outside the audit log, so they can be erased."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import Final
+
+from sqlalchemy import ForeignKey, Index, text
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
+
+AWAITS_ANSWER: Final = text("awaits_answer")
+
+
+class NoteKind(StrEnum):
+    """The kinds of note."""
+
+    COMMENT = "comment"
+    QUESTION = "question"
+    ANSWER = "answer"
+    REQUEST = "request"  # The holder gives a cause of delay, and may ask for a later date.
+    GRANT = "grant"
+    REFUSAL = "refusal"
+
+
+class CaseNote(Base):
+    """One note in the conversation on a task. `permissions.py` explains the sides."""
+
+    __tablename__ = "case_note"
+    __table_args__ = (
+        Index("ix_case_note_unanswered", "task_id", sqlite_where=AWAITS_ANSWER, postgresql_where=AWAITS_ANSWER),
+    )
+
+    id: Mapped[Key]
+    instance_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_process_instance.id"), index=True)
+    task_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_task.id"), index=True)
+    kind: Mapped[Txt]
+    author: Mapped[Txt]
+    capacity: Mapped[Txt]  # The position in which the author worked.
+    at: Mapped[Moment]
+    text: Mapped[Txt]
+    side: Mapped[Txt] = mapped_column(default="")  # Empty for a question and its answer.
+    shared_with: Mapped[Txt] = mapped_column(default="")  # Another side to which a comment is addressed.
+    addressee: Mapped[Txt] = mapped_column(default="")  # The person who is asked or answered.
+    # The comma-separated positions to which a request goes. Its answer repeats them.
+    deciders: Mapped[Txt] = mapped_column(default="")
+    cause: Mapped[Txt] = mapped_column(default="")
+    until: Mapped[Day | None]  # The date that is wanted or granted.
+    awaits_answer: Mapped[bool] = mapped_column(default=False)
+    answers_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("case_note.id"), unique=True)
+
+
+class CaseFile(Base):
+    """A file in the file store that is attached to a note."""
+
+    __tablename__ = "case_file"
+
+    id: Mapped[Key]
+    note_id: Mapped[Ref] = mapped_column(ForeignKey("case_note.id"), index=True)
+    author: Mapped[Txt]
+    name: Mapped[Txt]
+    sha256: Mapped[Txt]
+    size: Mapped[int] = mapped_column(BIG)
+    media_type: Mapped[Txt]

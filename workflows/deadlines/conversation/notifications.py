@@ -1,0 +1,62 @@
+"""Notifies people of a note. A notification never holds the note's text, because it can leave by any channel."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+
+from engine import Task
+from workflows.deadlines.conversation.models import CaseNote, NoteKind
+from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASKS, participant_in
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
+from workflows.organization.positions.capacities import Holder, capacities_of_any, holders_of_any
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+def notify_of_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
+    """Notify the people whom a note concerns, if they may read it."""
+    facts: dict[str, object] = {"note_id": note.id, "how": note.kind, "by": note.author}
+    if note.until:
+        facts["day"] = note.until.isoformat()
+    if note.kind != NoteKind.QUESTION:  # A colleague who is asked learns nothing about the case.
+        facts |= {"name": task.name, "business_key": task.business_key}
+    positions = {
+        holder.person: holder.position
+        for holder in reversed(_concerned_people(uow, task, note))
+        if holder.person != note.author and participant_in(uow, task, holder.person, [holder.position]).may_read(note)
+    }
+    notices = [
+        Notice(
+            person_id=person,
+            kind=MessageKind.TASK_NOTE,
+            key=f"note:{note.id}",
+            facts=facts | {"group": position},
+            urgent=True,
+        )
+        for person, position in positions.items()
+    ]
+    notify(uow.session, notices, now=uow.now)
+
+
+def _concerned_people(uow: UnitOfWork, task: Task, note: CaseNote) -> list[Holder]:
+    """Return those who are asked, or else the holders, the earlier writers and whoever did the previous task."""
+    session = uow.session
+    if note.addressee:
+        return capacities_of_any(session, [note.addressee], uow.now)
+    if note.awaits_answer:
+        return holders_of_any(session, note.deciders.split(","), uow.now)
+    writers = select(CaseNote.author).where(CaseNote.task_id == note.task_id, CaseNote.side != "")
+    sender = (
+        select(TASKS.c.completed_by)
+        .where(TASKS.c.instance_id == note.instance_id, IS_COMPLETED, TASKS.c.ended_at <= task.created_at)
+        .order_by(TASKS.c.ended_at.desc(), TASKS.c.id.desc())
+        .limit(1)
+    )
+    named = [task.assignee] if task.assignee else task.candidate_users
+    people = {*named, *session.scalars(writers), *session.scalars(sender)}
+    candidates = [] if task.assignee else holders_of_any(session, task.candidate_groups, uow.now)
+    return [*candidates, *capacities_of_any(session, people, uow.now)]

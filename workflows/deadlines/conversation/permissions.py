@@ -1,0 +1,121 @@
+"""Decides who takes part in the conversation on a task, and who reads each note.
+
+A note stays on its writer's side. The task's side consists of its holders, their superiors within the same body, those
+who can give it more time, and the staff of that body who wait for it. Everybody else who waits for the task or oversees
+its unit is on the side of their own office, and reaches the task's side only by addressing a comment to it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import or_, select, text
+from sqlalchemy.orm import Session
+
+from engine import Base, Task
+from workflows.core.database.read_cache import once_per_reading
+from workflows.deadlines.conversation.models import CaseNote, NoteKind
+from workflows.organization.custom_cases import is_custom_case
+from workflows.organization.geography import containing_units
+from workflows.organization.positions.capacities import split_capacity
+from workflows.organization.roles import READ_ONLY_ROLES, split_group, superiors_of, unit_of
+from workflows.organization.supervision import (
+    body_of,
+    is_outside_office,
+    planners_for,
+    responsible_positions,
+    supervisors_of,
+    time_granters_of,
+)
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+TASK_SIDE: Final = "task"
+TASKS: Final = Base.metadata.tables["bpm_task"]
+IS_COMPLETED: Final = text("state = 'completed'")  # A literal, so that the partial indexes apply.
+_HISTORY_LIMIT: Final = 200
+
+
+@dataclass(frozen=True, slots=True)
+class Participant:
+    """A person's place in one task's conversation. They write on the first of `sides`, and cannot without one."""
+
+    person: str
+    positions: frozenset[str]
+    sides: tuple[str, ...]
+    is_holder: bool = False
+    is_superior: bool = False
+
+    @property
+    def is_on_task_side(self) -> bool:
+        """Whether the person reads what the task's holder writes."""
+        return TASK_SIDE in self.sides
+
+    def may_read(self, note: CaseNote) -> bool:
+        """Return whether the person may read a note of this task, and its files."""
+        if note.kind in {NoteKind.QUESTION, NoteKind.ANSWER}:
+            return self.person in {note.author, note.addressee}
+        return note.side in self.sides or note.shared_with in self.sides or self.is_asked_to_decide(note)
+
+    def is_asked_to_decide(self, note: CaseNote) -> bool:
+        """Return whether a request for time went to one of the person's positions."""
+        return not self.positions.isdisjoint(note.deciders.split(","))
+
+
+def participant_in(read: UnitOfWork, task: Task, person: str, positions: Collection[str]) -> Participant:
+    """Return the place of a person who works in `positions`. Auditors take no part."""
+    held = frozenset(position for position in positions if split_group(position)[0] not in READ_ONLY_ROLES)
+    if not held:
+        return Participant(person, held, ())
+    responsible = responsible_positions(read.session, task, read.now)
+    offices = tuple(sorted({office_of(position) for position in held}))
+    is_candidate = task.is_offered_to(person, held)
+    is_superior = not held.isdisjoint(supervisors_of(responsible))
+    if is_candidate or is_superior or not held.isdisjoint(local_granters(read, task)):
+        is_holder = is_candidate and task.assignee in {None, person}
+        return Participant(person, held, (TASK_SIDE, *offices), is_holder, is_superior)
+    waits = _has_worked_on_case(read.session, person, task.instance_id, task.business_key)
+    if waits and any(body_of(position) in offices for position in responsible):
+        return Participant(person, held, (TASK_SIDE, *offices))
+    oversees = any(split_group(position)[1] in containing_units(unit_of(responsible)) for position in held)
+    return Participant(person, held, offices if waits or oversees else ())
+
+
+def office_of(position: str) -> str:
+    """Return the side of a position's own office. Each agency and partner in a province has its own."""
+    return split_group(position)[1] if is_outside_office(position) else body_of(position)
+
+
+def are_colleagues(asker: str, other: str) -> bool:
+    """Return whether one position may ask another. Invited organisations ask only their own people."""
+    if is_outside_office(asker) and not superiors_of(asker)[1:]:
+        return office_of(asker) == office_of(other)
+    return body_of(asker) == body_of(other)
+
+
+def local_granters(read: UnitOfWork, task: Task) -> frozenset[str]:
+    """Return the positions that can give a task time. In a custom process, planners must have done one of its steps."""
+    responsible = responsible_positions(read.session, task, read.now)
+    granters = time_granters_of(responsible)
+    planners = planners_for(responsible)
+    if planners and is_custom_case(task.process_id, task.business_key):
+        return granters - (planners - _positions_that_worked(read.session, read, task.instance_id))
+    return granters
+
+
+@once_per_reading
+def _positions_that_worked(_session: Session, read: UnitOfWork, instance_id: str) -> frozenset[str]:
+    entries = read.history.latest(instance_id, limit=_HISTORY_LIMIT, kinds=("task_completed",))
+    return frozenset(split_capacity(entry.capacity)[0] for entry in entries)
+
+
+@once_per_reading
+def _has_worked_on_case(session: Session, person: str, instance_id: str, business_key: str | None) -> bool:
+    same_case = TASKS.c.instance_id == int(instance_id)
+    if business_key:
+        same_case = or_(same_case, TASKS.c.business_key == business_key)
+    completed = select(TASKS.c.id).where(IS_COMPLETED, TASKS.c.completed_by == person, same_case)
+    return session.scalar(completed.limit(1)) is not None

@@ -1,0 +1,132 @@
+"""Reads the notes on tasks, and the questions and requests that wait for an answer."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import literal, or_, select
+from sqlalchemy.orm import Session
+
+from engine import Task
+from workflows.core.calendar import day_of
+from workflows.deadlines.conversation.errors import NoteNotFound
+from workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseFile, CaseNote, NoteKind
+from workflows.deadlines.conversation.permissions import TASK_SIDE, TASKS, Participant, participant_in
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+MAX_ASKED: Final = 100
+MAX_EARLIER_NOTES: Final = 200
+
+
+@dataclass(frozen=True, slots=True)
+class AskedNote:
+    """An unanswered question or request. A colleague who is asked must not be shown the task's name or case."""
+
+    note: CaseNote
+    task_name: str
+    business_key: str | None
+
+
+@dataclass(frozen=True, slots=True)
+class Delay:
+    """A task's latest note with a cause, and its unanswered request for time."""
+
+    explanation: CaseNote | None
+    open_request: CaseNote | None
+
+
+def asked_of(session: Session, person: str, positions: Collection[str]) -> list[AskedNote]:
+    """Return the questions and requests on open tasks that wait for a person's answer, oldest first."""
+    deciders = literal(",") + CaseNote.deciders + ","
+    is_asked = or_(
+        CaseNote.addressee == person, *(deciders.contains(f",{position},", autoescape=True) for position in positions)
+    )
+    rows = session.execute(
+        select(CaseNote, TASKS.c.name, TASKS.c.business_key, TASKS.c.due_at)
+        .join(TASKS, TASKS.c.id == CaseNote.task_id)
+        .where(AWAITS_ANSWER, TASKS.c.ended_at.is_(None), CaseNote.author != person, is_asked)
+        .order_by(CaseNote.id)
+        .limit(MAX_ASKED)
+    )
+    return [AskedNote(note, name, key) for note, name, key, due in rows if is_unanswered(note, due)]
+
+
+def is_unanswered(note: CaseNote, due: dt.datetime | None) -> bool:
+    """Return whether a note on an open task needs an answer. A request lapses once the due date has reached it."""
+    return note.awaits_answer and (note.until is None or (due is not None and day_of(due) < note.until))
+
+
+def find_delay(session: Session, task_id: str) -> Delay:
+    """Return what the holder has said about a task's delay. The caller checks who may read the notes' texts."""
+    rows = session.execute(
+        select(CaseNote, TASKS.c.due_at, TASKS.c.ended_at)
+        .join(TASKS, TASKS.c.id == CaseNote.task_id)
+        .where(CaseNote.task_id == int(task_id), CaseNote.kind == NoteKind.REQUEST)
+        .order_by(CaseNote.id.desc())
+        .execution_options(populate_existing=True)
+    ).all()
+    unanswered = (note for note, due, ended_at in rows if ended_at is None and is_unanswered(note, due))
+    return Delay(rows[0][0] if rows else None, next(unanswered, None))
+
+
+def task_notes(session: Session, task_id: str) -> list[CaseNote]:
+    """Return all notes of a task, oldest first, whoever may read them."""
+    return list(session.scalars(select(CaseNote).where(CaseNote.task_id == int(task_id)).order_by(CaseNote.id)))
+
+
+def earlier_notes(read: UnitOfWork, task: Task, reader: Participant) -> list[tuple[Task, CaseNote]]:
+    """Return the notes on the case's earlier tasks that a person may read there, oldest first."""
+    notes = read.session.scalars(
+        select(CaseNote)
+        .join(TASKS, TASKS.c.id == CaseNote.task_id)
+        .where(CaseNote.instance_id == int(task.instance_id), TASKS.c.id < int(task.id))
+        .where(TASKS.c.ended_at <= task.created_at)
+        .order_by(CaseNote.id.desc())
+        .limit(MAX_EARLIER_NOTES)
+    ).all()
+    if not notes:
+        return []
+    tasks = {int(earlier.id): earlier for earlier in read.tasks.named({str(note.task_id) for note in notes}).values()}
+    readers = {key: participant_in(read, earlier, reader.person, reader.positions) for key, earlier in tasks.items()}
+    return [(tasks[note.task_id], note) for note in reversed(notes) if readers[note.task_id].may_read(note)]
+
+
+def readable_note(read: UnitOfWork, note_id: int, person: str, positions: Collection[str]) -> tuple[Task, CaseNote]:
+    """Return a note with its task.
+
+    Raises:
+        NoteNotFound: The note does not exist, or the person may not read it.
+    """
+    note = read.session.get(CaseNote, note_id)
+    if note is None:
+        raise NoteNotFound
+    task = read.tasks.get(str(note.task_id))
+    if not participant_in(read, task, person, positions).may_read(note):
+        raise NoteNotFound
+    return task, note
+
+
+def find_answer(session: Session, note: CaseNote) -> CaseNote | None:
+    """Return the answer to a question or request."""
+    return session.scalar(select(CaseNote).where(CaseNote.answers_id == note.id))
+
+
+def files_of(session: Session, notes: Collection[CaseNote]) -> dict[int, list[CaseFile]]:
+    """Return the files of notes by note ID."""
+    files: dict[int, list[CaseFile]] = {note.id: [] for note in notes}
+    if files:
+        for file in session.scalars(select(CaseFile).where(CaseFile.note_id.in_(files)).order_by(CaseFile.id)):
+            files[file.note_id].append(file)
+    return files
+
+
+def addressable_sides(writer: Participant, notes: Collection[CaseNote]) -> list[str]:
+    """Return the other sides that a comment can address. The task's side can reply to those that wrote to it."""
+    if not writer.is_on_task_side:
+        return [TASK_SIDE]
+    return sorted({note.side for note in notes if note.shared_with == TASK_SIDE})

@@ -1,0 +1,156 @@
+"""Asks for more time, and grants or declines it. A request never pauses the deadline."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import TYPE_CHECKING, Final
+
+from engine import NotAuthorized, Task
+from workflows.core.calendar import day_of
+from workflows.deadlines.conversation.commands import checked_text, lock_conversation, save_note
+from workflows.deadlines.conversation.errors import (
+    DeadlineIsFixed,
+    NewDueDateRefused,
+    NoteAlreadyAnswered,
+    PastSafeDate,
+    TimeAlreadyRequested,
+)
+from workflows.deadlines.conversation.models import CaseNote, NoteKind
+from workflows.deadlines.conversation.permissions import TASK_SIDE
+from workflows.deadlines.conversation.queries import find_delay
+from workflows.deadlines.conversation.time_rules import (
+    Extension,
+    find_safe_date,
+    may_decide,
+    may_grant_until,
+    time_rule_for,
+)
+from workflows.deadlines.due_dates import DeadlineState, DeadlineView, find_deadline
+from workflows.deadlines.due_dates.extensions import Order, Orders
+from workflows.deadlines.overview.delay_causes import Cause, store_cause
+from workflows.organization.authority import GRANT_TIME
+from workflows.organization.structure.calendar_areas import areas_of
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+MAX_GRANT: Final = dt.timedelta(days=366)
+GRANT_AUTHORITY: Final = "task_note"
+"""Stands for the issuer in the order that records a grant. The order's number is the note's, and its reason a cause."""
+
+
+def request_time(uow: UnitOfWork, task_id: str, until: dt.date | None, cause: Cause, text: str = "") -> CaseNote:
+    """Give the cause of a delay and, with `until`, ask for a later due date. The board gets only the cause's code.
+
+    Raises:
+        NotAuthorized: The actor does not have the task.
+        DeadlineIsFixed: The deadline is not running, or is statutory.
+        NewDueDateRefused: The day is not later, has passed or is too far away.
+        TimeAlreadyRequested: An earlier request has no answer yet.
+    """
+    task, writer = lock_conversation(uow, task_id)
+    if not writer.is_holder:
+        raise NotAuthorized(act="request_time", task_id=task_id)
+    deadline = _running_deadline(uow, task)
+    text = checked_text(text, required=cause == Cause.OTHER)
+    note = CaseNote(kind=NoteKind.REQUEST, text=text, side=TASK_SIDE, cause=Cause(cause), until=until)
+    if until is not None:
+        rule = time_rule_for(uow, task, deadline)
+        if rule.extension is Extension.FIXED:
+            raise DeadlineIsFixed(field="until")
+        _check_day(uow, deadline, until)
+        if find_delay(uow.session, task_id).open_request is not None:
+            raise TimeAlreadyRequested(field="until")
+        note.deciders = ",".join(sorted(rule.deciders))
+        note.awaits_answer = True
+    store_cause(uow, deadline.id, deadline.due, cause)
+    return save_note(uow, task, note)
+
+
+def grant_time(
+    uow: UnitOfWork, task_id: str, until: dt.date, text: str = "", *, request_id: int | None = None
+) -> CaseNote:
+    """Extend a deadline, which also answers its open request. `request_id` is the request that the actor saw.
+
+    Raises:
+        NotAuthorized: The actor may not give this task time, has the task, or made the request.
+        DeadlineIsFixed: Only an official order can extend the deadline.
+        NoteAlreadyAnswered: Somebody else answered first.
+        NewDueDateRefused: The day is not later, has passed or is too far away.
+        PastSafeDate: The day would make the plan late, and the actor does not head the province or cluster.
+    """
+    task, writer = lock_conversation(uow, task_id)
+    deadline = _running_deadline(uow, task)
+    rule = time_rule_for(uow, task, deadline)
+    if rule.extension is not Extension.LOCAL:
+        raise DeadlineIsFixed
+    if not may_decide(uow, task, rule, writer):
+        raise NotAuthorized(act=GRANT_TIME, task_id=task_id)
+    request = _request_to_answer(uow, task, request_id)
+    _check_day(uow, deadline, until)
+    if not may_grant_until(writer.positions, until, find_safe_date(uow, task)):
+        raise PastSafeDate(field="until")
+    note = _save_answer(uow, task, request, until, text)
+    order = Order(
+        number=str((request or note).id),
+        dated=day_of(uow.now),
+        authority=GRANT_AUTHORITY,
+        reason=str(request.cause if request else Cause.OTHER),
+    )
+    Orders(areas_of).extend(uow, task_id, order, until, action=GRANT_TIME)
+    return note
+
+
+def decline_time(uow: UnitOfWork, task_id: str, request_id: int, text: str = "") -> CaseNote:
+    """Decline a request for time.
+
+    Raises:
+        NotAuthorized: The request does not go to the actor.
+        NoteAlreadyAnswered: Somebody else answered first.
+    """
+    task, writer = lock_conversation(uow, task_id)
+    if not may_decide(uow, task, time_rule_for(uow, task, _running_deadline(uow, task)), writer):
+        raise NotAuthorized(act=GRANT_TIME, task_id=task_id)
+    return _save_answer(uow, task, _request_to_answer(uow, task, request_id), None, text)
+
+
+def extend_by_order(uow: UnitOfWork, task_id: str, order: Order, until: dt.date) -> None:
+    """Record an official order that extends a deadline, and answer the task's open request with its date."""
+    request = find_delay(uow.session, task_id).open_request
+    Orders(areas_of).extend(uow, task_id, order, until)
+    if request is not None:
+        uow.session.refresh(request)  # The task is locked now, and somebody may have answered before that.
+        if request.awaits_answer:
+            _save_answer(uow, uow.tasks.get(task_id), request, until, "")
+
+
+def _running_deadline(uow: UnitOfWork, task: Task) -> DeadlineView:
+    deadline = find_deadline(uow.session, task.id)
+    if deadline is None or deadline.state is not DeadlineState.RUNNING:
+        raise DeadlineIsFixed
+    return deadline
+
+
+def _check_day(uow: UnitOfWork, deadline: DeadlineView, until: dt.date) -> None:
+    earliest = max(day_of(deadline.due) + dt.timedelta(days=1), day_of(uow.now))
+    if not earliest <= until < earliest + MAX_GRANT:
+        raise NewDueDateRefused(field="until")
+
+
+def _request_to_answer(uow: UnitOfWork, task: Task, request_id: int | None) -> CaseNote | None:
+    request = find_delay(uow.session, task.id).open_request
+    if request_id is not None and (request is None or request.id != request_id):
+        raise NoteAlreadyAnswered
+    if request is not None and request.author == uow.actor.id:
+        raise NotAuthorized(act=GRANT_TIME, task_id=task.id)
+    return request
+
+
+def _save_answer(uow: UnitOfWork, task: Task, request: CaseNote | None, until: dt.date | None, text: str) -> CaseNote:
+    kind = NoteKind.GRANT if until else NoteKind.REFUSAL
+    note = CaseNote(kind=kind, text=checked_text(text, required=False), side=TASK_SIDE, until=until)
+    if request is not None:
+        request.awaits_answer = False
+        note.answers_id = request.id
+        note.deciders = request.deciders
+    return save_note(uow, task, note)
