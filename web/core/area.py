@@ -18,9 +18,10 @@ from web.core.http.preferences import install_preferences
 from web.core.navigation import blueprint as navigation_blueprint
 from web.core.search.pages import SOURCES as SEARCH_SOURCES
 from web.core.search.views import blueprint as search_blueprint
+from web.core.withdrawals.views import blueprint as withdrawals_blueprint
 
 AREA: Final = WebArea(
-    blueprints=(navigation_blueprint, people_picker_blueprint, help_blueprint, search_blueprint),
+    blueprints=(navigation_blueprint, people_picker_blueprint, help_blueprint, search_blueprint, withdrawals_blueprint),
     set_up=(
         install_preferences,
         install_changes,

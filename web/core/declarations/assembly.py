@@ -33,6 +33,7 @@ from web.core.search.results import install_search
 from web.core.task_panels.registry import Panels
 from web.core.text.formatting import install_formatting
 from web.core.users.directory_port import Directory
+from web.core.withdrawals.kinds import install_withdrawable_kinds
 
 
 def assemble(areas: Sequence[WebArea], settings: Settings, *, engine: ProcessEngine, people: Directory) -> Flask:
@@ -74,6 +75,7 @@ def _install_template_globals(app: Flask, settings: Settings) -> None:
 def _install_areas(app: Flask, areas: Sequence[WebArea], panels: Panels) -> None:
     install_navigation(app, declared_navigation_pages(areas))
     install_search(app, (source for area in areas for source in area.search))
+    install_withdrawable_kinds(app, (kind for area in areas for kind in area.withdrawable))
     for install_panels in declared_task_panels(areas):
         install_panels(panels)
     for area in areas:

@@ -14,6 +14,7 @@ from flask import Blueprint, Flask
 from web.core.navigation import NavigationPage
 from web.core.search.sources import SearchSource
 from web.core.task_panels.registry import Panels
+from web.core.withdrawals.kinds import Withdrawable
 from workflows.core.hooks import Provider
 from workflows.core.ordering import Ordered, in_order
 
@@ -31,6 +32,7 @@ class WebArea:
         task_panels: Functions that add to the task page. The order decides between contributions that have the same
             order in `Panels.contribute`, and between those that have none.
         search: The kinds of record that the global search finds.
+        withdrawable: The kinds of entry that can be taken back.
         provides: The functions behind the hooks of lower areas.
         set_up: Functions that add anything else, such as error handlers and template globals. They run after the
             blueprints of all areas are registered.
@@ -40,6 +42,7 @@ class WebArea:
     navigation: Sequence[NavigationPage] = ()
     task_panels: Sequence[Ordered[Callable[[Panels], None]]] = ()
     search: Sequence[SearchSource[Any]] = ()
+    withdrawable: Sequence[Withdrawable] = ()
     provides: Sequence[Provider[Any]] = ()
     set_up: Sequence[Callable[[Flask], None]] = ()
 

@@ -1,0 +1,1 @@
+"""The page that takes an entry back, and the types with which areas declare their kinds of entry."""

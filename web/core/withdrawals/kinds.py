@@ -1,0 +1,72 @@
+"""Defines how an area declares a kind of entry that can be taken back."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask import Flask, abort, current_app, url_for
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from web.core.composition import Reading
+from web.core.withdrawals.notes import shown_notes
+
+_EXTENSION: Final = "withdrawable_kinds"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Entry:
+    """An entry as the page shows and withdraws it.
+
+    Attributes:
+        action: The heading and the button, such as "Withdraw this report".
+        name: Says which entry this is.
+        url: The page that shows the entry, to which the user returns.
+        done: The message after the withdrawal.
+        withdraw: Calls the domain's command with the reason. The command locks the entry, checks the author and the
+            dependent work, records the note and brings the tasks up to date. The preview runs it too and rolls it
+            back, so it must change nothing outside the database.
+        consequences: Sentences about what changes, apart from the figures and tasks.
+        figures: Reads formatted figures by their labels. The preview lists those that the withdrawal changes.
+        advice: What the user can do instead if it is too late.
+        done_url: The page that follows the withdrawal, if it is not `url`.
+    """
+
+    action: str
+    name: str
+    url: str
+    done: str
+    withdraw: Callable[[UnitOfWork, str], object]
+    consequences: Sequence[str] = ()
+    figures: Callable[[Session], Mapping[str, str]] = lambda _session: {}
+    advice: str = ""
+    done_url: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Withdrawable:
+    """A kind of entry. `load` finds one by its ID, and raises a not-found error unless the user may read it."""
+
+    name: str
+    load: Callable[[Reading, int], Entry]
+
+
+def install_withdrawable_kinds(app: Flask, kinds: Iterable[Withdrawable]) -> None:
+    """Register the kinds of all areas, and let templates link to the page and show notes."""
+    app.extensions[_EXTENSION] = {kind.name: kind for kind in kinds}
+    app.jinja_env.globals.update(take_back_url=take_back_url, shown_notes=shown_notes)
+
+
+def load_entry(read: Reading, kind: str, entry_id: int) -> Entry:
+    """Return an entry that the user may read, or respond with 404."""
+    kinds: Mapping[str, Withdrawable] = current_app.extensions[_EXTENSION]
+    if kind not in kinds:
+        abort(404)
+    return kinds[kind].load(read, entry_id)
+
+
+def take_back_url(kind: str, entry_id: int) -> str:
+    """Return the URL of the page that takes an entry back."""
+    return url_for("withdrawals.ask", entry_kind=kind, entry_id=entry_id)

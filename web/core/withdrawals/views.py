@@ -1,0 +1,64 @@
+"""The page that previews a withdrawal, asks for its reason and carries it out."""
+
+from __future__ import annotations
+
+from flask import Blueprint, abort, flash, redirect
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from web.core.composition import reading
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
+from web.core.permissions.route_guards import signed_in
+from web.core.record_forms import Form, LongText
+from web.core.withdrawals.kinds import Entry, load_entry, take_back_url
+from web.core.withdrawals.preview import preview_withdrawal
+from workflows.core.database.ids import is_valid_id
+from workflows.core.entry_notes.commands import MAX_REASON
+
+blueprint = Blueprint("withdrawals", __name__, url_prefix="/take-back")
+set_access_heading(blueprint, "tasks")
+
+
+class TakeBackForm(Form):
+    """Asks why an entry is taken back."""
+
+    reason = LongText(_l("Reason (others read it)"), limit=MAX_REASON, height=2)
+
+
+@blueprint.get("/<entry_kind>/<int:entry_id>")
+@signed_in
+@describe_route(_l("Take back an entry"), expect.UNIT_PLANNERS)
+def ask(entry_kind: str, entry_id: int) -> tuple[str, int]:
+    """Show what taking an entry back will change, or why it is too late."""
+    return _render(_load(entry_kind, entry_id), TakeBackForm(), take_back_url(entry_kind, entry_id))
+
+
+@blueprint.post("/<entry_kind>/<int:entry_id>")
+@signed_in
+@describe_route(_l("Take back an entry"), expect.UNIT_PLANNERS.checked)
+def submit(entry_kind: str, entry_id: int) -> Response | tuple[str, int]:
+    """Take an entry back."""
+    return take_back(entry_kind, entry_id)
+
+
+def take_back(kind: str, entry_id: int, *, needs_reason: bool = True) -> Response | tuple[str, int]:
+    """Withdraw an entry with the posted reason, or show the page with the error. Features' own routes call this too."""
+    entry = _load(kind, entry_id)
+    form = TakeBackForm()
+    form.change("reason", required=needs_reason)
+    if not form.submit(lambda uow: entry.withdraw(uow, form.reason)):
+        return _render(entry, form, take_back_url(kind, entry_id))
+    flash(entry.done, "done")
+    return redirect(entry.done_url or entry.url, 303)
+
+
+def _load(kind: str, entry_id: int) -> Entry:
+    if not is_valid_id(entry_id):
+        abort(404)
+    with reading() as read:
+        return load_entry(read, kind, entry_id)
+
+
+def _render(entry: Entry, form: TakeBackForm, action: str) -> tuple[str, int]:
+    return form.render("withdrawals/take_back.html", entry=entry, preview=preview_withdrawal(entry), action=action)

@@ -1,0 +1,32 @@
+"""Adds notes to entries. The calling command checks the permission and holds the entry's lock."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from workflows.core.database.command_context import Context
+from workflows.core.entry_notes.models import EntryNote, NoteAction
+
+MAX_REASON: Final = 4000
+
+
+def add_note(uow: Context, kind: str, key: object, action: NoteAction, reason: str, *, value: str = "") -> EntryNote:
+    """Record that the actor has withdrawn or corrected an entry. The reason is cut at `MAX_REASON` characters."""
+    note = EntryNote(
+        kind=kind,
+        entry_key=str(key),
+        action=action,
+        reason=reason.replace("\0", "").strip()[:MAX_REASON],
+        value=value,
+        author=uow.actor.id,
+        capacity=uow.actor.capacity or "",
+        at=uow.now,
+    )
+    uow.session.add(note)
+    uow.session.flush()
+    return note
+
+
+def note_withdrawal(uow: Context, kind: str, key: object, reason: str, *, value: str = "") -> EntryNote:
+    """Record that the actor has withdrawn an entry."""
+    return add_note(uow, kind, key, NoteAction.WITHDRAWN, reason, value=value)
