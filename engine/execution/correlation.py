@@ -227,6 +227,12 @@ def publish(
     return tx.connection.execute(_MESSAGE_BY_ID, {"message": row_id}).one()
 
 
+def expire_buffered(tx: Transaction, key_prefix: str) -> None:
+    """Expire the buffered messages that have no tenant, and whose correlation key has this prefix."""
+    has_prefix = _MESSAGE.correlation_key.startswith(key_prefix, autoescape=True)
+    tx.connection.execute(update(MessageRow).where(BUFFERED, has_prefix, _MESSAGE.tenant == "").values(state="expired"))
+
+
 def subscribe(tx: Transaction, rows: list[dict[str, Any]]) -> None:
     """Insert subscriptions of running instances, and deliver any matching message that is already buffered."""
     for row in rows:

@@ -18,7 +18,7 @@ from engine.errors import ExpressionError, InstanceNotActive, InstanceNotFound, 
 from engine.execution import stepper
 from engine.execution.close_waits import close_instance
 from engine.execution.event_fields import instance_event_fields
-from engine.execution.jobs import hold_jobs
+from engine.execution.jobs import hold_jobs, insert_immediate_job
 from engine.execution.reserved import expect_unprotected_variables
 from engine.execution.rows import instance_view
 from engine.execution.run_locks import lock_instance
@@ -32,7 +32,7 @@ from engine.services.ids import parse_id
 from engine.services.pagination import bounded_page_size
 from engine.services.starting import checked_start_event, find_version, start_instance
 from engine.services.steering import expect_no_steering
-from engine.states import INSTANCE_TRANSITIONS, InstanceState
+from engine.states import INSTANCE_TRANSITIONS, InstanceState, JobKind
 from engine.store import DefinitionRow, IncidentRow, InstanceRow, StatePartRow
 from engine.store.incident import OPEN as OPEN_INCIDENT
 from engine.store.prepared import Prepared
@@ -154,6 +154,33 @@ class Instances:
         close_instance(self._tx, instance, InstanceState.CANCELLED, reason)
         return self._save_and_reload(instance)
 
+    def cancel_called(self, instance_id: str, *, reason: str) -> Instance:
+        """Cancel an instance that another one called. A caller that is still running continues without any result.
+
+        Use this only where the caller does not depend on the outcome, such as for one independent item of a list.
+
+        Raises:
+            InstanceNotFound: The instance does not exist.
+            InstanceNotActive: The instance has already ended.
+            StateConflict: No instance called this one.
+            NotAuthorized: The actor lacks permission.
+        """
+        instance = self._lock(instance_id, "cancel", InstanceState.CANCELLED)
+        if instance.parent_id is None:
+            raise StateConflict("Expected a called instance, but this one is a root.", instance_id=instance_id)
+        close_instance(self._tx, instance, InstanceState.CANCELLED, reason)
+        if self._load_summary(instance.parent_id).ended_at is None:
+            insert_immediate_job(
+                self._tx,
+                JobKind.CHILD_DONE,
+                instance_id=instance.parent_id,
+                wait_id=instance.parent_wait_id,
+                part=instance.parent_part,
+                element_id=instance.parent_element_id,
+                payload={"child": instance.id},
+            )
+        return self._save_and_reload(instance)
+
     def suspend(self, instance_id: str, *, reason: str = "") -> Instance:
         """Suspend an instance and all instances that it called. Their tasks cannot be completed and no jobs run.
 
@@ -265,6 +292,7 @@ class Instances:
         state: InstanceState | str | None = None,
         parent_id: str | None = None,
         root_id: str | None = None,
+        started_by: str | None = None,
         roots_only: bool = False,
         with_incident: bool = False,
         tenants: Collection[str] | None = None,
@@ -282,7 +310,11 @@ class Instances:
                     versions if version is None else versions.where(_DEFINITION.version == version)
                 )
             )
-        for column, value in ((_INSTANCE.definition_id, definition_id), (_INSTANCE.business_key, business_key)):
+        for column, value in (
+            (_INSTANCE.definition_id, definition_id),
+            (_INSTANCE.business_key, business_key),
+            (_INSTANCE.started_by, started_by),
+        ):
             if value is not None:
                 statement = statement.where(column == value)
         for column, related_id in ((_INSTANCE.parent_id, parent_id), (_INSTANCE.root_id, root_id)):

@@ -110,6 +110,13 @@ class Messages:
 
         return self._commands.once(Message, "correlate", arguments, publish, idempotency_key)
 
+    def expire_buffered(self, key_prefix: str) -> None:
+        """Expire the undelivered messages whose correlation key has this prefix, so that the keys can be used again.
+
+        Messages of tenants are kept. The caller must check permissions first.
+        """
+        correlation.expire_buffered(self._tx, key_prefix)
+
     def broadcast(
         self, signal: str, variables: Mapping[str, object] | None = None, *, tenant: str | None = None
     ) -> int:

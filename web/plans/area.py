@@ -17,6 +17,7 @@ from web.plans.attachments.agency_files import agency_files_panel
 from web.plans.checks import install_panels as install_checks_panels
 from web.plans.checks.blueprint import blueprint as checks_blueprint
 from web.plans.cycles import blueprint as cycles_blueprint
+from web.plans.cycles.cancellation import CANCELLABLE
 from web.plans.data_requests.task_page import install_panels as install_data_requests_panels
 from web.plans.data_requests.views import blueprint as data_requests_blueprint
 from web.plans.documents import blueprint as documents_blueprint
@@ -67,6 +68,7 @@ def _install_plans_panels(panels: Panels) -> None:
 
 
 AREA: Final = WebArea(
+    withdrawable=(*CANCELLABLE,),
     blueprints=(
         plans_blueprint,
         cycles_blueprint,

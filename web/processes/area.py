@@ -15,6 +15,7 @@ from web.core.navigation import PEOPLE, PROCESSES, WORK, NavigationPage
 from web.core.task_panels.registry import Panels
 from web.organization.approvals.refusals import MARK_REFUSAL
 from web.processes.instances.case_status import case_status_slots
+from web.processes.instances.case_withdrawal import OWN_CASE
 from web.processes.instances.earlier_answers import earlier_answers_panel
 from web.processes.routes import blueprint as processes_blueprint
 from web.processes.search import SOURCES as SEARCH_SOURCES
@@ -33,6 +34,7 @@ def _install_processes_panels(panels: Panels) -> None:
 
 
 AREA: Final = WebArea(
+    withdrawable=(OWN_CASE,),
     blueprints=(tasks_blueprint, processes_blueprint),
     navigation=(
         NavigationPage(

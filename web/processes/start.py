@@ -35,6 +35,7 @@ from workflows.organization.custom_cases import (
     areas_for,
     offices_for,
     parse_case_key,
+    running_cases_of,
     start_case,
     starters_area,
 )
@@ -85,12 +86,12 @@ def new_matter() -> str:
     with reading() as read:
         available = list(_startable_processes(read))
         if not CaseSelection().process:
-            return _render_list(available)
+            return _render_list(read, available)
         selected, area = _selected_process_and_area(available, CaseSelection())
         if selected is None:
             abort(404)
         if not area:
-            return _render_list([selected])
+            return _render_list(read, [selected])
         form = StartCaseForm(read, selected.process, area)
         return _render_start_form(selected, area, form)
 
@@ -105,7 +106,7 @@ def start() -> Response | tuple[str, int]:
         selected, area = _selected_process_and_area(available, CaseSelection())
         if selected is None or not area:
             flash(_("Choose one of the processes that you may start."), "late")
-            return _render_list(available), 422
+            return _render_list(read, available), 422
         form = StartCaseForm(read, selected.process, area)
     if saved := form.attempt(
         lambda: _start_and_open(NewCase(selected.definition.key, form.subject, area, form.office), form.once)
@@ -185,8 +186,9 @@ def _selected_process_and_area(
     return selected, area if area in selected.areas else ""
 
 
-def _render_list(available: Sequence[StartableProcess]) -> str:
-    return render_template("processes/matters.html", startable_processes=available)
+def _render_list(read: Reading, available: Sequence[StartableProcess]) -> str:
+    own_cases = running_cases_of(read, current_user.person_id) if available else []
+    return render_template("processes/matters.html", startable_processes=available, own_cases=own_cases)
 
 
 def _render_start_form(selected: StartableProcess, area: str, form: StartCaseForm) -> str:

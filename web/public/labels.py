@@ -40,6 +40,7 @@ _HEADLINES_BY_STATE: Final = {
     DocumentState.ANNOUNCED: _l("The plan has been announced"),
     DocumentState.UNCHANGED: _l("This year the plan stays as it was"),
     DocumentState.REJECTED: _l("This draft has ended without approval"),
+    DocumentState.CANCELLED: _l("This draft was cancelled"),
 }
 
 

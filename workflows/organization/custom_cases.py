@@ -1,4 +1,4 @@
-"""Starts cases, which are instances of an installation's custom processes. A case has a unit and a subject."""
+"""Starts and withdraws cases, which are instances of custom processes. A case has a unit and a subject."""
 
 from __future__ import annotations
 
@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
+from engine import InstanceState, NotAuthorized
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.organization.assignees import (
     OFFICE_VARIABLE,
     PLANNING_PROCESSES,
@@ -18,7 +20,9 @@ from workflows.organization.assignees import (
     unit_kinds_of,
 )
 from workflows.organization.authority import may_start
+from workflows.organization.errors import CaseNotRunning
 from workflows.organization.geography import NATION, clusters, province_of, provinces, regions
+from workflows.organization.instance_trees import cancel_tree, lock_active_tree
 from workflows.organization.models import Unit
 from workflows.organization.positions.capacities import Directory
 from workflows.organization.roles import UnitKind, group, split_group
@@ -28,9 +32,11 @@ if TYPE_CHECKING:
 
     from engine import Instance, Process, UnitOfWork
 
+CASE_ENTRY: Final = "case"
 MAX_SUBJECT_LENGTH: Final = 120
 MAX_OFFICES: Final = 2_000  # of one kind in one province
 _MAX_UNIT_NAME_LENGTH: Final = 120  # The subject and the unit's name form the business key.
+_MAX_STARTED: Final = 500
 _KEY_SEPARATOR: Final = " · "
 
 
@@ -130,6 +136,38 @@ def start_case(
     return uow.instances.start(
         new_case.process_id, variables, case_business_key(subject, unit_name), idempotency_key=idempotency_key
     )
+
+
+def is_own_case(read: UnitOfWork, instance: Instance, person_id: str) -> bool:
+    """Return whether an instance is a case that this person started."""
+    return (
+        instance.started_by == person_id
+        and instance.parent_id is None
+        and is_custom_case(instance.process_id, instance.business_key)
+        and is_standalone(read.deployments.process(instance.definition_id))
+    )
+
+
+def running_cases_of(read: UnitOfWork, person_id: str) -> list[Instance]:
+    """Return the cases that a person can withdraw, newest first."""
+    started = read.instances.find(started_by=person_id, state=InstanceState.ACTIVE, roots_only=True, limit=_MAX_STARTED)
+    return [instance for instance in started if is_own_case(read, instance, person_id)]
+
+
+def withdraw_case(uow: UnitOfWork, instance_id: str, reason: str) -> None:
+    """End a case at the request of the person who started it. Its completed steps stay on record.
+
+    Raises:
+        NotAuthorized: The instance is not a case that the actor started.
+        CaseNotRunning: The case is paused or has ended.
+    """
+    if not is_own_case(uow, uow.instances.get(instance_id), uow.actor.id):
+        raise NotAuthorized("Expected the person who started this case, but the actor did not.")
+    tree = lock_active_tree(uow, instance_id)
+    if not tree:
+        raise CaseNotRunning
+    cancel_tree(uow, tree, reason)
+    note_withdrawal(uow, CASE_ENTRY, instance_id, reason)
 
 
 def case_business_key(subject: str, unit_name: str) -> str:

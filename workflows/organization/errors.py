@@ -100,3 +100,10 @@ class StaffingRefused(DomainError):
 
     code = "staffing_refused"
     user_message = N_("Only the head of the office or an administrator can fill this position. Ask one of them.")
+
+
+class CaseNotRunning(DomainError):
+    """Expected a running case, but it is paused or has ended."""
+
+    code = "case_not_running"
+    user_message = N_("This case is paused or has ended, so it cannot be withdrawn.")

@@ -30,6 +30,7 @@ from workflows.plans.editions.download_names import remove_edition_label
 from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
 from workflows.plans.handover import file_copies
 from workflows.plans.models import Cycle, CycleRescheduling, Document, Edition, Observation
+from workflows.plans.process.cancellation import clear_cancelled_work
 from workflows.plans.review import batches, decisions
 from workflows.plans.review.answering_editions import find_answering_editions
 from workflows.plans.review.national_review import plans_of_cycle
@@ -58,6 +59,7 @@ if TYPE_CHECKING:
 
 CYCLE_PROCESS = "planning-cycle"
 RESCHEDULED_MESSAGE = "cycle-due-reissued"
+RESTART_REASON = "เริ่มรอบการจัดทำแผนใหม่"
 INTAKE_MESSAGE = "review-intake"
 
 
@@ -84,7 +86,7 @@ class ReplacementSlot:
 
 
 def open_cycle(uow: UnitOfWork, new_cycle: NewCycle, *, calendar: object = None, circular: object = None) -> str:
-    """Open a cycle, start its process and return its code.
+    """Open a cycle, start its process and return its code. A cancelled cycle of that year and kind starts again.
 
     A cycle of annual action plans has no step for drafting the planning criteria. It starts at once, with this calendar
     and circular (the official letter that announces it) if they are given.
@@ -95,6 +97,8 @@ def open_cycle(uow: UnitOfWork, new_cycle: NewCycle, *, calendar: object = None,
     """
     ensure_served(uow.session, new_cycle.units, uow.now)
     cycle = cycles.create_cycle(uow.session, new_cycle, actor=uow.actor, now=uow.now)
+    if cycle.process_instance_id is not None:
+        clear_cancelled_work(uow, cycle, RESTART_REASON)
     holidays = cycles.cycle_non_working_days(uow.session, cycle)
     unit = served_unit_code(uow.session)
     today = as_day(uow.now)

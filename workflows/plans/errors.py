@@ -38,6 +38,27 @@ class CycleOutdated(DomainError):
     )
 
 
+class NotCancellable(DomainError):
+    """Expected a plan or cycle that is under way, but it has not started, is paused or has ended."""
+
+    code = "not_cancellable"
+    user_message = N_("Only work that is under way can be cancelled. This has not started, is paused or has ended.")
+
+
+class CancellationTooLate(DomainError):
+    """Expected a plan or cycle in which nothing was signed, issued or confirmed from paper."""
+
+    code = "cancellation_too_late"
+    user_message = N_("It is too late to cancel, because something has been signed, issued or confirmed from paper.")
+
+
+class ClusterInputSent(DomainError):
+    """Expected a plan on which no other plan builds, but a province has sent its input to the cluster."""
+
+    code = "cluster_input_sent"
+    user_message = N_("A province has sent its input to the cluster, so neither plan can be cancelled on its own.")
+
+
 class CalendarRefused(DomainError):
     """Expected a due date for every step of the calendar, but some are missing or wrong."""
 

@@ -37,6 +37,7 @@ class CycleState(StrEnum):
     PREPARING = "preparing"
     ISSUED = "issued"
     CLOSED = "closed"
+    CANCELLED = "cancelled"  # its year can be opened again
     REGISTERED = "registered"  # a cycle that never ran, and only holds the years of one registered plan
 
 
@@ -59,10 +60,13 @@ class DocumentState(StrEnum):
     UNCHANGED = "unchanged"
     REJECTED = "rejected"
     SUPERSEDED = "superseded"  # a mistaken registration that another has replaced
+    CANCELLED = "cancelled"  # its process was stopped, and it can be started again
 
 
+VOID_STATES: Final = (DocumentState.SUPERSEDED, DocumentState.CANCELLED)
+"""The states of plans that stay on record, but count for nothing."""
 FINAL_STATES: Final = frozenset(
-    {DocumentState.ANNOUNCED, DocumentState.UNCHANGED, DocumentState.REJECTED, DocumentState.SUPERSEDED}
+    {DocumentState.ANNOUNCED, DocumentState.UNCHANGED, DocumentState.REJECTED, *VOID_STATES}
 )
 
 

@@ -299,3 +299,26 @@ def test_a_matter_that_goes_round_twice_has_one_number_and_shows_what_holds_now(
     )
     assert author.get(f"/tasks?q=เรื่องที่ {run}").text.count(f"· เรื่องที่ {run}<") == 2
     assert author.get(f"/tasks?q=case {run}").text.count(f"· เรื่องที่ {run}<") == 2
+
+
+def test_only_the_starter_withdraws_a_case_and_only_while_it_runs(product: Product) -> None:
+    office, _name = _agencies(product)[1]
+    starter = product.holder(f"agency@{office}")
+    with product.engine.unit_of_work(starter.actor) as uow:
+        case = start_case(uow, NewCase("change", "เรื่องซ้ำ", "TH-52", office))
+    (request,) = product.engine.tasks(instance_id=case.id)
+    check = _do(product, case.id, what="ย้ายฝาย")
+    agency = _as(product, f"agency@{office}")
+    url = f"/take-back/case/{case.id}"
+
+    assert all(url in agency.get(page).text for page in ("/processes/start", f"/tasks/{request.id}"))
+    assert check.name in agency.get(url).text
+    for position in (STRATEGY, ADMIN):
+        assert _as(product, position).post(url, {"reason": "ยื่นซ้ำ"}).status_code == 404
+    assert agency.post(url, {"reason": "ยื่นซ้ำ"}).status_code == 303
+
+    assert not product.engine.tasks(instance_id=case.id)
+    explanation = _as(product, STRATEGY).get(f"/tasks/{check.id}").text
+    assert "ยื่นซ้ำ" in explanation
+    assert starter.name in explanation
+    assert "data-refusal" in agency.get(url).text

@@ -72,6 +72,7 @@ HISTORY_KINDS: dict[str, LazyString] = {
     "instance_suspended": _l("Paused"),
     "instance_resumed": _l("Resumed"),
     "agendas_united": _l("Plans were put into one task"),
+    "instance_withdrawn": _l("Withdrawn"),
     "cycle_joined": _l("Units have joined the cycle"),
     "instance_migrated": _l("Migrated to another process version"),
     "migration_undone": _l("Reverted to the previous version"),
@@ -157,6 +158,7 @@ PLAN_STATES: dict[str, LazyString] = {
     "unchanged": _l("kept unchanged"),
     "rejected": _l("not approved"),
     "superseded": _l("superseded registration"),
+    "cancelled": _l("cancelled"),
 }
 # The statuses that pages show for a plan, which are more detailed than its stored state.
 PLAN_STANDINGS: dict[str, LazyString] = PLAN_STATES | {
@@ -173,6 +175,7 @@ CYCLE_STATES: dict[str, LazyString] = {
     "issued": _l("under way"),
     "registered": _l("registered from paper"),
     "closed": _l("closed"),
+    "cancelled": PLAN_STATES["cancelled"],
 }
 CYCLE_KINDS: dict[str, LazyString] = {
     "new_plan": _l("new five-year plan"),
@@ -189,6 +192,7 @@ STANDINGS: dict[str, LazyString] = {
     "review_skipped": PLAN_STANDINGS["skipped_published"],
     "done": PLAN_STATES["announced"],
     "rejected": PLAN_STATES["rejected"],
+    "cancelled": PLAN_STATES["cancelled"],
 }
 EDITION_STATES: dict[str, LazyString] = {
     "draft": _l("draft"),

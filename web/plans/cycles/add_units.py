@@ -27,7 +27,7 @@ from workflows.install import units_for_cycle
 from workflows.plans.errors import CycleOutdated, CycleRefused
 from workflows.plans.models import Cycle
 from workflows.plans.process.join_open_cycle import ensure_joinable, proposed_dates
-from workflows.plans.schedule.cycles import get_cycle, units_of
+from workflows.plans.schedule.cycles import get_cycle, participating_units, units_of
 
 
 class JoiningQuery(Query):
@@ -91,7 +91,7 @@ def _joinable(read: Reading, code: str) -> Joinable:
     if not may_manage(read, code):
         abort(403)
     cycle = get_cycle(read.session, code)
-    country = read_country(read.session, read.now).without({unit.unit for unit in units_of(read.session, cycle)})
+    country = read_country(read.session, read.now).without(participating_units(read.session, cycle))
     refusal = "" if country.regions else _("All provinces and clusters are in this cycle.")
     try:
         ensure_joinable(read, cycle)
@@ -108,10 +108,11 @@ def _joinable(read: Reading, code: str) -> Joinable:
 def _joining_preview(read: Reading, joinable: Joinable, chosen: Sequence[str]) -> dict[str, object]:
     """Return the preview, with the units' vacancies and the members that a joining cluster will not ask."""
     started_units = units_of(read.session, joinable.cycle) if joinable.variables["calendar"] else ()
+    newcomers = set(chosen) - {unit.unit for unit in started_units}
     return {
         "joining": units_for_cycle(read.session, chosen, read.now),
         # Provinces that started before their joining cluster, which will not ask them for input.
-        "ahead": [translated(unit.name) for unit in started_units if unit.cluster in chosen],
+        "ahead": [translated(unit.name) for unit in started_units if unit.cluster in newcomers],
         "vacant": vacant_by_cluster(read, joinable.country, chosen),
         # Provinces that have no office to ask for data.
         "unasked": provinces_without_data_offices(read, joinable.country, chosen),

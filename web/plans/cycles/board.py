@@ -146,11 +146,11 @@ def by_cluster(board: Board, cluster_name: Namer) -> tuple[ClusterGroup, ...]:
 
 
 def visible_statuses(board: Board) -> list[UnitBoardStatus]:
-    """Return the statuses that get a column and a filter. Skipped reviews appear only if they occur."""
+    """Return the statuses that get a column and a filter. The rare ones appear only if they occur."""
     return [
         status
         for status, count in count_by_status(board.rows).items()
-        if count or status is not UnitBoardStatus.REVIEW_SKIPPED
+        if count or status not in {UnitBoardStatus.REVIEW_SKIPPED, UnitBoardStatus.CANCELLED}
     ]
 
 

@@ -46,6 +46,7 @@ STATUS_ICONS = {
     UnitBoardStatus.REVIEW_SKIPPED: "exclamation-triangle",
     UnitBoardStatus.DONE: "check-lg",
     UnitBoardStatus.REJECTED: "x-lg",
+    UnitBoardStatus.CANCELLED: "x-lg",
 }
 STATUS_TONES = {
     UnitBoardStatus.LATE: "late",
@@ -56,6 +57,7 @@ STATUS_TONES = {
     UnitBoardStatus.DONE: "done",
     UnitBoardStatus.WAITING: "neutral",
     UnitBoardStatus.REJECTED: "neutral",
+    UnitBoardStatus.CANCELLED: "neutral",
 }
 
 

@@ -50,7 +50,7 @@ from workflows.plans.errors import CycleRefused
 from workflows.plans.models import Cycle, CycleUnit
 from workflows.plans.queries import CycleSummary, cycles
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
-from workflows.plans.schedule.cycles import NewCycle, find_cycle
+from workflows.plans.schedule.cycles import NewCycle, find_uncancelled_cycle
 from workflows.plans.schedule.periods import nearest_period
 from workflows.plans.states import CycleKind, CycleState, PlanLevel
 
@@ -167,9 +167,8 @@ def _form_defaults(read: Reading, source_code: str) -> CycleDefaults:
     """Derive the form's defaults from the cycle `source_code`, or else from the latest cycle."""
     criteria = {"criteria": _usual_criteria(read)}
     earlier_cycles = [cycle for cycle in cycles(read.session) if cycle.kind != CycleKind.ACTION_PLAN]
-    last = next(
-        (cycle for cycle in earlier_cycles if cycle.code == source_code), earlier_cycles[0] if earlier_cycles else None
-    )
+    latest = next((cycle for cycle in earlier_cycles if cycle.state != CycleState.CANCELLED), None)
+    last = next((cycle for cycle in earlier_cycles if cycle.code == source_code), latest)
     if last is None or source_code == NO_SOURCE_CYCLE:
         year = fiscal_year(read.now) + 1
         if own_unit():
@@ -181,7 +180,9 @@ def _form_defaults(read: Reading, source_code: str) -> CycleDefaults:
         )
     row = read.session.scalars(select(Cycle).where(Cycle.code == last.code)).one()
     year = max(last.fiscal_year, fiscal_year(read.now) if own_unit() else 0) + 1
-    if year <= last.plan_to:
+    if last.state == CycleState.CANCELLED:  # The same cycle starts again.
+        values = _default_values(last.fiscal_year, CycleKind(last.kind), last.plan_from, last.plan_to)
+    elif year <= last.plan_to:
         values = _default_values(year, CycleKind.REVISION, last.plan_from, last.plan_to)
     else:
         values = _default_values(year, CycleKind.NEW_PLAN, last.plan_to + 1, last.plan_to + PLAN_YEARS)
@@ -276,7 +277,9 @@ def _check_uniqueness(session: Session, form: OpeningForm) -> None:
 def _same_cycle(session: Session, form: OpeningForm) -> Cycle | None:
     year = form.fiscal_year
     kind = CycleKind(form.kind)
-    return find_cycle(session, NewCycle(fiscal_year=year, kind=kind, plan_from=year, plan_to=year, units=()).code)
+    return find_uncancelled_cycle(
+        session, NewCycle(fiscal_year=year, kind=kind, plan_from=year, plan_to=year, units=()).code
+    )
 
 
 def _joinable_cycle_code(session: Session, form: OpeningForm) -> str:

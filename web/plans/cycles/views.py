@@ -10,6 +10,7 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache, partial
+from urllib.parse import urlencode
 
 from flask import Blueprint, render_template, url_for
 from flask_babel import gettext as _
@@ -48,7 +49,7 @@ from workflows.plans.queries import (
     next_dues,
 )
 from workflows.plans.queries.board import count_statuses_by_cycle
-from workflows.plans.schedule.cycle_permissions import is_own_cycle, may_open_cycle
+from workflows.plans.schedule.cycle_permissions import is_own_cycle, may_cancel, may_open_cycle
 from workflows.plans.schedule.cycles import find_cycle, get_cycle
 from workflows.plans.states import CycleState, PlanLevel, is_action_key
 from workflows.plans.tracking.plan_status import SETBACK_STATUSES
@@ -87,7 +88,28 @@ def offers_new_cycle(*, only_if_idle: bool = False) -> bool:
         if not may_open_cycle(read.session, current_user.actor.groups):
             return False
         recent = cycles(read.session, visibility=sight(), limit=MAX_LISTED_CYCLES) if only_if_idle else ()
-        return all(cycle.state == CycleState.CLOSED for cycle in recent)
+        return all(cycle.state in {CycleState.CLOSED, CycleState.CANCELLED} for cycle in recent)
+
+
+@blueprint.app_template_global()
+def offers_cancellation(units: Sequence[str]) -> bool:
+    """Return whether the user may cancel the plans of these units."""
+    with current_or_new_reading() as read:
+        return may_cancel(read.session, current_user.actor.groups, units)
+
+
+@blueprint.app_template_global()
+def restart_url(code: str, unit: str | None = None) -> str:
+    """Return the URL of the form that starts a cancelled cycle or plan again, or "" if the user cannot do that."""
+    with current_or_new_reading() as read:
+        cycle = get_cycle(read.session, code)
+        if cycle.state == CycleState.CLOSED or not may_manage(read, code):
+            return ""
+        if cycle.state != CycleState.CANCELLED:
+            return url_for("cycles.ask_joining", code=code, unit=unit)
+        if is_action_key(code):
+            return url_for("action_plans.new", year=cycle.fiscal_year)
+        return f"{url_for('cycles.new')}?{urlencode({'from': code})}"
 
 
 @blueprint.get("")
@@ -235,6 +257,7 @@ def cycle_header_context(read: Reading, code: str) -> dict[str, object]:
         "now": read.now,
         "may_join": may_manage(read, code)
         and (served is None or bool(served - {member.unit for member in page.units})),
+        "cycle_id": get_cycle(read.session, code).id,
         "is_national": served is None,
         "action_cycle_id": get_cycle(read.session, code).id if is_action_key(code) else None,
         "waiting": _awaited_steps(page.open_steps if sight().is_national else _cycle_wide_steps(page.open_steps)),

@@ -71,6 +71,7 @@ def unnumbered_letters(page: PlanPage) -> Iterator[StepView]:
     signed = {
         step.element_id: step
         for step in page.steps
+        if not step.is_discarded
         if step.outcome == DecisionOutcome.SKIPPED
         or (step.state == StepState.DONE and step.outcome != DecisionOutcome.RETURN)
     }

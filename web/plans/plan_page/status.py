@@ -165,6 +165,7 @@ def _describe_idle_plan(page: PlanPage) -> str:
         DocumentState.UNCHANGED: _(
             "The plan in force stays as it is in this cycle; this was reported on %(date)s.", date=submitted_on
         ),
+        DocumentState.CANCELLED: _("The plan is cancelled."),
         DocumentState.REJECTED: _("Not approved; the reasons are in the history."),
     }
     return sentences_by_state.get(state) or _(

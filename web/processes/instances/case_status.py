@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Final
 
 from flask_babel import gettext as _
+from flask_login import current_user
 
 from engine import InstanceState, Task, TaskState
 from web.core.composition import Reading
@@ -15,7 +16,7 @@ from web.core.display.instance_labels import element_names
 from web.core.task_panels.slots import Contribution
 from web.core.text.formatting import date_time
 from web.core.text.labels import outcome_word
-from workflows.organization.custom_cases import is_custom_case, is_multi_instance_step
+from workflows.organization.custom_cases import is_custom_case, is_multi_instance_step, is_own_case
 
 _MAX_ENTRIES_READ: Final = 50
 
@@ -48,5 +49,10 @@ def case_status_slots(read: Reading, task: Task) -> Contribution | None:
         if decision := next((entry for entry in root_completions if entry.details.get("outcome")), None):
             step = element_names(read.deployments.process(root.definition_id)).get(decision.element_id or "", "")
             last_outcome = ": ".join(filter(None, (step, outcome_word(decision.details, step))))
-    context = {"last": last_outcome, "is_replaced": is_replaced}
+    context = {
+        "last": last_outcome,
+        "is_replaced": is_replaced,
+        "case": root,
+        "may_withdraw": root.state is InstanceState.ACTIVE and is_own_case(read, root, current_user.person_id),
+    }
     return Contribution("processes/slots/matter.html", context, title)

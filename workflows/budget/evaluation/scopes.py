@@ -57,7 +57,7 @@ def evaluation_scopes(session: Session, unit: str) -> list[EvaluationScope]:
     years = session.scalars(select(BudgetYear.fiscal_year).where(BudgetYear.unit == unit, year_is_in_use())).all()
     scopes = {EvaluationScope(unit, year, year) for year in years}
     plans = select(Cycle, Document.state).join(Document).where(Document.unit == unit, DEVELOPMENT_CYCLE)
-    for cycle, state in session.execute(plans):
+    for cycle, state in session.execute(plans.where(Document.state != DocumentState.CANCELLED)):
         plan_period, previous_period = _periods(unit, cycle)
         scopes.update(
             period for period in (plan_period, previous_period) if any(year in period.years for year in years)

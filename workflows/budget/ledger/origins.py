@@ -27,7 +27,7 @@ from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.registration.models import Registration
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState, EditionState, FileRole
+from workflows.plans.states import VOID_STATES, DocumentState, EditionState, FileRole
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +80,7 @@ def find_project_origin(session: Session, project: YearProject) -> ProjectOrigin
     has_project = select(SealedProject.uid).filter_by(sha256=PlanFile.sha256, uid=project.uid).exists()
     is_submission = (Document.id == year.document_id) & (Edition.number == year.edition_number)
     covers_year = DEVELOPMENT_CYCLE & (Cycle.plan_from <= year.fiscal_year) & (Cycle.plan_to >= year.fiscal_year)
-    is_valid = Document.state.not_in((DocumentState.REJECTED, DocumentState.SUPERSEDED, DocumentState.UNCHANGED))
+    is_valid = Document.state.not_in((DocumentState.REJECTED, *VOID_STATES, DocumentState.UNCHANGED))
     announced_on = func.coalesce(Registration.approved_on, Document.announced_on)
     editions = session.execute(
         select(Document, Cycle.code, Edition.number, PlanFile.id, PlanFile.sha256, announced_on, has_project)

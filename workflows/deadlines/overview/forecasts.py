@@ -93,7 +93,8 @@ def forecast_plan(session: Session, document_id: int, *, now: dt.datetime, days_
     plan = shared_row(session, Document, document_id)
     if plan.state in FINAL_STATES or is_action_key(plan.plan_key):
         return None
-    newest_first = sorted(STEPS.of(session, document_id), key=lambda step: step.opened_at, reverse=True)
+    counted_steps = (step for step in STEPS.of(session, document_id) if not step.discarded)
+    newest_first = sorted(counted_steps, key=lambda step: step.opened_at, reverse=True)
     stage_starts = {step.stage: step.opened_at for step in newest_first} | _review_begun(plan)
     codes = [stage.code for stage in STAGES[PlanLevel(plan.level)] if stage.code != _SIDE_STAGE]
     reached = [code for code in codes if code in stage_starts]

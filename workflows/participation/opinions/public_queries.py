@@ -157,10 +157,16 @@ def closing_times_by_unit(session: Session, *, now: dt.datetime) -> dict[str, dt
 
 
 def plans_of(session: Session, unit: Unit) -> dict[str, Document]:
-    """Return the development plans of a unit that have begun, by the codes of their cycles, the newest first."""
+    """Return the development plans of a unit that have begun, by the codes of their cycles, the newest first.
+
+    A cancelled plan is listed only if the public was asked about it.
+    """
     query = select(Cycle.code, Document).join(Cycle, Cycle.id == Document.cycle_id)
     hidden = (DocumentState.PLANNED, DocumentState.SUPERSEDED)
     query = query.where(Document.unit == unit.code, Document.state.not_in(hidden), DEVELOPMENT_CYCLE)
+    was_public = Consultation.window_opens_at.is_not(None) | Consultation.published_at.is_not(None)
+    public_rounds = select(Consultation.id).where(Consultation.document_id == Document.id, was_public)
+    query = query.where((Document.state != DocumentState.CANCELLED) | public_rounds.exists())
     rows = session.execute(query.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_MAX_LISTED))
     return {row[0]: row[1] for row in rows}
 
@@ -190,7 +196,9 @@ def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.dateti
         return None
     if not cycle:
         open_plan_ids = {round_.document.id for round_ in _open_rounds(session, now, Document.unit == unit.code)}
-        cycle = max(plans, key=lambda code: plans[code].id in open_plan_ids)
+        cycle = max(
+            plans, key=lambda code: (plans[code].id in open_plan_ids, plans[code].state != DocumentState.CANCELLED)
+        )
     document = plans[cycle]
     rounds = _rounds_of(session, document)
     return PublicPlan(

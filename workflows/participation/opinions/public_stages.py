@@ -68,9 +68,15 @@ def stage_progress_of(
 ) -> list[StageProgress]:
     """Return a plan's six stages, or an empty list if it ended without a new edition in force."""
     # A registered plan was made outside the application, so it has no stages.
-    if document.is_registered or document.state in {DocumentState.UNCHANGED, DocumentState.REJECTED}:
+    if document.is_registered or document.state in {
+        DocumentState.UNCHANGED,
+        DocumentState.REJECTED,
+        DocumentState.CANCELLED,
+    }:
         return []
-    steps = select(PlanStep.stage, func.min(PlanStep.opened_at)).where(PlanStep.document_id == document.id)
+    steps = select(PlanStep.stage, func.min(PlanStep.opened_at)).where(
+        PlanStep.document_id == document.id, ~PlanStep.discarded
+    )
     start_times = {
         row[0]: row[1]
         for row in session.execute(steps.where(PlanStep.state != StepState.CANCELLED).group_by(PlanStep.stage))

@@ -424,5 +424,7 @@ def _settle(
 
 def _member_units(session: Session, cycle: Cycle, cluster: Document) -> list[CycleUnit]:
     cluster_unit = session.get(CycleUnit, (cycle.id, cluster.unit))
-    internal_members = [unit for unit in units_of(session, cycle) if unit.feeds(cluster_unit)]
+    cancelled = select(Document.unit).filter_by(cycle_id=cycle.id, state=DocumentState.CANCELLED)
+    planning = select(CycleUnit).where(CycleUnit.cycle_id == cycle.id, CycleUnit.unit.not_in(cancelled))
+    internal_members = [unit for unit in session.scalars(planning.order_by(CycleUnit.unit)) if unit.feeds(cluster_unit)]
     return internal_members + external_members(session, cycle, cluster)

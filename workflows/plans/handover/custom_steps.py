@@ -46,7 +46,7 @@ def is_sent_back(session: Session, document: Document) -> bool:
     following: PlanStep | None = None
     was_returned = False
     for step in reversed(STEPS.of(session, document.id)):
-        if step.state == StepState.DONE:
+        if step.state == StepState.DONE and not step.discarded:
             if (step.process_id, step.element_id) in SENDING_STEPS:
                 return was_returned
             if _may_be_custom_review(step, document):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from sqlalchemy import ForeignKey, Index
+from sqlalchemy import ForeignKey, Index, false
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
@@ -44,3 +44,5 @@ class PlanStep(Base):
     outcome: Mapped[Txt | None]
     working_days_late: Mapped[int | None]
     paper_id: Mapped[int | None] = mapped_column(BIG)  # the PaperRecord, if recorded from paper
+    # True once the plan or cycle was cancelled. The step stays in the history, but no longer counts as progress.
+    discarded: Mapped[bool] = mapped_column(server_default=false())

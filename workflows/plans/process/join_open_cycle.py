@@ -1,13 +1,13 @@
 """Adds provinces and clusters (units) to a planning cycle that is already open.
 
 A cycle is `ISSUED` once its circular, the official letter with the planning criteria, has gone out. Units that join
-after that start their plans at once, with their own due dates.
+after that start their plans at once, with their own due dates. A cancelled plan starts again in the same way.
 """
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
@@ -22,9 +22,10 @@ from workflows.plans.models import Cycle, CycleDue, Document
 from workflows.plans.review.national_review import awaited_plan
 from workflows.plans.rules.steps import calendar_row, calendar_steps_for
 from workflows.plans.schedule import cycles
+from workflows.plans.schedule.cancelled_records import cancelled_plans
 from workflows.plans.schedule.cycle_permissions import as_cycle_manager, ensure_served
 from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.states import CycleState
+from workflows.plans.states import CycleState, ReviewStage
 from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 from workflows.processes.calendar_steps import CalendarStep
 
@@ -74,7 +75,7 @@ def ensure_joinable(read: UnitOfWork, cycle: Cycle) -> None:
         raise CycleRefused(f"Expected a cycle under way, but {cycle.code} is {instance.state}.", cycle=cycle.code)
     if cycle.state != CycleState.ISSUED:
         return
-    review_id = _review_instance_id(read, cycle)
+    review_id = review_instance_id(read, cycle)
     if not _has_element(read, instance.id, "units_joined") or (
         review_id is not None and not _has_element(read, review_id, "plans_joined")
     ):
@@ -101,24 +102,28 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
     ensure_joinable(uow, cycle)
     ensure_served(session, units, uow.now)
     members = cycles.units_of(session, cycle)
-    if not units or not {member.unit for member in members}.isdisjoint(unit.unit for unit in units):
+    if not units or not cycles.participating_units(session, cycle).isdisjoint(unit.unit for unit in units):
         raise CycleRefused(f"Expected units that are not in {code} yet, but got {audit_entry['units']}.", cycle=code)
     if cycle.state != CycleState.ISSUED:
         cycles.add_units(session, cycle, units, joining=0)
         return
+    # If a repair of the cycle stopped a plan, the national review was not told and still waits for it.
+    awaited_units = {
+        unit for unit, plan in cancelled_plans(session, cycle).items() if plan.review_stage != ReviewStage.FINAL
+    }
     # `joining` numbers the additions to the cycle. The original units have 0.
     new_members = cycles.add_units(session, cycle, units, joining=max(member.joining for member in members) + 1)
     _set_unit_dates(session, cycle, [unit.unit for unit in units], _dates_by_step(calendar), today=as_day(uow.now))
     with as_cycle_manager(uow, cycle):
-        _start_plans(uow, cycle, cycles.open_plans(session, cycle, new_members))
+        _start_plans(uow, cycle, cycles.open_plans(session, cycle, new_members), awaited_units)
 
 
-def _start_plans(uow: UnitOfWork, cycle: Cycle, plans: Sequence[Document]) -> None:
+def _start_plans(uow: UnitOfWork, cycle: Cycle, plans: Sequence[Document], awaited_units: Collection[str]) -> None:
     uow.messages.correlate(UNITS_JOINED, cycle.code, {"joining": cycles.plans_to_start(uow.session, cycle, plans)})
-    if _review_instance_id(uow, cycle) is None:  # the review ended with the last of the other plans
+    if review_instance_id(uow, cycle) is None:  # the review ended with the last of the other plans
         uow.instances.start(NATIONAL_REVIEW_PROCESS, {"cycle": cycle.code, "kind": cycle.kind}, cycle.code)
-    else:
-        uow.messages.correlate(PLANS_JOINED, cycle.code, {"awaited": [awaited_plan(plan) for plan in plans]})
+    elif awaited := [awaited_plan(plan) for plan in plans if plan.unit not in awaited_units]:
+        uow.messages.correlate(PLANS_JOINED, cycle.code, {"awaited": awaited})
 
 
 def _set_unit_dates(
@@ -131,20 +136,21 @@ def _set_unit_dates(
             f"Expected a future date for every step, but these have none: {invalid_steps}.", steps=invalid_steps
         )
     days_off = cycles.cycle_non_working_days(session, cycle)
-    # A due date with an empty unit applies to all units.
-    query = select(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit == "")
-    cycle_dates = {row.step: as_day(row.due) for row in session.scalars(query)}
-    for step in (
-        calendar_step.code
-        for calendar_step in _unit_steps(cycle)
-        if dates[calendar_step.code] != cycle_dates.get(calendar_step.code)
-    ):
-        due = end_of(days_off.next_working(dates[step]))
-        session.add_all(CycleDue(cycle_id=cycle.id, step=step, unit=unit, original_due=due, due=due) for unit in units)
+    stored = {(row.step, row.unit): row for row in session.scalars(select(CycleDue).filter_by(cycle_id=cycle.id))}
+    for step in _unit_steps(cycle):
+        general = stored.get((step.code, ""))  # A due date with an empty unit applies to all units.
+        follows = general is not None and as_day(general.due) == dates[step.code]
+        due = end_of(dates[step.code] if follows else days_off.next_working(dates[step.code]))
+        for unit in units:
+            if earlier := stored.get((step.code, unit)):  # The date of a plan that was cancelled.
+                earlier.original_due = earlier.due = due
+                earlier.follows = follows
+            elif not follows:
+                session.add(CycleDue(cycle_id=cycle.id, step=step.code, unit=unit, original_due=due, due=due))
     session.flush()
 
 
-def _review_instance_id(read: UnitOfWork, cycle: Cycle) -> str | None:
+def review_instance_id(read: UnitOfWork, cycle: Cycle) -> str | None:
     """Return the ID of the national review's instance, or None if the review has ended.
 
     Raises:

@@ -12,13 +12,16 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
+from workflows.core.database.handler_context import ActorContext
+from workflows.organization.assignees import CYCLE_PROCESSES
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.roles import group
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.data_requests.inputs import carry_over_remaining_inputs
-from workflows.plans.models import Decision, Document
+from workflows.plans.models import Cycle, Decision, Document
 from workflows.plans.rules.steps import ANSWER_REJECTION_STEP
-from workflows.plans.states import FINAL_STATES, CarriedBy, DocumentState
+from workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mark_plan_cancelled
+from workflows.plans.states import FINAL_STATES, CarriedBy, CycleState, DocumentState
 from workflows.plans.tracking.carried_remarks import carry_over_open_remarks
 from workflows.plans.tracking.decision_notifications import notify_plan_ended
 
@@ -55,12 +58,27 @@ def finalise_ended_plan(
 
 
 def finalise_terminated_plan(session: Session, event: object, now: dt.datetime) -> None:
-    """Carry forward the remarks and inputs of a plan whose instance an administrator ends (engine listener)."""
+    """Cancel the plan or cycle whose instance an administrator ends, and carry remarks and inputs forward.
+
+    This function is an engine event listener.
+    """
     if not isinstance(event, engine.events.InstanceEnded) or event.state == engine.InstanceState.COMPLETED:
         return
-    document = session.scalar(select(Document).where(Document.process_instance_id == int(event.instance_id)))
-    if document is not None and document.state not in FINAL_STATES:
-        _carry_forward(session, document, reason="", actor=engine.Actor(event.actor, event.capacity), now=now)
+    acting = ActorContext(session, engine.Actor(event.actor, event.capacity), now)
+    instance_id = int(event.instance_id)
+    if event.process_id in CYCLE_PROCESSES:
+        cycle = session.scalar(select(Cycle).filter_by(process_instance_id=instance_id))
+        if cycle is None or cycle.state == CycleState.CANCELLED:
+            return
+        plans = mark_cycle_cancelled(acting, cycle, event.reason or "")
+    else:
+        plan = session.scalar(select(Document).filter_by(process_instance_id=instance_id))
+        if plan is None or plan.state in FINAL_STATES:
+            return
+        mark_plan_cancelled(acting, plan, "")
+        plans = [plan]
+    for document in plans:
+        _carry_forward(session, document, reason="", actor=acting.actor, now=now)
 
 
 def _carry_forward(session: Session, document: Document, *, reason: str, actor: engine.Actor, now: dt.datetime) -> None:

@@ -26,7 +26,7 @@ from workflows.plans.queries.provenance import Provenance
 from workflows.plans.queries.skipped_decisions import LeftOutView, skip_of_decision
 from workflows.plans.rules.steps import STAGE_NAMES, PlanStage, board_stages, stages_of
 from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.states import FINAL_STATES, DocumentState, PlanLevel
+from workflows.plans.states import FINAL_STATES, CycleState, DocumentState, PlanLevel
 from workflows.plans.tracking.plan_status import CLUSTER_INPUTS_STAGE, REFUSED, SKIPPED_REVIEW_STATUSES, Pending
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.processes.definitions import stages
@@ -64,6 +64,7 @@ class UnitBoardStatus(StrEnum):
     REVIEW_SKIPPED = "review_skipped"  # announced, although a review step was skipped
     DONE = "done"  # a plan is in force: announced, or kept as it was
     REJECTED = "rejected"
+    CANCELLED = "cancelled"
 
 
 ACTIVE: Final = frozenset({CellState.LATE, CellState.DUE_SOON, CellState.ON_TIME})
@@ -236,7 +237,8 @@ def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_custom_steps: bool) -
             stage_cells.append(
                 BoardCell(column.code, CellState.NONE, due=None, working_days=0, task_id=None, task_name="")
             )
-    has_ended = is_revision_waived or (document is not None and document.state in FINAL_STATES)
+    is_cancelled = _is_cancelled(facts, document)
+    has_ended = is_cancelled or is_revision_waived or (document is not None and document.state in FINAL_STATES)
     cells = _with_skipped(stage_cells, ended=has_ended)
     if with_custom_steps and (custom_step := next((step for step in pending if _is_custom_stage(step.stage)), None)):
         delayed_stage = _next_stage(cells)
@@ -249,6 +251,7 @@ def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_custom_steps: bool) -
             )
     if unit.level == PlanLevel.PROVINCE and unit.cluster in facts.closed_clusters:
         cells = tuple(map(_with_closed_inputs, cells))
+    unopened_state = DocumentState.CANCELLED if is_cancelled else DocumentState.PLANNED
     return BoardRow(
         unit=unit.unit,
         name=unit.name,
@@ -256,13 +259,17 @@ def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_custom_steps: bool) -
         region=unit.region,
         cluster=unit.cluster if unit.level == PlanLevel.PROVINCE else unit.unit,
         plan_key=document.plan_key if document is not None else None,
-        plan_state=facts.statuses[document.id] if document is not None else DocumentState.PLANNED,
+        plan_state=facts.statuses[document.id] if document is not None else unopened_state,
         cells=cells,
         max_days_late=max((cell.working_days for cell in cells if cell.state is CellState.LATE), default=0),
-        overall_status=_overall_status(facts, cells, document),
+        overall_status=UnitBoardStatus.CANCELLED if is_cancelled else _overall_status(facts, cells, document),
         pending=tuple(pending),
         is_revision_waived=is_revision_waived,
     )
+
+
+def _is_cancelled(facts: BoardFacts, document: Document | None) -> bool:
+    return document.state == DocumentState.CANCELLED if document else facts.cycle.state == CycleState.CANCELLED
 
 
 def _has_input_task(facts: BoardFacts, document: Document | None) -> bool:

@@ -29,7 +29,7 @@ from workflows.plans.queries.skipped_decisions import (
 )
 from workflows.plans.records import CYCLE_DUES, DECISIONS, STEPS
 from workflows.plans.rules.steps import ANSWER_REJECTION_STEP
-from workflows.plans.states import NATIONAL_BODIES, DecisionSubject, PlanLevel, StepState
+from workflows.plans.states import NATIONAL_BODIES, DecisionSubject, DocumentState, PlanLevel, StepState
 from workflows.plans.tracking.plan_status import SKIPPED_REVIEW_STATUSES, Pending, pending_steps_by_plan, plan_statuses
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.plans.tracking.skipped_reviews import skipped_decisions
@@ -116,6 +116,9 @@ def read_facts(
     ids = [document.id for document in documents]
     cycle_ids = [cycle.id for cycle in cycles]
     decisions = [row for rows in DECISIONS.of_each(session, ids).values() for row in rows if _is_on_the_board(row)]
+    # Decisions from before a cancellation no longer count.
+    starts = {plan.id: plan.opened_at for plan in documents if plan.opened_at and plan.state != DocumentState.CANCELLED}
+    decisions = [row for row in decisions if (start := starts.get(row.document_id or 0)) and row.at >= start]
     revision_outcomes = {row.document_id or 0: row.outcome for row in decisions if row.body != DecisionBody.CABINET}
     clusters = session.execute(_CLUSTERS, {"cycles": cycle_ids}).all()
     finished, ids_with_paper_steps = _load_finished_stages(session, cycle_ids, ids)
@@ -176,7 +179,11 @@ def _finished_stages_query() -> Executable:
     overdue, `missed` flags a missed deadline, and `missing` a skipped step that nobody did later.
     """
     documents: BindParameter[int] = bindparam("documents", expanding=True)
-    plan_conditions = (PlanStep.cycle_id.in_(bindparam("cycles")), PlanStep.document_id.in_(documents))
+    plan_conditions = (
+        PlanStep.cycle_id.in_(bindparam("cycles")),
+        PlanStep.document_id.in_(documents),
+        ~PlanStep.discarded,
+    )
     completed_step = aliased(PlanStep)
     was_done_anyway = exists().where(  # the skipped step was completed later, or by someone else
         completed_step.document_id == PlanStep.document_id,
@@ -247,7 +254,10 @@ def _stages_by_paper_dates(
     plans = {record.document_id for record in papers.values()}
     stages = {record.stage for record in papers.values()}
     completed_steps = (
-        step for steps in STEPS.of_each(session, plans).values() for step in steps if step.state == StepState.DONE
+        step
+        for steps in STEPS.of_each(session, plans).values()
+        for step in steps
+        if step.state == StepState.DONE and not step.discarded
     )
     relevant_steps = (
         step for step in completed_steps if step.stage in stages and step.element_id != ANSWER_REJECTION_STEP

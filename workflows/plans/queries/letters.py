@@ -119,6 +119,8 @@ def letter_number_of_task(read: UnitOfWork, task: Task) -> str:
 
 def submission_letters(read: UnitOfWork, document: Document) -> list[tuple[str, dt.date]]:
     """Return the number and date of each letter that submitted a plan, the latest first."""
+    if document.process_instance_id is None:
+        return []
     completions = numbered_completions(read, str(document.process_instance_id))
     signings = (
         (mapping(entry.details.get("variables")), entry.at)

@@ -80,7 +80,7 @@ def outstanding_skips(session: Session, plan_keys: Collection[str]) -> dict[str,
 @cache
 def _consultation_progress_query() -> Executable:
     """Select whether each plan has reached its committee, and whether it got past drafting without a skip."""
-    belongs_to_plan = PlanStep.document_id == Document.id
+    belongs_to_plan = (PlanStep.document_id == Document.id) & ~PlanStep.discarded
     reached_committee = exists().where(belongs_to_plan, PlanStep.element_id == _RESOLVING)
     drafted = exists().where(
         belongs_to_plan,

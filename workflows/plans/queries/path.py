@@ -84,6 +84,7 @@ class StepView:
     # Set if the task was done on paper and entered later.
     paper_id: int | None = None
     paper_at: dt.datetime | None = None  # the date on that paper; `done_at` is the time of entry
+    is_discarded: bool = False  # the plan was cancelled after the task opened
 
     @property
     def finished_at(self) -> dt.datetime | None:
@@ -345,6 +346,7 @@ def step_view(
         working_days_late=days_overdue,
         working_days_left=days_left,
         paper_id=step.paper_id,
+        is_discarded=step.discarded,
         paper_at=paper.happened_at if paper else None,
     )
 
@@ -365,7 +367,7 @@ def _stage_progress(
         return _review_progress(session, document, cell)
     if stage.code == CLUSTER_INPUTS_STAGE and document.level == PlanLevel.CLUSTER and cell.paper is None:
         return _intake_progress(document)
-    stage_steps = [step for step in steps if step.stage == stage.code]
+    stage_steps = [step for step in steps if step.stage == stage.code and not step.is_discarded]
     started = min((step.opened_at for step in stage_steps), default=None)
     is_consulting = stage.code == "consultation" and cell.state in ACTIVE
     if is_consulting or any(step.state == StepState.OPEN for step in stage_steps):

@@ -59,6 +59,7 @@ _STATUS_LABELS: Mapping[str, str] = {
     DEFERRED: "เลื่อนการพิจารณา",
     **dict.fromkeys((DecisionOutcome.SKIPPED, *SKIPPED_REVIEW_STATUSES.values()), "ข้ามขั้นตอนการพิจารณา"),
     DocumentState.REJECTED: "ไม่ได้รับความเห็นชอบ ยุติในรอบนี้",
+    DocumentState.CANCELLED: "ยกเลิกแล้ว",
     DocumentState.UNCHANGED: "ไม่ทบทวน ใช้แผนเดิม",
 }
 _STAGE_AFTER_APPROVAL = {
@@ -127,7 +128,8 @@ def log_arrival(
     values = mapping(submission)
     unchanged = values.get("unchanged") is True
     ended = values.get("ended") is True
-    document.review_stage = ReviewStage.FINAL if unchanged or ended else ReviewStage.ARRIVED
+    if values.get("cancelled") is not True:  # A cancellation has set the stage, and the plan may have started again.
+        document.review_stage = ReviewStage.FINAL if unchanged or ended else ReviewStage.ARRIVED
     if values.get("objection") is True:
         document.state = DocumentState.SUBMITTED
         notify_objection(session, document, text(values, "reason"), now=now)

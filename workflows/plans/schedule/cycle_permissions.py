@@ -15,6 +15,7 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.authority import may_perform
 from workflows.organization.positions.capacities import Directory
+from workflows.organization.roles import CYCLE_MANAGER
 from workflows.organization.structure.installation_scope import plans_for_served_unit, served_units, staffed_units
 from workflows.plans.errors import CycleRefused
 from workflows.plans.models import Cycle
@@ -34,6 +35,16 @@ def is_own_cycle(session: Session, groups: Collection[str], cycle: Cycle) -> boo
     if not plans_for_served_unit(session, groups):
         return False
     return {member.unit for member in units_of(session, cycle)} <= (staffed_units(session) or frozenset())
+
+
+def may_cancel(session: Session, groups: Collection[str], units: Collection[str]) -> bool:
+    """Return whether these positions may cancel the plans of these units.
+
+    Administrators may not, because they need a second person to end a process.
+    """
+    if CYCLE_MANAGER in groups:
+        return True
+    return plans_for_served_unit(session, groups) and set(units) <= (staffed_units(session) or frozenset())
 
 
 def as_cycle_manager(uow: UnitOfWork, cycle: Cycle) -> AbstractContextManager[None]:

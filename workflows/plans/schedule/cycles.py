@@ -24,6 +24,7 @@ from workflows.organization.units import cluster_at, get_unit
 from workflows.plans.errors import CalendarRefused, CycleRefused, PlanNotFound, ReasonRequired
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document
 from workflows.plans.rules.steps import calendar_row, calendar_steps_for
+from workflows.plans.schedule.cancelled_records import cancelled_plans, reset_cycle, reset_plan
 from workflows.plans.schedule.local_calendar import required_steps
 from workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
 from workflows.processes.calendar_steps import CALENDAR_NAMES
@@ -98,6 +99,12 @@ def find_cycle(session: Session, code: str) -> Cycle | None:
     return session.scalar(select(Cycle).where(Cycle.code == code))
 
 
+def find_uncancelled_cycle(session: Session, code: str) -> Cycle | None:
+    """Return the cycle that occupies a code, or None if a cycle can be opened with it."""
+    cycle = find_cycle(session, code)
+    return cycle if cycle is not None and cycle.state != CycleState.CANCELLED else None
+
+
 def get_cycle(session: Session, code: str) -> Cycle:
     """Return a cycle by its code.
 
@@ -111,12 +118,14 @@ def get_cycle(session: Session, code: str) -> Cycle:
 
 
 def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datetime) -> Cycle:
-    """Store a cycle with its units. The caller starts its process in the same unit of work.
+    """Store a cycle with its units, or reuse a cancelled one. The caller starts its process in the same transaction.
 
     Raises:
         CycleRefused: The cycle already exists, has no units, or has invalid settings.
     """
-    if find_cycle(session, new.code) is not None:
+    locked = select(Cycle).filter_by(code=new.code).with_for_update().execution_options(populate_existing=True)
+    cycle = session.scalar(locked)
+    if cycle is not None and not _can_start_again(session, cycle, new):
         raise CycleRefused(f"Expected a new cycle, but {new.code} exists.", cycle=new.code)
     if not new.units:
         raise CycleRefused("Expected at least one province or cluster, but none was chosen.")
@@ -126,23 +135,21 @@ def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datet
         raise CycleRefused(f"Expected ก.น.บ. or cabinet to be able to end a plan, but got {new.ending_body}.")
     if not new.plan_from <= new.plan_to:
         raise CycleRefused("Expected a plan period that ends after it began, but it does not.")
-    cycle = Cycle(
-        code=new.code,
-        name=new.name,
-        fiscal_year=new.fiscal_year,
-        kind=new.kind,
-        plan_from=new.plan_from,
-        plan_to=new.plan_to,
-        state=CycleState.PREPARING,
-        cabinet_verb=new.cabinet_verb,
-        notice_days=new.notice_days,
-        ending_body=new.ending_body,
-        # No batch of national review has been formed or opened yet.
-        bundle=0,
-        gathering=0,
-        opened_at=now,
-        opened_by=actor.id,
-    )
+    if cycle is None:
+        # No batch of national review has been formed yet.
+        cycle = Cycle(code=new.code, fiscal_year=new.fiscal_year, kind=new.kind, bundle=0)
+    else:
+        reset_cycle(session, cycle)
+    cycle.name = new.name
+    cycle.plan_from = new.plan_from
+    cycle.plan_to = new.plan_to
+    cycle.state = CycleState.PREPARING
+    cycle.cabinet_verb = new.cabinet_verb
+    cycle.notice_days = new.notice_days
+    cycle.ending_body = new.ending_body
+    cycle.gathering = 0
+    cycle.opened_at = now
+    cycle.opened_by = actor.id
     session.add(cycle)
     session.flush()
     add_units(session, cycle, new.units, joining=0)
@@ -150,10 +157,25 @@ def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datet
     return cycle
 
 
+def _can_start_again(session: Session, cycle: Cycle, new: NewCycle) -> bool:
+    """Return whether a cycle was cancelled. Plans that had finished by then fix its period, and do not start again."""
+    if cycle.state != CycleState.CANCELLED:
+        return False
+    query = select(Document.unit).where(Document.cycle_id == cycle.id, Document.state != DocumentState.CANCELLED)
+    finished = set(session.scalars(query))
+    keeps_period = (new.plan_from, new.plan_to) == (cycle.plan_from, cycle.plan_to)
+    return not finished or (keeps_period and any(unit.unit not in finished for unit in new.units))
+
+
 def add_units(session: Session, cycle: Cycle, units: Iterable[UnitOfCycle], *, joining: int) -> list[CycleUnit]:
-    """Add units to a cycle. `joining` is 0 for the original units, and counts up with each later addition."""
+    """Add units to a cycle. `joining` is 0 for the original units, and counts up with each later addition.
+
+    A unit whose plan was cancelled keeps its place in that order, and its plan is reset.
+    """
+    members = {member.unit: member for member in units_of(session, cycle)}
     added = [
-        CycleUnit(
+        members.get(unit.unit)
+        or CycleUnit(
             cycle_id=cycle.id,
             unit=unit.unit,
             level=unit.level,
@@ -164,6 +186,9 @@ def add_units(session: Session, cycle: Cycle, units: Iterable[UnitOfCycle], *, j
         )
         for unit in units
     ]
+    for unit, plan in cancelled_plans(session, cycle).items():
+        if members[unit] in added:
+            reset_plan(session, plan)
     session.add_all(added)
     session.flush()
     return added
@@ -189,13 +214,17 @@ def set_calendar(session: Session, cycle: Cycle, calendar: object) -> None:
             f"Expected a date for every step, but these are unknown or have none: {wrong}.", steps=wrong
         )
     days_off = cycle_non_working_days(session, cycle)
-    stored_dues = {due.step: due for due in session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id))}
+    stored_dues = {due.step: due for due in session.scalars(select(CycleDue).filter_by(cycle_id=cycle.id, unit=""))}
+    followers = session.scalars(select(CycleDue).filter_by(cycle_id=cycle.id, follows=True)).all()
     for step in (
         calendar_step.code for calendar_step in calendar_steps_for(cycle.kind) if dates_by_step.get(calendar_step.code)
     ):
         due_date = dates_by_step[step]
         assert due_date is not None
         moment = end_of(days_off.next_working(due_date))
+        for follower in followers:
+            if follower.step == step:
+                follower.original_due = follower.due = moment
         if step in stored_dues:
             # Dates are not binding before the circular, so the original date changes too.
             stored_dues[step].original_due = stored_dues[step].due = moment
@@ -220,21 +249,23 @@ def issue(session: Session, cycle: Cycle, circular: object) -> list[Document]:
 
 
 def open_plans(session: Session, cycle: Cycle, units: Iterable[CycleUnit]) -> list[Document]:
-    """Create a plan for each of these units."""
+    """Create the missing plans of these units, and return all their plans that have yet to start."""
+    existing = {plan.unit: plan for plan in session.scalars(select(Document).filter_by(cycle_id=cycle.id))}
     documents = []
     for unit in units:
-        document = Document(
+        document = existing.get(unit.unit) or Document(
             cycle_id=cycle.id,
             unit=unit.unit,
             level=unit.level,
             plan_key=plan_key(cycle.code, unit.unit),
-            title=_title(cycle, unit),
             state=DocumentState.PLANNED,
             review_stage=ReviewStage.AWAITED,
             bundle=0,
         )
-        session.add(document)
-        documents.append(document)
+        if document.state == DocumentState.PLANNED:
+            document.title = _title(cycle, unit)
+            session.add(document)
+            documents.append(document)
     session.flush()
     describe_subjects(session, {document.plan_key: document.title for document in documents})
     return documents
@@ -319,6 +350,13 @@ def calendar_rows(session: Session, cycle: Cycle) -> list[dict[str, object]]:
 def units_of(session: Session, cycle: Cycle) -> Sequence[CycleUnit]:
     """Return the units of a cycle."""
     return session.scalars(select(CycleUnit).where(CycleUnit.cycle_id == cycle.id).order_by(CycleUnit.unit)).all()
+
+
+def participating_units(session: Session, cycle: Cycle) -> set[str]:
+    """Return the codes of a cycle's units, except those whose plans are cancelled."""
+    cancelled = select(Document.unit).filter_by(cycle_id=cycle.id, state=DocumentState.CANCELLED)
+    query = select(CycleUnit.unit).where(CycleUnit.cycle_id == cycle.id, CycleUnit.unit.not_in(cancelled))
+    return set(session.scalars(query))
 
 
 def plan_key(cycle: str, unit: str) -> str:

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.models import Cycle, Document
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState
+from workflows.plans.states import VOID_STATES, DocumentState
 
 
 def nearest_period(session: Session, unit: str, year: int) -> tuple[int, int] | None:
@@ -16,7 +16,7 @@ def nearest_period(session: Session, unit: str, year: int) -> tuple[int, int] | 
     period = session.execute(
         select(Cycle.plan_from, Cycle.plan_to)
         .join(Document, Document.cycle_id == Cycle.id)
-        .where(Document.unit == unit, Document.state.not_in((DocumentState.SUPERSEDED, DocumentState.REJECTED)))
+        .where(Document.unit == unit, Document.state.not_in((*VOID_STATES, DocumentState.REJECTED)))
         .where(DEVELOPMENT_CYCLE)
         .order_by(covers.desc(), Cycle.fiscal_year.desc(), Cycle.id.desc())
         .limit(1)

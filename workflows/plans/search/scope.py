@@ -17,7 +17,7 @@ from workflows.core.database.read_cache import once_per_reading
 from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, Reader, classify_reader
 from workflows.plans.access.visibility import Sight
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
-from workflows.plans.states import DocumentState, EditionState, FileRole
+from workflows.plans.states import VOID_STATES, EditionState, FileRole
 
 _MAX_IDS_IN_QUERY: Final = 200
 
@@ -47,7 +47,7 @@ def visible_plans(session: Session, visibility: Sight, capacity: str) -> dict[in
         select(Document.id, Document.unit, Document.plan_key, Document.title, Document.state, Document.cycle_id)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
         .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(visibility.of_units(), Document.state != DocumentState.SUPERSEDED)
+        .where(visibility.of_units(), Document.state.not_in(VOID_STATES))
         .order_by(Document.unit != visibility.home, Cycle.fiscal_year.desc(), Document.id)
     )
     rows = session.connection().execute(plans).all()

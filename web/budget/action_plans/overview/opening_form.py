@@ -28,7 +28,7 @@ from workflows.core.money import is_implausible
 from workflows.install import units_for_cycle
 from workflows.organization.geography import NATION
 from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.schedule.cycles import find_cycle
+from workflows.plans.schedule.cycles import find_uncancelled_cycle
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleKind
 
@@ -74,7 +74,7 @@ class ActionPlanOpeningForm(UnitsForm):
 
     @override
     def check(self, read: Reading, /) -> None:
-        if find_cycle(read.session, action_cycle(self.fiscal_year).code):
+        if find_uncancelled_cycle(read.session, action_cycle(self.fiscal_year).code):
             self.add_error("fiscal_year", _("This fiscal year already has an action plan. Find it under Plans."))
         if self.number and not self.date:
             self.add_error("date", _("Enter the date of the circular too."))

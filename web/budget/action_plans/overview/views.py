@@ -16,6 +16,7 @@ from web.budget.action_plans.overview.envelope_form import EnvelopeForm
 from web.budget.action_plans.overview.opening_form import ActionPlanOpeningForm
 from web.budget.action_plans.overview.page import action_plan_request, action_plan_tabs, visible_action_plan
 from web.core.composition import Reading, reading
+from web.core.inputs import Query, RecordId
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
@@ -27,7 +28,7 @@ from workflows.budget.action_plans.process.opening import action_cycle, set_enve
 from workflows.plans.content.storage.working_copy import get_writable_plan
 from workflows.plans.models import Document
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
-from workflows.plans.schedule.cycles import find_cycle
+from workflows.plans.schedule.cycles import find_uncancelled_cycle
 from workflows.plans.states import is_action_key
 
 blueprint = Blueprint("action_plans", __name__, url_prefix="/action-plans")
@@ -37,6 +38,12 @@ blueprint.add_app_template_test(is_action_key, "action_key")
 blueprint.add_app_template_global(action_plan_request)
 
 
+class OpeningQuery(Query):
+    """The fiscal year (B.E.) that a link proposes."""
+
+    year = RecordId()
+
+
 @blueprint.get("/new")
 @signed_in
 @describe_route(_l("Start an annual action plan"), expect.CYCLE_OPENERS)
@@ -44,8 +51,8 @@ def new() -> tuple[str, int]:
     """Offer the next fiscal year that has no action plan."""
     with reading() as read:
         _require_cycle_opener(read)
-        year = fiscal_year(read.now) + 1
-        while find_cycle(read.session, action_cycle(year).code):
+        year = OpeningQuery().year or fiscal_year(read.now) + 1
+        while find_uncancelled_cycle(read.session, action_cycle(year).code):
             year += 1
         return _render_opening(ActionPlanOpeningForm(read, year))
 

@@ -17,6 +17,7 @@ from web.core.display.instance_history import iter_history_entries
 from web.core.permissions.partner_masking import hidden_office_label, hides_entry_author
 from web.core.text.translated_names import translated
 from web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions
+from workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.queries.skipped_decisions import skips_for_keys
 
@@ -117,8 +118,9 @@ def _describe_reopening_elsewhere(read: Reading, task: Task, reason: object) -> 
 
 
 def _describe_cancellation(read: Reading, task: Task) -> str:
-    """Explain why the root instance was ended. Called instances end with it and record no reason."""
-    for entry in read.history.latest(
+    """Explain who withdrew the task's instance, or else who ended its root, and why."""
+    withdrawals = read.history.latest(task.instance_id, limit=1, kinds=(WITHDRAWN_AUDIT_KIND,))
+    for entry in withdrawals or read.history.latest(
         read.instances.get(task.instance_id).root_id, limit=1, kinds=(_INSTANCE_CANCELLED,)
     ):
         message = f"{_withdrawn_by(read, entry)} {_('The whole process was ended.')}".strip()

@@ -20,7 +20,7 @@ from workflows.plans.errors import PlanNotFound
 from workflows.plans.process.join_open_cycle import join_cycle
 from workflows.plans.review.national_review import plans_of_cycle
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, get_cycle
-from workflows.plans.states import CycleKind, is_action_key
+from workflows.plans.states import FINAL_STATES, CycleKind, is_action_key
 from workflows.processes.definitions import bundle
 from workflows.processes.shipped.commands import deploy_if_missing
 
@@ -56,7 +56,8 @@ def open_action_plans(
     cycle = get_cycle(uow.session, code)
     pin_tables(uow.session, cycle.id, uow.actor.id, uow.now)
     for document in plans_of_cycle(uow.session, cycle):
-        start_content(uow, document, envelopes.get(document.unit))
+        if document.state not in FINAL_STATES:
+            start_content(uow, document, envelopes.get(document.unit))
     return code
 
 

@@ -41,11 +41,11 @@ def find_source_edition(session: Session, document: Document) -> SourceEdition |
 def start_content(uow: UnitOfWork, document: Document, envelope: int | None = None) -> None:
     """Add the plan's `AnnualBasis`, and copy the development plan's structure unless that is done.
 
-    The caller must have checked permissions.
+    An envelope replaces the one from before a cancellation. The caller must have checked permissions.
     """
     basis = basis_of(get_working_content(uow.session, document))
     source = None if _recorded_source(basis) else newest_source_edition(uow.session, document)
-    if source or basis is None:
+    if source or basis is None or envelope is not None:
         _write_basis_and_structure(uow, document, source, envelope)
 
 
@@ -85,7 +85,7 @@ def _write_basis_and_structure(
     with uow.as_system():  # The system is the author, so that a user's undo never removes the structure.
         copy = WorkingCopy(uow, document)
         copy.is_structure_locked = False
-        if basis_of(copy.content()) is None:
+        if basis_of(copy.content()) is None or envelope is not None:
             update_basis(copy, envelope=envelope, envelope_provisional=True)
         if source:
             update_basis(copy, source_plan=source.plan, source_edition=source.edition, source_sha256=source.sha256)

@@ -35,7 +35,7 @@ from workflows.plans.content.objects.values import Citation, Kind
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState, EditionState, FileRole
+from workflows.plans.states import VOID_STATES, DocumentState, EditionState, FileRole
 
 _MAX_PLANS_PER_UNIT: Final = 6
 _Index = Mapping[int | str, Sequence[Item[Indicator]]]
@@ -57,7 +57,7 @@ def _recent_contents(catalogue: str) -> Select[Document, Edition, PlanFile]:
     recent = (
         select(Document.id, Cycle.fiscal_year)
         .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(Document.unit.in_(units), Document.state.not_in((DocumentState.SUPERSEDED, DocumentState.REJECTED)))
+        .where(Document.unit.in_(units), Document.state.not_in((*VOID_STATES, DocumentState.REJECTED)))
         .where(DEVELOPMENT_CYCLE)
         .order_by(Cycle.fiscal_year.desc(), Document.id.desc())
         .limit(_MAX_PLANS_PER_UNIT * len(units))

@@ -29,7 +29,7 @@ _ACCEPTED_UIDS: Final = (
     .join(Cycle, Cycle.id == Document.cycle_id)
     .where(Cycle.fiscal_year <= bindparam("year"), Cycle.plan_to >= bindparam("year"))
     .where(Offer.province == bindparam("province"), Offer.state.in_(sorted(ACCEPTED_OFFER_STATES)))
-    .where(Document.state != DocumentState.REJECTED, _CLUSTER_HAS_PROJECT)
+    .where(Document.state != DocumentState.REJECTED, Document.state != DocumentState.CANCELLED, _CLUSTER_HAS_PROJECT)
 )
 
 

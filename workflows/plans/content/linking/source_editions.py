@@ -15,9 +15,9 @@ from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState, EditionState, FileRole
+from workflows.plans.states import VOID_STATES, DocumentState, EditionState, FileRole
 
-_NOT_IN_FORCE: Final = (DocumentState.REJECTED, DocumentState.SUPERSEDED, DocumentState.UNCHANGED)
+_NOT_IN_FORCE: Final = (DocumentState.REJECTED, *VOID_STATES, DocumentState.UNCHANGED)
 
 
 @dataclass(frozen=True, slots=True)

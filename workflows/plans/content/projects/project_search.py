@@ -32,7 +32,7 @@ from workflows.plans.content.projects.budget_totals import (
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import DocumentState, EditionState, FileRole
+from workflows.plans.states import VOID_STATES, EditionState, FileRole
 
 MAX_POINTS: Final = 2_000
 _MAX_WORDS: Final = 8
@@ -112,7 +112,7 @@ def get_search_scope(session: Session, visibility: Sight, capacity: str, *, cycl
         .join(Edition, Edition.document_id == Document.id)
         .join(PlanFile, PlanFile.edition_id == Edition.id)
         .where(PlanFile.role == FileRole.CONTENT, Edition.number.in_(candidates), visibility.of_units())
-        .where(Document.state != DocumentState.SUPERSEDED)
+        .where(Document.state.not_in(VOID_STATES))
         .order_by(Cycle.code != cycle, Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
         .limit(_MAX_EDITIONS)
     )

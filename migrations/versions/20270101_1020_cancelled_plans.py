@@ -1,0 +1,48 @@
+"""Mark the plans and cycles whose processes an administrator ended as cancelled."""
+
+from __future__ import annotations
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "20270101_1020"
+down_revision = "20270101_1000"
+branch_labels = None
+depends_on = None
+
+MARK_CANCELLED = (
+    """
+    UPDATE plan_cycle SET state = 'cancelled'
+    WHERE state IN ('preparing', 'issued')
+      AND process_instance_id IN (SELECT id FROM bpm_process_instance WHERE state = 'cancelled')
+    """,
+    """
+    UPDATE plan_document SET state = 'cancelled'
+    WHERE state IN ('planned', 'drafting', 'submitted', 'returned', 'approved')
+      AND (cycle_id IN (SELECT id FROM plan_cycle WHERE state = 'cancelled')
+        OR process_instance_id IN (SELECT id FROM bpm_process_instance WHERE state = 'cancelled'))
+    """,
+    """
+    UPDATE plan_step SET discarded = TRUE
+    WHERE document_id IN (SELECT id FROM plan_document WHERE state = 'cancelled')
+      OR (document_id IS NULL AND cycle_id IN (SELECT id FROM plan_cycle WHERE state = 'cancelled'))
+    """,
+)
+
+
+def upgrade() -> None:
+    op.add_column("plan_step", sa.Column("discarded", sa.Boolean(), nullable=False, server_default=sa.false()))
+    for statement in MARK_CANCELLED:
+        op.execute(statement)
+
+
+def downgrade() -> None:
+    op.execute(
+        "UPDATE plan_document SET state = CASE WHEN submitted_at IS NULL THEN 'drafting' ELSE 'submitted' END "
+        "WHERE state = 'cancelled'"
+    )
+    op.execute(
+        "UPDATE plan_cycle SET state = CASE WHEN id IN (SELECT cycle_id FROM plan_document) THEN 'issued' "
+        "ELSE 'preparing' END WHERE state = 'cancelled'"
+    )
+    op.drop_column("plan_step", "discarded")

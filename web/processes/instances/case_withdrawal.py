@@ -1,0 +1,30 @@
+"""Describes the withdrawal of one's own case for the page that takes entries back."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import abort, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from web.core.composition import Reading
+from web.core.withdrawals.kinds import Entry, Withdrawable
+from workflows.organization.custom_cases import CASE_ENTRY, is_own_case, withdraw_case
+
+
+def _load_case(read: Reading, instance_id: int) -> Entry:
+    case = read.instances.get_many([str(instance_id)]).get(str(instance_id))
+    if case is None or not is_own_case(read, case, current_user.person_id):
+        abort(404)
+    return Entry(
+        action=_("Withdraw the case"),
+        name=case.business_key or "",
+        url=url_for("processes.new_matter"),
+        done=_("The case is withdrawn."),
+        withdraw=lambda uow, reason: withdraw_case(uow, str(instance_id), reason),
+        consequences=[_("The case ends for good. Its completed steps stay on record.")],
+    )
+
+
+OWN_CASE: Final = Withdrawable(CASE_ENTRY, _load_case)

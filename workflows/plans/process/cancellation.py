@@ -1,0 +1,140 @@
+"""Cancels a plan or a cycle before anything in it is signed or issued.
+
+Open remarks keep their due year, as if the plan had never been opened. `open_cycle` starts a cancelled cycle again, and
+`join_cycle` a single plan.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import Final
+
+from sqlalchemy import ColumnElement, exists, func, select
+from sqlalchemy.orm import Session
+
+from engine import Instance, NotAuthorized, UnitOfWork
+from workflows.organization.bodies import DecisionOutcome
+from workflows.organization.instance_trees import cancel_tree, lock_active_tree, lock_running_tree
+from workflows.organization.positions.capacities import Directory
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.errors import CancellationTooLate, ClusterInputSent, CycleRefused, NotCancellable, ReasonRequired
+from workflows.plans.models import ClusterInput, Cycle, Document, PaperRecord, PlanStep
+from workflows.plans.models.exchange import IssuedFile
+from workflows.plans.process.irreversible_steps import is_irreversible
+from workflows.plans.process.join_open_cycle import ensure_joinable, review_instance_id
+from workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mark_plan_cancelled
+from workflows.plans.schedule.cycle_permissions import may_cancel
+from workflows.plans.schedule.cycles import get_cycle, participating_units
+from workflows.plans.states import ReviewStage, StepState
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+
+# This step only copies a circular that was issued elsewhere.
+_ADOPT_CRITERIA_STEP: Final = "adopt_criteria"
+
+
+def cancel_cycle(uow: UnitOfWork, code: str, reason: str) -> None:
+    """Cancel a cycle with all its plans, which frees its fiscal year.
+
+    Raises:
+        NotAuthorized: The actor does not manage the cycle.
+        ReasonRequired: There is no reason.
+        NotCancellable: The cycle is paused or has ended.
+        CancellationTooLate: Something was signed, issued or confirmed from paper.
+    """
+    cycle = get_cycle(uow.session, code)
+    _check_request(uow, participating_units(uow.session, cycle), reason)
+    tree = _lock_or_refuse(uow, cycle.process_instance_id)
+    _ensure_nothing_issued(uow, Document.cycle_id == cycle.id, PlanStep.cycle_id == cycle.id)
+    mark_cycle_cancelled(uow, cycle, reason)
+    cancel_tree(uow, tree, reason)
+    clear_cancelled_work(uow, cycle, reason)
+
+
+def cancel_plan(uow: UnitOfWork, plan_key: str, reason: str) -> None:
+    """Cancel a plan. Its cycle and the national review continue without it, unless it is the cycle's only plan.
+
+    Raises:
+        NotAuthorized: The actor does not manage the plan's cycle.
+        ReasonRequired: There is no reason.
+        NotCancellable: The plan or its cycle is not under way.
+        CancellationTooLate: Something was signed, issued or confirmed from paper.
+        ClusterInputSent: The plan has sent input to its cluster, or has received some.
+        CycleOutdated: The cycle runs on process versions that could not start the plan again.
+    """
+    session = uow.session
+    plan = get_document(session, plan_key)
+    cycle = session.get_one(Cycle, plan.cycle_id)
+    _check_request(uow, {plan.unit, *participating_units(session, cycle)}, reason)
+    if plan.is_registered:
+        raise NotCancellable
+    uow.instances.hold(str(cycle.process_instance_id))
+    if is_only_plan(session, plan):
+        cancel_cycle(uow, cycle.code, reason)
+        return
+    tree = _lock_or_refuse(uow, plan.process_instance_id)
+    try:
+        ensure_joinable(uow, cycle)
+    except CycleRefused as error:
+        raise NotCancellable from error
+    _ensure_nothing_issued(uow, Document.id == plan.id, PlanStep.document_id == plan.id)
+    _ensure_no_cluster_input(session, plan)
+    plan.review_stage = ReviewStage.FINAL
+    mark_plan_cancelled(uow, plan, reason)
+    cancel_tree(uow, tree, reason)
+    if review_instance_id(uow, cycle) is not None:
+        with uow.as_system():  # The review's diagram expects this message from every plan that ends unapproved.
+            uow.messages.correlate("plan-submitted", plan_key, {"submission": {"ended": True, "cancelled": True}})
+
+
+def is_only_plan(session: Session, plan: Document) -> bool:
+    """Return whether a plan is the only one in its cycle that is not cancelled."""
+    return participating_units(session, session.get_one(Cycle, plan.cycle_id)) == {plan.unit}
+
+
+def clear_cancelled_work(uow: UnitOfWork, cycle: Cycle, reason: str) -> None:
+    """End what outlives a cancelled cycle's process: a review that was started separately, and undelivered messages."""
+    for review in uow.instances.find(process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code):
+        cancel_tree(uow, lock_running_tree(uow, review.id), reason)
+    uow.messages.expire_buffered(cycle.code)
+
+
+def _check_request(uow: UnitOfWork, units: Collection[str], reason: str) -> None:
+    if not may_cancel(uow.session, Directory().groups_of(uow.session, uow.actor, uow.now), units):
+        raise NotAuthorized("Expected a position that manages this cycle, but the actor holds none.")
+    if not reason.strip():
+        raise ReasonRequired("Expected a reason for the cancellation, but there is none.")
+
+
+def _lock_or_refuse(uow: UnitOfWork, instance_id: int | None) -> Sequence[Instance]:
+    tree = lock_active_tree(uow, str(instance_id)) if instance_id is not None else []
+    if not tree:
+        raise NotCancellable
+    return tree
+
+
+def _ensure_nothing_issued(uow: UnitOfWork, of_plans: ColumnElement[bool], of_steps: ColumnElement[bool]) -> None:
+    """Lock the plans, and refuse if one was submitted, has an issued file or paper record, or has a signed step."""
+    session = uow.session
+    plan_ids = session.scalars(select(Document.id).where(of_plans).order_by(Document.id).with_for_update()).all()
+    has_records = (
+        exists().where(of_plans, Document.submitted_at.is_not(None))
+        | exists().where(IssuedFile.document_id.in_(plan_ids))
+        | exists().where(PaperRecord.document_id.in_(plan_ids), PaperRecord.confirmed_by.is_not(None))
+    )
+    # One task of each step and outcome is enough to recognise a signature.
+    completions = session.execute(
+        select(func.min(PlanStep.task_id), PlanStep.outcome)
+        .where(of_steps, PlanStep.state == StepState.DONE, ~PlanStep.discarded)
+        .where(PlanStep.element_id != _ADOPT_CRITERIA_STEP, PlanStep.outcome.is_distinct_from(DecisionOutcome.RETURN))
+        .group_by(PlanStep.process_id, PlanStep.element_id, PlanStep.outcome)
+    ).all()
+    tasks = uow.tasks.named([task_id for task_id, _outcome in completions])
+    is_signed = any(is_irreversible(tasks[task_id], outcome) for task_id, outcome in completions)
+    if is_signed or session.scalar(select(has_records)):
+        raise CancellationTooLate
+
+
+def _ensure_no_cluster_input(session: Session, plan: Document) -> None:
+    inputs = select(ClusterInput.id).join(Document).where(Document.cycle_id == plan.cycle_id)
+    if session.scalar(inputs.where((Document.id == plan.id) | (ClusterInput.province == plan.unit)).limit(1)):
+        raise ClusterInputSent

@@ -1,0 +1,82 @@
+"""Marks plans and cycles as cancelled, and resets them when they start again.
+
+A new start reuses the rows, because their codes appear in URLs and sealed files. Content, editions, decisions and the
+history are kept. The callers stop and start the processes.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from sqlalchemy import delete, select, update
+from sqlalchemy.orm import Session
+
+from workflows.core.database.command_context import Context
+from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.plans.content.models import Offer
+from workflows.plans.models import ClusterInput, Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
+from workflows.plans.states import FINAL_STATES, CycleState, DocumentState, InputState, ReviewStage
+
+PLAN_ENTRY: Final = "plan"
+CYCLE_ENTRY: Final = "cycle"
+
+
+def mark_plan_cancelled(acting: Context, plan: Document, reason: str) -> None:
+    """Record who cancelled a plan and why. Its steps no longer count as progress."""
+    plan.state = DocumentState.CANCELLED
+    acting.session.execute(update(PlanStep).filter_by(document_id=plan.id).values(discarded=True))
+    note_withdrawal(acting, PLAN_ENTRY, plan.id, reason)
+
+
+def mark_cycle_cancelled(acting: Context, cycle: Cycle, reason: str) -> list[Document]:
+    """Record the cancellation of a cycle and of its unfinished plans, and return those plans."""
+    session = acting.session
+    cycle.state = CycleState.CANCELLED
+    query = select(Document).where(Document.cycle_id == cycle.id, Document.state.not_in(FINAL_STATES))
+    plans = list(session.scalars(query.order_by(Document.id)))
+    for plan in plans:
+        mark_plan_cancelled(acting, plan, reason)
+    session.execute(update(PlanStep).filter_by(cycle_id=cycle.id, document_id=None).values(discarded=True))
+    note_withdrawal(acting, CYCLE_ENTRY, cycle.id, reason)
+    return plans
+
+
+def cancelled_plans(session: Session, cycle: Cycle) -> dict[str, Document]:
+    """Return the cancelled plans of a cycle by their units."""
+    plans = session.scalars(select(Document).filter_by(cycle_id=cycle.id, state=DocumentState.CANCELLED))
+    return {plan.unit: plan for plan in plans}
+
+
+def reset_cycle(session: Session, cycle: Cycle) -> None:
+    """Clear a cancelled cycle's circular, its dates, and the units that never got a plan.
+
+    A date that was rescheduled is kept for its history, and the new calendar overwrites it.
+    """
+    cycle.circular_number = None
+    cycle.circular_date = None
+    rescheduled = select(CycleRescheduling.due_id)
+    session.execute(delete(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.id.not_in(rescheduled)))
+    session.execute(update(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit != "").values(follows=True))
+    with_plans = select(Document.unit).filter_by(cycle_id=cycle.id)
+    session.execute(delete(CycleUnit).where(CycleUnit.cycle_id == cycle.id, CycleUnit.unit.not_in(with_plans)))
+    session.execute(update(CycleUnit).filter_by(cycle_id=cycle.id).values(joining=0))
+    # The new national review must not wait for the plans that stay out.
+    session.execute(update(Document).filter_by(cycle_id=cycle.id).values(review_stage=ReviewStage.FINAL))
+
+
+def reset_plan(session: Session, plan: Document) -> None:
+    """Return a cancelled plan to the state before its first step.
+
+    The inputs that a cluster has received become provisional, so that a province's new input replaces its old one.
+    """
+    plan.state = DocumentState.PLANNED
+    plan.review_stage = ReviewStage.AWAITED
+    plan.bundle = 0
+    plan.process_instance_id = None
+    plan.opened_at = None
+    plan.inputs_closed_at = None
+    plan.submitted_at = None
+    plan.submission_number = None
+    for received in session.scalars(select(ClusterInput).filter_by(document_id=plan.id)).all():
+        received.state = InputState.RECEIVED if received.paper_id else InputState.OFFERED
+        session.execute(update(Offer).filter_by(input_id=received.id).values(input_id=None))
