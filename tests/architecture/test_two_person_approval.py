@@ -37,6 +37,7 @@ INDIRECTLY_GUARDED = {
     ("workflows.organization.safeguards.two_person_rule", "save_rule"),
 }
 OVERWRITE_NOTHING = {
+    "paper_correction": "It only adds a note.",
     "agency_objection_letter": "It adds an objection, and is refused while another one is open.",
     "change_decision": "It adds a decision to one task, and is refused once that task has ended.",
     "cluster_letter": "It adds an input to one task, and is refused once that task has ended.",

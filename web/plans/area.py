@@ -16,6 +16,8 @@ from web.data.uses import CITING_USES, MEASURE_USES
 from web.plans.attachments.agency_files import agency_files_panel
 from web.plans.checks import install_panels as install_checks_panels
 from web.plans.checks.blueprint import blueprint as checks_blueprint
+from web.plans.correction_notes.template_globals import install_correction_notes
+from web.plans.correction_notes.views import blueprint as corrections_blueprint
 from web.plans.cycles import blueprint as cycles_blueprint
 from web.plans.cycles.cancellation import CANCELLABLE
 from web.plans.data_requests.task_page import install_panels as install_data_requests_panels
@@ -79,6 +81,7 @@ AREA: Final = WebArea(
         checks_blueprint,
         documents_blueprint,
         seals_blueprint,
+        corrections_blueprint,
         required_files_blueprint,
         data_requests_blueprint,
         references_blueprint,
@@ -86,6 +89,7 @@ AREA: Final = WebArea(
         paper_records_blueprint,
         exchange_blueprint,
     ),
+    set_up=(install_correction_notes,),
     navigation=(
         NavigationPage(
             endpoint="plans.index",

@@ -14,6 +14,7 @@ from web.plans.working_copy import plan_url_arguments
 from web.public.blueprint import cacheable_response, full_address, public_site
 from web.public.labels import format_public_amount
 from web.public.paging import paginate_by_length
+from workflows.budget.action_plans.screening.results import supported_by_project
 from workflows.budget.monitoring.releases.plan_progress import released_progress
 from workflows.participation.opinions.public_queries import approved_edition, public_unit
 from workflows.plans.content.annual.ranked_list import ranked_list
@@ -25,12 +26,13 @@ _URL_INPUT: Final = "v:url"
 
 
 def action_plan_page(code: str, cycle: str) -> Response:
-    """List the projects of an announced action plan in rank order, with the amounts that they request."""
+    """List the projects of an announced action plan in rank order, with their requested and supported amounts."""
     with reading() as read:
         session = read.session
         unit = public_unit(session, code)
         document = announced_action_plans(session, unit.code).get(cycle) or abort(404)
-        content = find_public_content(session, document, approved_edition(session, document)) or abort(404)
+        edition_number = approved_edition(session, document) or abort(404)
+        content = find_public_content(session, document, edition_number) or abort(404)
         ranking = ranked_list(content)
         page = render_template(
             "public/action_plan.html",
@@ -38,6 +40,7 @@ def action_plan_page(code: str, cycle: str) -> Response:
             document=document,
             ranking=ranking,
             page=paginate_by_length([*ranking.rows, *ranking.administration], lambda row: len(row.item.body.name)),
+            supported=supported_by_project(session, document, edition_number, content),
             progress=released_progress(session, document, content),
             money=format_public_amount,
         )

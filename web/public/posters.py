@@ -37,6 +37,7 @@ from workflows.plans.documents.posters import Notice, NoticeKind, NoticeSection,
 
 log = structlog.get_logger("web")
 MAX_RENDERS_PER_MINUTE: Final = 20
+_MAX_SOURCE_LENGTH: Final = 260  # Correction notes must not push the summary beyond one page.
 _CACHE_SIZE: Final = 300  # three for each province and cluster
 _MAX_TOPICS: Final = 8
 
@@ -132,4 +133,6 @@ def _parts(read: Reading, plan: public_queries.PublicPlan, *, in_full: bool) -> 
 
 def _day_with_source(plan: public_queries.PublicPlan, progress: StageProgress) -> str:
     day = labels.describe_stage_date(plan, progress)
-    return f"{day}\n{public_provenance(progress.paper_record)}" if progress.paper_record else day
+    if progress.paper_record is None:
+        return day
+    return f"{day}\n{shortened(masked(public_provenance(progress.paper_record)), _MAX_SOURCE_LENGTH)}"

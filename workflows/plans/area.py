@@ -29,6 +29,7 @@ from workflows.plans.content.named_offices import offices_in_plans
 from workflows.plans.content.projects.project_index import seal_and_index
 from workflows.plans.content.queries import changed_by
 from workflows.plans.content.storage.sealing import LIVE_BLOCK_RESOLVER
+from workflows.plans.correction_notes.commands import CorrectPaperRecord
 from workflows.plans.data_requests.expiry_tasks import ExpiryTasks
 from workflows.plans.data_requests.process import PLAN_REQUESTS, UPDATE_REQUEST
 from workflows.plans.declarations import HandlerTable, PlanningArea
@@ -119,6 +120,7 @@ AREA: Final = PlanningArea(
         Ordered(80, audit.CONTRACT),
     ),
     commands=(
+        CorrectPaperRecord,
         RecordDecisions,
         RecordClusterLetter,
         ImportSealedFile,

@@ -28,6 +28,7 @@ from web.administration.audit.search_results import (
 )
 from web.administration.audit.signatures import access_warning, authority_warnings, recent_access_events
 from web.core.composition import Reading, composition
+from web.core.display.correction_notes import describe_corrections_for_staff
 from web.core.display.instance_labels import AUDIT_ENTRY_LABELS, MAIN_HISTORY_KINDS, element_names
 from web.core.text import labels
 from web.plans.registration.page import trail_facts
@@ -145,7 +146,7 @@ def describe_entries(read: Reading, entries: Sequence[HistoryEntry]) -> list[Aud
                 outcome=description.outcome,
                 comment=description.comment,
                 more=description.details,
-                facts=_facts(read, entry),
+                facts=[*_facts(read, entry), *describe_corrections_for_staff(read, *description.original)],
                 hashes=list(_hashes(entry.details, levels.get(key, ""))) if entry.kind in _KINDS_WITH_HASHES else (),
                 proof=f"{location} · SHA-256 {entry.hash}",
             )

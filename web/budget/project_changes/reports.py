@@ -17,6 +17,7 @@ from web.budget.layout import YearFrame, load_readable_year
 from web.budget.project_changes.labels import CASES, FIELDS, OUTCOMES, STATES, STEPS
 from web.budget.project_changes.page import ChangePage
 from web.core.composition import Reading, current_access, reading
+from web.core.display.correction_notes import correction_texts
 from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -143,7 +144,8 @@ def _request_blocks(page: ChangePage) -> Iterator[Block]:
     rows: list[list[Value]] = []
     for step, name in _step_names(page.year.unit).items():
         if decision := page.decisions.get(step):
-            rows.append([name, _outcome(decision), decision.reference, decision.dated, decision.comment])
+            comment = _with_corrections(decision.comment, decision)
+            rows.append([name, _outcome(decision), decision.reference, decision.dated, comment])
         elif step in proposal.route:
             rows.append([name, None, None, None, None])
     yield Heading("การพิจารณา")
@@ -253,9 +255,13 @@ def _step_names(unit: str) -> dict[ProjectChangeStep, str]:
 def _decisions_text(decisions: Mapping[str, ChangeDecision], unit: str) -> str:
     named_decisions = ((name, decisions[step]) for step, name in _step_names(unit).items() if step in decisions)
     return "\n".join(
-        f"{name}: {_outcome(decision)} ({decision.reference}, {_day(decision.dated)})"
+        _with_corrections(f"{name}: {_outcome(decision)} ({decision.reference}, {_day(decision.dated)})", decision)
         for name, decision in named_decisions
     )
+
+
+def _with_corrections(text: str, decision: ChangeDecision) -> str:
+    return "\n".join(filter(None, (text, *correction_texts(*decision.original))))
 
 
 def _outcome(decision: ChangeDecision) -> str:

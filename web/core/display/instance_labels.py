@@ -41,6 +41,7 @@ AUDIT_ENTRY_LABELS: Final[dict[str, LazyString]] = {
     "registration_superseded": _l("A registration was superseded"),
     "recorded_from_paper": _l("Recorded from paper"),
     "letter_numbered": _l("A letter was given its number"),
+    "correction_added": _l("A correction was added"),
     "letter_kept": _l("A letter was printed and kept"),
     "task_due_changed": _l("Due date changed"),
     "decision_made": _l("Decision made"),
@@ -64,6 +65,7 @@ MAIN_HISTORY_KINDS: Final = (
     "elements_chosen",
     "optional_work_done",
     "values_erased",
+    "correction_added",
     "task_due_changed",
     "error_uncaught",
 )

@@ -14,6 +14,7 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from web.core.composition import Reading, current_or_new_reading, directory
+from web.core.display.correction_notes import correction_texts, describe_corrections_for_staff
 from web.core.text import labels
 from web.core.text.formatting import long_date
 from web.core.users.former_names import HistoricalNames
@@ -21,6 +22,7 @@ from workflows.organization.approvals.authors import lacks_independent_check
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.bodies import DecisionBody
+from workflows.plans.correction_notes.queries import OriginalKind
 from workflows.plans.models import PaperRecordKind
 from workflows.plans.queries.provenance import Provenance, paper_record_ids_by_task, provenance_for_same_plan
 from workflows.plans.states import PlanLevel
@@ -60,9 +62,9 @@ def provenance_label(paper: Provenance) -> str:
 
 def public_provenance(paper: Provenance) -> str:
     """Describe a paper record for the public. It names the office instead of people and omits the evidence."""
-    return describe_provenance(
-        paper, _("the provincial office") if paper.level == PlanLevel.PROVINCE else _("the cluster office")
-    )
+    office = _("the provincial office") if paper.level == PlanLevel.PROVINCE else _("the cluster office")
+    corrections = correction_texts(OriginalKind.PAPER_RECORD, paper.request_id, is_public=True)
+    return " · ".join([describe_provenance(paper, office), *corrections])
 
 
 def describe_provenance_for_staff(read: Reading, paper_id: int | None) -> str:
@@ -77,6 +79,7 @@ def describe_provenance_for_staff(read: Reading, paper_id: int | None) -> str:
             parts.append(warning)
     if paper.is_before_adoption and paper.reference:
         parts.append(f"{_('Evidence')}: {paper.reference}")
+    parts += describe_corrections_for_staff(read, OriginalKind.PAPER_RECORD, paper.request_id)
     return " · ".join(parts)
 
 

@@ -25,6 +25,7 @@ class CommandDescription:
     form_url: str = ""  # the form that sent it; it is opened with `again=<request>` to correct a refused request
     warnings: Sequence[Concern] = ()  # for example, the warnings of the task that the command completes
     entries: Sequence[str] = ()  # the label of each entry that another system submitted
+    files_of_request: int | None = None  # an earlier request whose attachments are shown instead
 
 
 HEADINGS: Final[dict[str, LazyString]] = {}

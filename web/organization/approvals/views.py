@@ -168,13 +168,15 @@ def _page(number: int, *, problem: str = "", conflict: str = "", return_form: Re
         command = command_of(approval_request)
         # The version is read first, so that it is never newer than the values on the page.
         version = requests.hash_of_replaced_values(read, command) if waits else ""
+        description = describe(read, command)
+        request_with_files = queries.get_request(read.session, description.files_of_request or number)
         return render_template(
             "approvals/show.html",
             approval_request=approval_request,
             heading=HEADINGS[approval_request.kind],
-            description=describe(read, command),
+            description=description,
             version=version,
-            files=queries.files_of(read.session, approval_request),
+            files=queries.files_of(read.session, request_with_files),
             names=directory().names_then(
                 read.session, {approval_request.asked_by, approval_request.answered_by or "", *confirmers}
             ),

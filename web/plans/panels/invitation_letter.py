@@ -131,6 +131,7 @@ def _letter(
         "foot": [fields[name] for name in ("เจ้าของเรื่อง", "ติดต่อ", "ผู้ประสานงาน") if fields[name]],
         "signature": signature,
         "signed_at": signed_letter.at if signed_letter else None,
+        "signing_task_id": task.id if signed_letter else None,
         "hides_names": is_partner(document),
         "count": len(invited),
         "sectors": {

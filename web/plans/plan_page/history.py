@@ -51,6 +51,7 @@ class PlanEvent:
     skipped_step: LeftOutView | None = None  # Set if the step was skipped, so that nobody decided.
     is_major: bool = False  # True for a major event: a decision, submission or publication.
     paper_id: int | None = None  # Set for a paper record, which `actor` entered at the time `at`.
+    task_id: str | None = None  # The task whose correction notes belong to the event.
 
     @property
     def alike(self) -> str:
@@ -143,6 +144,7 @@ def _decision_events(page: PlanPage) -> Iterator[PlanEvent]:
             hash=decision.hash or "",
             skipped_step=decision.left_out,
             paper_id=decision.paper_id,
+            task_id=decision.task_id,
             is_major=True,
         )
 

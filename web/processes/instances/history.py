@@ -35,6 +35,7 @@ from workflows.core.form_values import mapping
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.positions.capacities import split_capacity
 from workflows.plans.access.masked_variables import masked_variables
+from workflows.plans.correction_notes.queries import original_of_entry
 from workflows.plans.queries.provenance import paper_record_ids_for_entries
 from workflows.plans.signing.document_evidence import EDITION_DECIDED
 
@@ -48,6 +49,7 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "order_ref": _l("Under order"),
     "assignee": _l("Handed to"),
     "groups": _l("Offered to"),
+    "original": _l("Original record"),
 }
 _LARGEST_ID: Final = 2**31 - 1
 # Limits the details of one listed entry. Its comment or reason is never shortened.
@@ -69,6 +71,8 @@ class HistoryRow:
     # The entry's hash in the tamper-evident audit log.
     hash: str
     alike: str  # The title shared with rows that repeat this one for other offices.
+    original: tuple[str, str]  # The kind and key of the entry's correction notes.
+    capacity: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -192,6 +196,8 @@ def _describe_entry(entry: HistoryEntry, lookups: _HistoryLookups) -> HistoryRow
         comment=comment,
         details=details,
         hash=entry.hash,
+        original=original_of_entry(entry),
+        capacity=entry.capacity,
         alike=f"{text}: {step}" if step and is_plain else "",
     )
 

@@ -13,6 +13,7 @@ from workflows.budget.project_changes.values import ProjectChangeProposal
 from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from workflows.core.database.payloads import load_payload
 from workflows.organization.approvals.models import ApprovalRequest
+from workflows.plans.correction_notes.queries import OriginalKind
 
 
 class ProjectChange(Base):
@@ -74,3 +75,8 @@ class ChangeDecision(Base):
     # The position in which the author was working.
     capacity: Mapped[Txt]
     recorded_at: Mapped[Moment]
+
+    @property
+    def original(self) -> tuple[OriginalKind, str | int]:
+        """The kind and key under which the decision's correction notes are stored."""
+        return (OriginalKind.PAPER_RECORD, self.request_id) if self.request_id else (OriginalKind.TASK, self.task_id)

@@ -25,6 +25,7 @@ from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory, filter_filled_positions
 from workflows.organization.roles import split_group
 from workflows.organization.structure.installation_scope import is_external
+from workflows.plans.correction_notes.queries import OriginalKind, corrected_letter_number
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 from workflows.plans.paper_records.errors import (
@@ -110,7 +111,13 @@ def ensure_new_letter(
         raise PaperIncomplete(field=LETTER_NUMBER_FIELD)
     same_sender = (PaperRecord.document_id == document.id, PaperRecord.kind == kind, PaperRecord.sender == sender)
     papers = uow.session.scalars(select(PaperRecord).where(*same_sender, *conditions))
-    recorded_letters = [(paper.reference, paper.dated) for paper in papers]
+    recorded_letters = [
+        (
+            corrected_letter_number(uow.session, OriginalKind.PAPER_RECORD, paper.request_id) or paper.reference,
+            paper.dated,
+        )
+        for paper in papers.all()
+    ]
     if kind is PaperRecordKind.WET_SIGNATURE:
         recorded_letters += submission_letters(uow, document)
     for reference, dated in recorded_letters:

@@ -20,6 +20,7 @@ from workflows.budget.ledger.states import ScreeningOutcome
 from workflows.plans.content.annual.requests import requested_by_activity
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import content_from_file
+from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
 from workflows.plans.models import Document, Edition
 
@@ -76,6 +77,18 @@ def edition_results(session: Session, edition: Edition, revision: int | None = N
         select(ScreeningEntry).where(ScreeningEntry.id.in_(latest_ids), ScreeningEntry.outcome != "")
     )
     return {row.activity: ScreeningResult(row.outcome, row.satang, row.reason) for row in rows}
+
+
+def supported_by_project(session: Session, document: Document, number: int, content: Content) -> dict[str, int]:
+    """Return the supported (Y1) satang of each project of an edition whose activities have all been screened."""
+    edition = session.scalars(select(Edition).filter_by(document_id=document.id, number=number)).one()
+    results = edition_results(session, edition)
+    supported = {uid: result.satang if result.outcome == Y1 else 0 for uid, result in results.items()}
+    return {
+        project.uid: sum(supported[activity.uid] for activity in project.activities)
+        for project in SubmittedActionPlan(edition, content).projects
+        if all(activity.uid in supported for activity in project.activities)
+    }
 
 
 def screening_revision(session: Session, edition: Edition) -> int:

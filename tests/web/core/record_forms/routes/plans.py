@@ -31,6 +31,7 @@ ROUTES = {
     "paper_records.closing_order": NoOverwrite("It adds an order, which can only shorten the present comment period."),
     "paper_records.earlier_work": ASKS,
     "paper_records.record": ASKS,
+    "corrections.add": ASKS,
     "seals.add": ADDS,
     "seals.withdraw": CHANGES_STATE,
     "papers.check_seal": READS,

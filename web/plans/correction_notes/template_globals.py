@@ -1,0 +1,53 @@
+"""The functions with which templates show correction notes and link to the page that adds one."""
+
+from __future__ import annotations
+
+from flask import Flask, url_for
+from flask_login import current_user
+
+from web.core.composition import current_or_new_reading
+from web.core.display.correction_notes import correction_texts, describe_correction
+from workflows.plans.correction_notes import related
+from workflows.plans.correction_notes.errors import OriginalNotFound
+from workflows.plans.correction_notes.originals import correctable_original, is_authors_position
+from workflows.plans.models import Document
+
+
+def install_correction_notes(app: Flask) -> None:
+    """Make the functions available to templates."""
+    helpers = (correction_texts, correction_url, public_plan_corrections, sealed_file_corrections, case_corrections)
+    app.jinja_env.globals.update({helper.__name__: helper for helper in helpers})
+
+
+def correction_url(kind: str, key: str | int, capacity: str | None = None, back: str | None = None) -> str:
+    """Return the URL for adding a note, or an empty string if the user may not add one.
+
+    A list passes the author's `capacity`, which saves the queries of the full check.
+    """
+    if capacity is None:
+        try:
+            with current_or_new_reading() as read:
+                correctable_original(read, current_user.actor, kind, str(key))
+        except OriginalNotFound:
+            return ""
+    elif not is_authors_position(capacity, current_user.actor.groups):
+        return ""
+    return url_for("corrections.add", original_kind=kind, original_key=key, next=back)
+
+
+def public_plan_corrections(document: Document) -> list[str]:
+    """Describe the notes on a plan's signatures and announcement."""
+    with current_or_new_reading() as read:
+        return [describe_correction(note) for note in related.corrections_of_public_plan(read.session, document)]
+
+
+def sealed_file_corrections(pdf: bytes) -> list[str]:
+    """Describe the notes on a file that this installation has sealed."""
+    with current_or_new_reading() as read:
+        return [describe_correction(note) for note in related.corrections_of_sealed_file(read.session, pdf)]
+
+
+def case_corrections(instance_id: str) -> list[str]:
+    """Describe the notes on the completed tasks of a case."""
+    with current_or_new_reading() as read:
+        return [describe_correction(note) for note in related.corrections_of_case(read, instance_id)]

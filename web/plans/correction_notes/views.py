@@ -1,0 +1,118 @@
+"""The page that adds a correction note to a record which is never changed."""
+
+from __future__ import annotations
+
+from flask import Blueprint, flash, redirect, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading, reading
+from web.core.display.instance_labels import AUDIT_ENTRY_LABELS
+from web.core.http.preferences import safe_local_url
+from web.core.inputs import Code, Query
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
+from web.core.permissions.route_guards import signed_in
+from web.core.record_forms import Form, LongText, Text
+from web.core.text.exchange_files import outgoing_label
+from web.core.text.labels import label
+from web.core.text.translated_names import translated
+from web.organization.approvals.descriptions import HEADINGS, CommandDescription, describe, describes
+from web.organization.approvals.forms import earlier_command, send_for_confirmation
+from web.plans.working_copy import plan_url_arguments
+from workflows.organization.approvals.commands import command_of
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.approvals.queries import get_request
+from workflows.plans.correction_notes.commands import (
+    MAX_CORRECTION_LENGTH,
+    MAX_NUMBER_LENGTH,
+    CorrectPaperRecord,
+    add_correction,
+)
+from workflows.plans.correction_notes.originals import Original, correctable_original
+from workflows.plans.correction_notes.queries import OriginalKind
+from workflows.plans.models import Document, IssuedFile
+
+blueprint = Blueprint("corrections", __name__, url_prefix="/corrections")
+set_access_heading(blueprint, "plans")
+
+
+class CorrectionQuery(Query):
+    """The page to which the user returns."""
+
+    next = Code()
+
+
+class CorrectionNoteForm(Form):
+    """Asks for a correction note. `earlier` is a paper correction that the second person returned."""
+
+    correction = LongText(_l("What is wrong, and what is right?"), limit=MAX_CORRECTION_LENGTH, height=3)
+    letter_number = Text(_l("Correct letter number"), limit=MAX_NUMBER_LENGTH, required=False)
+
+    def __init__(self, original: Original, earlier: CorrectPaperRecord | None) -> None:
+        super().__init__({"correction": earlier.text, "letter_number": earlier.letter_number} if earlier else {})
+        if not original.takes_letter_number:
+            self.omit("letter_number")
+
+    @property
+    def typed_number(self) -> str:
+        """The letter number, which is empty if the form does not ask for one."""
+        return self.letter_number if "letter_number" in self.fields else ""
+
+
+@blueprint.route("/<original_kind>/<original_key>", methods=["GET", "POST"])
+@signed_in
+@describe_route(_l("Add a correction"), expect.ANY_USER.not_found)
+def add(original_kind: str, original_key: str) -> ResponseReturnValue:
+    """Add a note to a record of the user's position. A note on a paper record goes to a second person first."""
+    with reading() as read:
+        original = correctable_original(read, current_user.actor, original_kind, original_key)
+        name, url = _name_and_url(read, original)
+        form = CorrectionNoteForm(original, earlier_command(read, CorrectPaperRecord))
+    back = safe_local_url(CorrectionQuery().next, url)
+    kind, key = original.kind, original.key
+    if kind is OriginalKind.PAPER_RECORD:
+        if sent := send_for_confirmation(
+            form, lambda: CorrectPaperRecord(int(key), form.correction, form.typed_number)
+        ):
+            return sent
+    elif form.submit(lambda uow: add_correction(uow, kind, key, form.correction, letter_number=form.typed_number)):
+        flash(_("The correction is added."), "done")
+        return redirect(back, code=303)
+    return form.render("corrections/add.html", original=original, name=name, back=back)
+
+
+def _name_and_url(read: Reading, original: Original) -> tuple[str, str]:
+    record = original.record
+    if isinstance(record, Task):
+        return translated(record.name), url_for("tasks.show", task_id=record.id)
+    if isinstance(record, ApprovalRequest):
+        return f"{HEADINGS[record.kind]} · {translated(record.title)}", url_for("confirmations.show", number=record.id)
+    if isinstance(record, IssuedFile):
+        plan_key = read.session.get_one(Document, record.document_id).plan_key
+        name = f"{outgoing_label(record.kind, record.edition, record.recipient)} · {record.letter_number}"
+        return name, url_for("plan_exchange.index", **plan_url_arguments(plan_key))
+    return label(AUDIT_ENTRY_LABELS, record.kind), url_for("processes.instance", instance_id=record.instance_id)
+
+
+def _describe(read: Reading, command: CorrectPaperRecord) -> CommandDescription:
+    corrected = get_request(read.session, command.request_id)
+    facts = [
+        (_("What is wrong, and what is right?"), command.text),
+        (_("Correct letter number"), command.letter_number),
+        (_("Original record"), str(HEADINGS[corrected.kind])),
+        *describe(read, command_of(corrected)).facts,
+    ]
+    return CommandDescription(
+        [(name, text) for name, text in facts if text],
+        _("When you confirm, the correction appears beside the original, also on public pages."),
+        result_url=url_for("confirmations.show", number=corrected.id),
+        form_url=url_for("corrections.add", original_kind=OriginalKind.PAPER_RECORD, original_key=corrected.id),
+        files_of_request=corrected.id,
+    )
+
+
+describes(CorrectPaperRecord, _l("Correction of a paper record"), _describe)

@@ -1,0 +1,92 @@
+"""Adds correction notes. A note changes neither its original nor any figure, and cannot be removed."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from typing_extensions import override
+
+from engine import UnitOfWork, find_task_by
+from workflows.core.entry_notes.commands import add_note
+from workflows.core.entry_notes.models import NoteAction
+from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, require_valid
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.approvals.queries import get_request
+from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from workflows.plans.correction_notes.originals import PAPER_CORRECTION, Original, correctable_original
+from workflows.plans.correction_notes.queries import CORRECTION_ADDED, OriginalKind, corrections_for
+
+MAX_CORRECTION_LENGTH: Final = 500
+MAX_NUMBER_LENGTH: Final = 100
+
+
+def add_correction(uow: UnitOfWork, kind: str, key: str, text: str, *, letter_number: str = "") -> None:
+    """Add a note to a record of the actor's position. Repeating the latest note has no effect.
+
+    Raises:
+        OriginalNotFound: The actor's position has made no such record.
+        SecondPersonNeeded: The original is a paper record, which needs `CorrectPaperRecord`.
+        InvalidChange: The text or the number is not valid.
+    """
+    original = correctable_original(uow, uow.actor, kind, key)
+    if original.kind is OriginalKind.PAPER_RECORD:
+        raise SecondPersonNeeded(act=PAPER_CORRECTION)
+    _validate(original, text, letter_number)
+    _store(uow, original, text, letter_number)
+    if letter_number and original.kind is OriginalKind.TASK:
+        find_task_by(uow.session, original.key, letter_number)
+
+
+@dataclass(frozen=True, slots=True)
+class CorrectPaperRecord(Command):
+    """Adds a note to the paper record of an earlier request, once a second person has confirmed the note."""
+
+    kind = PAPER_CORRECTION
+
+    request_id: int
+    text: str
+    letter_number: str = ""
+
+    @override
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
+        _validate(self._original(uow), self.text, self.letter_number)
+        corrected = get_request(uow.session, self.request_id)
+        return ApprovalTarget(corrected.unit, f"correction:{corrected.id}", corrected.title)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        original = self._original(uow)
+        _store(uow, original, self.text, self.letter_number, request=request.id, confirmed_by=request.answered_by)
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return ()
+
+    def _original(self, uow: UnitOfWork) -> Original:
+        return correctable_original(uow, uow.actor, OriginalKind.PAPER_RECORD, str(self.request_id))
+
+
+def _validate(original: Original, text: str, letter_number: str) -> None:
+    is_number = letter_number.isprintable() and any(map(str.isdigit, letter_number))
+    is_allowed = original.takes_letter_number and len(letter_number) <= MAX_NUMBER_LENGTH
+    require_valid(
+        correction=0 < len(text.strip()) <= MAX_CORRECTION_LENGTH,
+        letter_number=not letter_number or (is_number and is_allowed),
+    )
+
+
+def _store(uow: UnitOfWork, original: Original, text: str, letter_number: str, **confirmation: object) -> None:
+    instance_id = str(original.instance_id or "")
+    if instance_id:
+        uow.instances.hold(instance_id)
+        # The task may have been taken back while this transaction waited for the lock.
+        correctable_original(uow, uow.actor, original.kind, original.key)
+    earlier = corrections_for(uow.session, original.kind, original.key)
+    if earlier and (earlier[-1].reason, earlier[-1].value) == (text.strip(), letter_number):
+        return
+    note = add_note(uow, original.kind, original.key, NoteAction.CORRECTED, text, value=letter_number)
+    if instance_id:
+        details = {"original": f"{original.kind}:{original.key}", "comment": note.reason, "number": letter_number}
+        uow.history.attest(instance_id, CORRECTION_ADDED, {**details, **confirmation}, element_id=None)

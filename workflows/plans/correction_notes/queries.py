@@ -1,0 +1,58 @@
+"""Reads correction notes. The record that a note corrects is called its original."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from enum import StrEnum
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import HistoryEntry
+from workflows.core.database.read_cache import once_per_reading
+from workflows.core.entry_notes.models import EntryNote, NoteAction
+from workflows.core.entry_notes.queries import notes_of
+from workflows.core.form_values import text
+
+CORRECTION_ADDED: Final = "correction_added"
+"""The kind of the audit entry that repeats a correction note."""
+
+
+class OriginalKind(StrEnum):
+    """The kinds of record that take correction notes."""
+
+    TASK = "completed_task"  # This covers the task's signature, seal, letters and transfer.
+    PAPER_RECORD = "paper_record"  # The key is the ID of the approval request.
+    ISSUED_FILE = "issued_file"
+    AUDIT_ENTRY = "audit_entry"  # The key is the instance's ID and the entry's number, joined by a hyphen.
+
+
+@once_per_reading
+def corrected_keys(session: Session) -> dict[str, set[str]]:
+    """Return the keys of all corrected originals by kind. Corrections are rare, so one query serves a whole page."""
+    keys: dict[str, set[str]] = {kind.value: set() for kind in OriginalKind}
+    query = select(EntryNote.kind, EntryNote.entry_key).where(EntryNote.kind.in_(keys))
+    for kind, key in session.execute(query):
+        keys[kind].add(key)
+    return keys
+
+
+@once_per_reading
+def corrections_for(session: Session, kind: str, key: str | int | None) -> Sequence[EntryNote]:
+    """Return the correction notes of an original, oldest first."""
+    if not key or str(key) not in corrected_keys(session)[kind]:
+        return ()
+    return [note for note in notes_of(session, kind, [key])[key] if note.action == NoteAction.CORRECTED]
+
+
+def corrected_letter_number(session: Session, kind: str, key: str | int) -> str:
+    """Return the letter number that was last given in a correction, or an empty string."""
+    return next((note.value for note in reversed(corrections_for(session, kind, key)) if note.value), "")
+
+
+def original_of_entry(entry: HistoryEntry) -> tuple[OriginalKind, str]:
+    """Return the kind and key under which an audit entry is corrected. A completion shares its task's notes."""
+    if entry.kind == "task_completed":
+        return OriginalKind.TASK, text(entry.details, "task")
+    return OriginalKind.AUDIT_ENTRY, f"{entry.instance_id}-{entry.seq}"

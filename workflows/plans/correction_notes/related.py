@@ -1,0 +1,63 @@
+"""Collects the correction notes that belong to a public plan, a sealed file or a case."""
+
+from __future__ import annotations
+
+import hashlib
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from workflows.core.entry_notes.models import EntryNote
+from workflows.core.form_values import text
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.correction_notes.queries import CORRECTION_ADDED, OriginalKind, corrected_keys, corrections_for
+from workflows.plans.documents.models import StoredLetter
+from workflows.plans.editions.required_files import SIGNING_STEP_IDS
+from workflows.plans.models import Document, IssuedFile, PaperRecord
+from workflows.plans.records import STEPS
+
+_PUBLIC_STEPS: Final = SIGNING_STEP_IDS | {"announce"}
+
+
+def corrections_of_public_plan(session: Session, document: Document) -> list[EntryNote]:
+    """Return the notes on a plan's signatures and announcement. A signer's return of the plan is not public."""
+    if not any(corrected_keys(session).values()):
+        return []
+    notes: list[EntryNote] = []
+    for step in STEPS.of(session, document.id):
+        if step.element_id in _PUBLIC_STEPS and step.outcome != DecisionOutcome.RETURN:
+            notes += corrections_for(session, OriginalKind.TASK, step.task_id)
+            if step.paper_id:
+                request_id = session.get_one(PaperRecord, step.paper_id).request_id
+                notes += corrections_for(session, OriginalKind.PAPER_RECORD, request_id)
+    return list(dict.fromkeys(notes))
+
+
+def corrections_of_sealed_file(session: Session, pdf: bytes) -> list[EntryNote]:
+    """Return the notes on the letter or exchange file that this installation sealed as these bytes."""
+    keys = corrected_keys(session)
+    letters = select(StoredLetter.task_id).where(
+        StoredLetter.task_id.in_(keys[OriginalKind.TASK]), StoredLetter.pdf_sha256 == hashlib.sha256(pdf).hexdigest()
+    )
+    notes = list(corrections_for(session, OriginalKind.TASK, session.scalar(letters.limit(1))))
+    serials = [int(key) for key in keys[OriginalKind.ISSUED_FILE]]
+    for file in session.scalars(
+        select(IssuedFile).where(IssuedFile.id.in_(serials), IssuedFile.size == len(pdf))
+    ).all():
+        if file.pdf == pdf:
+            notes += corrections_for(session, OriginalKind.ISSUED_FILE, file.id)
+    return notes
+
+
+def corrections_of_case(read: UnitOfWork, instance_id: str) -> list[EntryNote]:
+    """Return the notes on the completed tasks of a case."""
+    entries = read.history.of_instance(instance_id, kinds=(CORRECTION_ADDED,))
+    originals = dict.fromkeys(text(entry.details, "original").partition(":") for entry in entries)
+    return [
+        note
+        for kind, _colon, key in originals
+        if kind == OriginalKind.TASK
+        for note in corrections_for(read.session, kind, key)
+    ]
