@@ -152,7 +152,7 @@ class _Exchange:
         cluster.do(content.remove, removed.uid, revision=removed.revision, with_parts=True)
 
         path = self._offer_path(province, "withdrawn")
-        province.submit(path, f"{path}/withdraw")
+        assert province.planner.post(f"{province.url}{path}/withdraw", {}).status_code == 303
         _set_amount(province.office, self.uids["replaced"], 990_000_35)
         province.submit("/offers", "/offers", uid=self.uids["replaced"], note="ปรับวงเงินตามราคากลาง")
         self._send_offers()

@@ -16,6 +16,7 @@ from web.data.releases.views import blueprint as releases_blueprint
 from web.data.search import SOURCES as SEARCH_SOURCES
 from web.data.subpages import SUBPAGES
 from web.data.subscriptions.views import blueprint as subscriptions_blueprint
+from web.data.withdrawable import WITHDRAWABLE
 
 AREA: Final = WebArea(
     blueprints=(
@@ -26,6 +27,7 @@ AREA: Final = WebArea(
         bulk_releases_blueprint,
         subscriptions_blueprint,
     ),
+    withdrawable=WITHDRAWABLE,
     navigation=(
         NavigationPage(
             endpoint="data.index",

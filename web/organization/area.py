@@ -15,9 +15,11 @@ from web.organization.search import SOURCES as SEARCH_SOURCES
 from web.organization.staffing import blueprint as staffing_blueprint
 from web.organization.subpages import SUBPAGES
 from web.organization.substitutes import blueprint as substitutes_blueprint
+from web.organization.withdrawable import WITHDRAWABLE
 
 AREA: Final = WebArea(
     blueprints=(*ACCOUNTS_BLUEPRINTS, staffing_blueprint, substitutes_blueprint, approvals_blueprint),
+    withdrawable=WITHDRAWABLE,
     navigation=(
         NavigationPage(
             endpoint="staffing.offices",

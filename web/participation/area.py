@@ -27,6 +27,7 @@ from web.participation.stakeholders.views import blueprint as stakeholders_bluep
 from web.participation.subpages import SUBPAGES
 from web.participation.surveys import install_panels as install_surveys_panels
 from web.participation.surveys.blueprint import blueprint as surveys_blueprint
+from web.participation.withdrawable import WITHDRAWABLE
 from web.plans.plan_page.next_action import MEETING_ACTION
 from workflows.core.ordering import Ordered
 
@@ -39,6 +40,7 @@ AREA: Final = WebArea(
         committees_blueprint,
         partnerships_blueprint,
     ),
+    withdrawable=WITHDRAWABLE,
     navigation=(
         NavigationPage(
             endpoint="stakeholders.index",

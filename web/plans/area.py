@@ -48,6 +48,7 @@ from web.plans.routes import blueprint as plans_blueprint
 from web.plans.seals.views import blueprint as seals_blueprint
 from web.plans.search import SOURCES as SEARCH_SOURCES
 from web.plans.subpages import SUBPAGES
+from web.plans.withdrawable import WITHDRAWABLE
 from web.plans.writing import blueprint as writing_blueprint
 from web.plans.writing import install_panels as install_writing_panels
 from workflows.core.ordering import Ordered
@@ -90,6 +91,7 @@ AREA: Final = WebArea(
         exchange_blueprint,
     ),
     set_up=(install_correction_notes,),
+    withdrawable=WITHDRAWABLE,
     navigation=(
         NavigationPage(
             endpoint="plans.index",

@@ -9,12 +9,14 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Sequence
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from sqlalchemy import literal_column, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.core.database.handler_context import ActorContext
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.data import expiry
 from workflows.data.errors import DataChanged, MeasureNotFound
 from workflows.data.measures import lock_measure, set_archived
@@ -33,6 +35,8 @@ from workflows.data.versions import (
     lock_catalogue,
     text_key,
 )
+
+SERIES_ENTRY: Final = "data_series"
 
 
 class Disagreement(NamedTuple):
@@ -201,6 +205,7 @@ def withdraw_series(
         if (current := current_version(versions)) is not None
     ]
     if rows:
+        note_withdrawal(ActorContext(session=session, actor=actor, now=now), SERIES_ENTRY, series.id, note)
         origin = ObservationOrigin(Channel.WITHDRAWAL, reference=str(measure_id), note=note)
         decision_id = add_batch(session, measure.catalogue, origin, actor=actor, now=now)
         append_versions(session, [row._replace(decision_id=decision_id) for row in rows])

@@ -213,7 +213,7 @@ def test_a_province_learns_what_became_of_a_withdrawn_a_removed_and_a_deferred_o
     ):
         copy.remove(copy.content().every(Project)[-1].uid)
     cluster.office.do("planner", "close_gathering")
-    lampang.submit("/offers/1", "/offers/1/withdraw")
+    lampang.withdraw_offer("/offers/1")
     lampang.submit("/offers", "/offers", uid=deferred, note=NOTE)
     send(lampang, cluster, OFFERS)
     cluster.office.do("planner", "settle_addendum", "carry_over", comment="พิจารณาปีหน้า")
@@ -395,7 +395,7 @@ def test_both_offices_see_the_same_budget_and_what_is_unsent_or_already_waiting(
 
     cluster.order("answers:TH-52:0")
     answer(cluster, uid, "taken", "ตามมติ")
-    lampang.submit("/offers/1", "/offers/1/withdraw")
+    lampang.withdraw_offer("/offers/1")
     for installation in pair:
         assert "not in a sealed file yet" in installation.page("/offers").text
         assert "data-outdated" in installation.page("/exchange").text

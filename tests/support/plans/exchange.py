@@ -57,6 +57,12 @@ class Installation:
         assert response.status_code == 303, texts(response, "//main")
         return response.location
 
+    def withdraw_offer(self, path):
+        (link,) = texts(self.page(path), "//a[contains(@href, '/take-back/')]/@href")
+        assert texts(self.planner.get(link), "//*[@data-consequences]")
+        assert self.planner.post(link, {"reason": "เสนอผิดโครงการ"}).status_code == 303
+        assert "เสนอผิดโครงการ" in texts(self.page(path), "//*[@data-withdrawal]")[0]
+
     def do(self, command, *arguments, **options):
         with self.office.engine.unit_of_work(self.office.actor("planner")) as uow:
             return command(uow, self.office.key, *arguments, **options)

@@ -315,7 +315,9 @@ def test_a_withdrawn_series_is_reachable_only_by_citation(on_both):
     site = on_both
     wrong = site.record({"2021": 776, "2022": 777}, dimensions={"row": "mislabelled"})
     site.record({"2022": 5}, dimensions={"row": "right"})
-    (action,) = site.open(f"?series={wrong}").page.xpath("//form[@data-withdraw]/@action")
+    (link,) = site.open(f"?series={wrong}").page.xpath("//a[@data-withdraw]/@href")
+    assert "mislabelled" in site.browser.get(link).text
+    action = f"{site.url}/series/withdraw?series={wrong}"
     for _click in range(2):
         assert site.browser.post(action, {"note": "a slip"}).status_code == 303
 

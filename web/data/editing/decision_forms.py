@@ -1,4 +1,4 @@
-"""The forms that choose between sources that disagree, and that withdraw a series."""
+"""The form that chooses between sources that disagree."""
 
 from __future__ import annotations
 
@@ -35,9 +35,3 @@ class SourcesForm(Form):
             if (cell := _CELL.fullmatch(name)) and (versions := _VERSIONS.fullmatch(value))
         ]
         return list({(choice.series_id, choice.period): choice for choice in choices}.values())
-
-
-class SeriesWithdrawalForm(Form):
-    """Withdraws all values of a series."""
-
-    note = Text(_l("Reason"), limit=_MAX_NOTE_LENGTH, required=False)

@@ -22,16 +22,17 @@ from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import requires_role, signed_in
+from web.core.withdrawals.views import take_back
 from web.data.catalogues import current_catalogue, editable_measure
-from web.data.editing.decision_forms import SeriesWithdrawalForm, SourcesForm
+from web.data.editing.decision_forms import SourcesForm
 from web.data.editing.measure_form import EditMeasureForm, NewMeasureForm, change_log
 from web.data.editing.value_form import ValueForm, require_confirmation
 from workflows.core.calendar import day_of
 from workflows.data.decisions import (
+    SERIES_ENTRY,
     choose_versions,
     disagreements,
     open_disagreements,
-    withdraw_series,
 )
 from workflows.data.measures import (
     MeasureDescription,
@@ -42,6 +43,7 @@ from workflows.data.measures import (
 )
 from workflows.data.models import Batch, Measure, Series
 from workflows.data.permissions import DataAccess
+from workflows.data.queries.series import get_series
 from workflows.data.recording import preview, record
 
 PAGE_SIZE: Final = 50
@@ -201,18 +203,10 @@ def withdraw(measure_id: int) -> Response | tuple[str, int]:
     """Withdraw the series that the URL names."""
     with reading() as read:
         measure = editable_measure(read, measure_id)
-    series_id = int_cursor("series", strict=True)
-    form = SeriesWithdrawalForm()
-
-    def withdraw_values(uow: UnitOfWork) -> int:
-        if not series_id:
-            return 0
-        return withdraw_series(uow.session, measure_id, series_id, actor=uow.actor, now=uow.now, note=form.note)
-
-    if not (saved := form.submit(withdraw_values)):
-        return form.render("data/editing/withdraw.html", measure=measure)
-    message = _("The series was withdrawn.") if saved.result else _("Nothing was changed.")
-    return _flash_and_redirect(message, url_for("data.measure", measure_id=measure_id))
+        if not (series_id := int_cursor("series", strict=True)):
+            return _flash_and_redirect(_("Nothing was changed."), url_for("data.measure", measure_id=measure_id))
+        get_series(read.session, measure, series_id)
+    return take_back(SERIES_ENTRY, series_id, needs_reason=False, input_name="note")
 
 
 def _require_managed_catalogue(read: Reading) -> str:

@@ -22,7 +22,6 @@ from web.core.permissions.access_expectations import describe_route, set_access_
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.data import labels
 from web.data.catalogues import READER_ROLES, current_catalogue, visible_measure
-from web.data.editing.decision_forms import SeriesWithdrawalForm
 from web.data.pages import sentences
 from web.data.pages.exports import measure_sheet, series_sheet
 from web.data.pages.indicator import series_context
@@ -131,7 +130,6 @@ def show_measure(measure_id: int) -> str:
             measure=measure,
             series=series,
             uses=uses,
-            withdrawal_form=SeriesWithdrawalForm(instance="withdraw"),
             today=day_of(read.now),
             owner=sentences.owner_name(read.session.get_one(Unit, measure.owner), measure.catalogue),
             may_edit=current_access(DataAccess).may_edit(measure),

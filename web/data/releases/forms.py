@@ -12,7 +12,6 @@ from dataclasses import asdict
 from typing import Final
 
 from flask_babel import gettext as _
-from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
 from sqlalchemy.orm import object_session
 from typing_extensions import override
@@ -20,7 +19,7 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.inputs import Button, ByKey, Code
-from web.core.record_forms import Checkbox, Choice, EditForm, Form, Group, LongText, Text
+from web.core.record_forms import Checkbox, Choice, EditForm, Group, LongText, Text
 from web.core.record_forms.field_set import FieldOptions
 from workflows.data.measures import MAX_LENGTHS, lock_measure
 from workflows.data.models import Batch, Measure
@@ -165,12 +164,6 @@ class BulkReleaseForm(TermsForm):
             key: value for key, value in self.values.items() if key.startswith("use_") or not key.endswith(unticked)
         }
         super().prepare(uow)
-
-
-class WithdrawalForm(Form):
-    """Removes a measure from the public site."""
-
-    reason = Text(_l("Reason"), limit=MAX_LINE_LENGTH, required=False)
 
 
 def _email_field(*, stored: bool = True) -> Text:

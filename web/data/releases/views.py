@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import Blueprint, flash, redirect, render_template, url_for
+from flask import Blueprint, redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
-from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
@@ -14,8 +13,9 @@ from web.core.composition import Reading, current_or_new_reading, directory, rea
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
+from web.core.withdrawals.views import take_back
 from web.data.catalogues import editable_measure
-from web.data.releases.forms import ReleaseForm, WithdrawalForm
+from web.data.releases.forms import ReleaseForm
 from web.data.releases.submission import MeasureSubmission
 from workflows.data.models import Measure
 from workflows.data.releases import commands
@@ -72,18 +72,10 @@ def release(measure_id: int) -> ResponseReturnValue:
 @describe_route(_l("Withdraw the data"), expect.MEASURE_OWNERS)
 def withdraw(measure_id: int) -> ResponseReturnValue:
     """Remove a measure from the public site."""
-    with reading() as read:
-        editable_measure(read, measure_id)
-    form = WithdrawalForm()
-    if not form.submit(lambda uow: commands.withdraw(uow, measure_id, form.reason)):
-        with reading() as read:
-            measure = editable_measure(read, measure_id)
-            return _render_form(read, measure, ReleaseForm(read, measure), form), form.status
-    flash(_("The data is no longer public."), "done")
-    return redirect(url_for(".show", measure_id=measure_id), code=303)
+    return take_back(commands.RELEASE_ENTRY, measure_id, needs_reason=False)
 
 
-def _render_form(read: Reading, measure: Measure, form: ReleaseForm, withdrawal: WithdrawalForm | None = None) -> str:
+def _render_form(read: Reading, measure: Measure, form: ReleaseForm) -> str:
     newest = select(Release).filter_by(measure_id=measure.id).order_by(Release.id.desc())
     history = read.session.scalars(newest.limit(_HISTORY_LENGTH)).all()
     names = directory().names_then(read.session, {entry.recorded_by for entry in history})
@@ -93,5 +85,4 @@ def _render_form(read: Reading, measure: Measure, form: ReleaseForm, withdrawal:
         form=form,
         history=history,
         names=names,
-        withdrawal_form=withdrawal or WithdrawalForm(),
     )

@@ -166,9 +166,3 @@ class ClosingForm(Form):
         """Also accept the time under the name `ends`, which older pages send."""
         submission = super().submission()
         return {"ends:time": submission.get("ends", [""]), **submission}
-
-
-class CancellationForm(Form):
-    """The reason for cancelling a meeting."""
-
-    reason = Text(_l("Reason"), limit=MAX_LINE_LENGTH)

@@ -20,6 +20,7 @@ from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
+from web.core.withdrawals.views import take_back
 from web.participation.committees import agenda_items, documents, forms, seats
 from web.participation.committees.page import load_meeting, redirect_after_save, render
 from web.participation.committees.session_forms import AttendanceForm
@@ -189,7 +190,7 @@ def schedule(meeting_id: int) -> tuple[str, int] | Response:
         form = forms.RescheduleForm(meeting)
     if form.submit(lambda uow: meetings.reschedule(uow, meeting_id, form.schedule())):
         return redirect_after_save(meeting_id)
-    return _schedule_page(meeting, form, forms.CancellationForm()), form.status
+    return render("schedule", meeting.unit, form=form, meeting=meeting, waiting=()), form.status
 
 
 @blueprint.route(f"{_MEETING}/attendance", methods=_GET_AND_POST)
@@ -228,11 +229,4 @@ def _close(meeting: Meeting) -> tuple[str, int] | Response:
 
 
 def _cancel(meeting: Meeting) -> tuple[str, int] | Response:
-    form = forms.CancellationForm()
-    if form.submit(lambda uow: meetings.cancel(uow, meeting.id, form.reason)):
-        return redirect_after_save(meeting.id)
-    return _schedule_page(meeting, forms.RescheduleForm(meeting), form), form.status
-
-
-def _schedule_page(meeting: Meeting, form: forms.RescheduleForm, cancellation_form: forms.CancellationForm) -> str:
-    return render("schedule", meeting.unit, form=form, cancellation_form=cancellation_form, meeting=meeting, waiting=())
+    return take_back(meetings.MEETING_ENTRY, meeting.id)

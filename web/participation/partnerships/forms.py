@@ -261,11 +261,11 @@ def _target_label(target: CommitmentTarget) -> str:
 
 
 class ReasonForm(Form):
-    """Explains a change. `subject` is the agreement's transition, or the ID of a delivery to withdraw."""
+    """Explains a change. `subject` is the agreement's transition."""
 
     reason = LongText(_l("Reason"), limit=4000, height=2)
 
-    def __init__(self, subject: str | int) -> None:
+    def __init__(self, subject: str) -> None:
         super().__init__(instance=subject)
         if subject == "close":
             self.change("reason", label=_("Result of the partnership"))

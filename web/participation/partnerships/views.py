@@ -27,6 +27,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.core.users.current_user import Capacity
+from web.core.withdrawals.views import take_back
 from web.participation.partnerships import labels
 from web.participation.partnerships.forms import (
     DeliveryForm,
@@ -273,10 +274,7 @@ def withdraw_delivery(partnership_id: int, entry_id: int) -> ResponseReturnValue
         deliveries.find_delivery(
             _load_partnership(read, partnership_id), entry_id, current_access(PlanningOfficeAccess)
         )
-    form = ReasonForm(entry_id)
-    if form.submit(lambda uow: deliveries.withdraw_delivery(uow, partnership_id, entry_id, form.reason)):
-        return _redirect_after_save(partnership_id)
-    return _agreement_page(partnership_id, form), form.status
+    return take_back(deliveries.DELIVERY_ENTRY, entry_id)
 
 
 @blueprint.post(f"{_PARTNERSHIP_PATH}/<any(close, reopen, withdraw):transition>")
@@ -284,7 +282,9 @@ def withdraw_delivery(partnership_id: int, entry_id: int) -> ResponseReturnValue
 @describe_route(_l("Close the partnership"), expect.UNIT_PLANNERS.checked)
 def change_state(partnership_id: int, transition: str) -> ResponseReturnValue:
     """Close an agreement with its result, or reopen or withdraw it with a reason."""
-    command = {"close": commands.close, "reopen": commands.reopen, "withdraw": commands.withdraw}[transition]
+    if transition == "withdraw":
+        return take_back(commands.AGREEMENT_ENTRY, partnership_id)
+    command = {"close": commands.close, "reopen": commands.reopen}[transition]
     with reading() as read:
         _load_partnership(read, partnership_id, write=True)
     form = ReasonForm(transition)

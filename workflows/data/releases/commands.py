@@ -5,9 +5,12 @@ The office that owns the measure and the planning office may do both.
 
 from __future__ import annotations
 
+from typing import Final
+
 from sqlalchemy import insert, select
 
 from engine import UnitOfWork
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.data.errors import InvalidField
 from workflows.data.models import Measure
 from workflows.data.permissions import access_of, readable_measure
@@ -19,6 +22,8 @@ from workflows.data.releases.preview import preview_release
 from workflows.data.releases.queries import find_release
 from workflows.imports.codec import dump
 from workflows.organization.positions.acting_orders import lock_rows
+
+RELEASE_ENTRY: Final = "open_data"
 
 
 def release(uow: UnitOfWork, measure_id: int, terms: ReleaseTerms, *, preview_hash: str | None = None) -> Release:
@@ -68,6 +73,7 @@ def withdraw(uow: UnitOfWork, measure_id: int, reason: str = "") -> None:
         _add_release_row(
             uow, measure, withdrawn=True, title=last.title, body=last.body, sha256=last.sha256, reason=reason
         )
+        note_withdrawal(uow, RELEASE_ENTRY, measure_id, reason)
         notify(uow.session, measure.catalogue, uow.now)
 
 

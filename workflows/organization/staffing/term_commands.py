@@ -11,13 +11,14 @@ import datetime as dt
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING, ClassVar
+from typing import TYPE_CHECKING, ClassVar, Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.core.calendar import day_of
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.organization.approvals.change_queries import approver_of_running_change
 from workflows.organization.errors import PeriodRefused, StaffingRefused, UnknownRecord
 from workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
@@ -49,6 +50,7 @@ from workflows.organization.units import get_unit
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
+APPOINTMENT_ENTRY: Final = "appointment"
 
 
 def term_fields(appointment: PositionAppointment) -> dict[str, object]:
@@ -302,6 +304,7 @@ class UndoAppointment(AppointmentCommand[EarlierPositions]):
         restored, occupied = undo_appointment(
             uow.session, appointment.id, reason=self.reason, actor=uow.actor, now=uow.now
         )
+        note_withdrawal(uow, APPOINTMENT_ENTRY, appointment.id, self.reason)
         if not was_over:
             STAFF_NOTIFIER.get().dismissed(uow, appointment, approver=approver_of_running_change(uow.session))
         return EarlierPositions([earlier.position for earlier in restored], [earlier.position for earlier in occupied])

@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
 from workflows.core.calendar import day_of, read_calendar
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.organization.bodies import DecisionBody
 from workflows.organization.geography import areas_or_nation
@@ -40,6 +41,7 @@ from workflows.processes.contracts import Action
 _DAYS_FOR_MINUTES: Final = 10  # working days
 # A serial number and a Buddhist year, such as 3/2570, optionally after the word for "special".
 _MEETING_NUMBER_PATTERN: Final = re.compile(r"(พิเศษ )?[0-9]{1,3}/25[0-9]{2}")
+MEETING_ENTRY: Final = "meeting"
 
 
 @dataclass(frozen=True, slots=True)
@@ -115,6 +117,7 @@ def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
     reason = validate_text(reason, "reason", MAX_LINE_LENGTH, required=True)
     meeting.recorded_by = uow.actor.id
     MEETING.stop(uow, meeting, reason)
+    note_withdrawal(uow, MEETING_ENTRY, meeting.id, reason)
 
 
 def call(uow: UnitOfWork, meeting_id: int) -> None:

@@ -7,10 +7,13 @@ user's form showed, so that a stale form is refused.
 
 from __future__ import annotations
 
+from typing import Final
+
 from sqlalchemy import select
 
 from engine import SYSTEM, NotAuthorized, UnitOfWork
 from workflows.budget.ledger.command_support import checked_text
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.organization.models import Unit
 from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.participation.partnerships import offers, tasks
@@ -23,6 +26,8 @@ from workflows.participation.partnerships.queries import day_text, describe_term
 from workflows.participation.partnerships.states import SIGNED_STATES, UNSIGNED_STATES, State
 from workflows.participation.partnerships.terms import AgreementTerms, require_no_deliveries, write_terms
 from workflows.plans.paper_records.errors import DateOutOfOrder
+
+AGREEMENT_ENTRY: Final = "partnership"
 
 
 def create(
@@ -152,6 +157,7 @@ def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
         require_no_deliveries(commitment, "reason")
     partnership.state = State.WITHDRAWN
     record_event(uow, partnership, "withdrawn", checked_text(reason, "reason", required=True))
+    note_withdrawal(uow, AGREEMENT_ENTRY, partnership.id, reason)
     AGREEMENT.stop(uow, partnership, tasks.TASK_OBSOLETE_REASON)
     tasks.update_tasks(uow, partnership)
 

@@ -5,8 +5,11 @@ The unit's planners may do so, and so may a commitment's owner, which is the off
 
 from __future__ import annotations
 
+from typing import Final
+
 from engine import NotAuthorized, UnitOfWork
 from workflows.budget.ledger.command_support import checked_text
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.core.money import format_thai_baht
 from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.participation.partnerships.command_support import Proof, lock_partnership, record_event, store_proof
@@ -17,6 +20,8 @@ from workflows.participation.partnerships.queries import day_text, may_deliver
 from workflows.participation.partnerships.states import State
 from workflows.participation.partnerships.tasks import update_tasks
 from workflows.participation.partnerships.terms import check_value, recalculate_delivered
+
+DELIVERY_ENTRY: Final = "partner_delivery"
 
 
 def owned_commitment(partnership: Partnership, commitment_id: int, access: PlanningOfficeAccess) -> Commitment:
@@ -79,6 +84,7 @@ def withdraw_delivery(uow: UnitOfWork, partnership_id: int, delivery_id: int, re
     _apply_delivery_change(
         uow, commitment, delivery, "delivery_withdrawn", checked_text(reason, "reason", required=True)
     )
+    note_withdrawal(uow, DELIVERY_ENTRY, delivery.id, reason)
 
 
 def _apply_delivery_change(

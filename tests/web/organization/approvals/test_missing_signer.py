@@ -168,7 +168,8 @@ def test_who_only_acts_as_governor_removes_and_appoints_nobody_of_her_rank_or_ab
     head, held = two.browser(HEAD, acting(two, HEAD)), holding(two, DEPUTY, DEPUTIES)
     planner = holding(two, "demo-th52-planner", PLANNERS)
     page = html.fromstring(head.get(f"/people/{DEPUTY}?term={held}").text)
-    assert page.xpath('//details[not(@open)]/form[input[@value="call_off"]]//input[@required]/@name') == ["why"]
+    (link,) = page.xpath('//a[contains(@href, "/take-back/")]/@href')
+    assert (head.get(link).status_code, head.post(link, {"reason": ""}).status_code) == (200, 422)
 
     too_long = head.post(f"/people/{DEPUTY}", {"act": "call_off", "which": str(held), "why": "ก" * 2_001})
     assert (too_long.status_code, "ก" * 2_001 in too_long.text) == (422, True)

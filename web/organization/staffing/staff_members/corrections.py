@@ -5,19 +5,14 @@ from __future__ import annotations
 from typing import Any, Final
 
 from flask_babel import gettext as _
-from flask_babel import lazy_gettext as _l
-from typing_extensions import override
 
 from web.core.composition import Reading
 from web.core.inputs import Code, Query
-from web.core.record_forms import Text
 from web.organization.approvals.stored_forms import fill_from_stored
-from web.organization.staffing.forms import MAX_REASON_LENGTH, StaffingForm, staffing_field_error
 from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.permissions import rules_for_current_user
 from web.organization.staffing.staff_members.forms import TermForm
 from web.organization.staffing.views import ID_DIGIT_LIMIT
-from workflows.core.errors import DomainError
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm
 from workflows.organization.models import Person, PositionAppointment
@@ -39,24 +34,9 @@ class TermQuery(Query):
     term = Code()
 
 
-class UndoAppointmentForm(StaffingForm):
-    """Undoes an appointment that was a mistake. The page asks for a reason, but older clients send none."""
-
-    name_prefix = ""
-
-    why = Text(_l("Reason"), limit=MAX_REASON_LENGTH, required=False, one_of=True, attributes={"required": ""})
-
-    def __init__(self, appointment: PositionAppointment) -> None:
-        super().__init__()
-        self.appointment_id = appointment.id
-
-    @override
-    def show_refusal(self, error: DomainError) -> None:
-        self.add_error("why", staffing_field_error(error)[1])
-
-    @override
-    def command(self) -> UndoAppointment:
-        return UndoAppointment(self.appointment_id, self.why or str(_("entered by mistake")))
+def undo_appointment_command(appointment_id: int, reason: str) -> UndoAppointment:
+    """Return the command that undoes an appointment. The page asks for a reason, but older clients send none."""
+    return UndoAppointment(appointment_id, " ".join(reason.split()) or str(_("entered by mistake")))
 
 
 def selected_appointment(read: Reading, person: Person) -> PositionAppointment | None:
@@ -84,7 +64,7 @@ def stored_correction(read: Reading, stored_form: StoredForm) -> StaffingCommand
     if stored_form.first("act") == UNDO_END:
         return UndoEnd(appointment.id)
     if stored_form.first("act") == UNDO_APPOINTMENT:
-        return fill_from_stored(read, UndoAppointmentForm(appointment), stored_form.form).command()
+        return undo_appointment_command(appointment.id, stored_form.first("why"))
     form = fill_from_stored(read, TermForm(read, appointment), stored_form.form)
     form.shown = StaffingAction(stored_form).shown
     return form.command()

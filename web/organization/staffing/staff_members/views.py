@@ -22,6 +22,7 @@ from web.core.forms.change_commands import submit_change
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.core.withdrawals.views import take_back
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.confirmations import submit_and_confirm
 from web.organization.staffing.edit_conflicts import RegisterEditForm
@@ -34,7 +35,6 @@ from web.organization.staffing.staff_members.corrections import (
     UNDO_APPOINTMENT,
     UNDO_DEPARTURE,
     UNDO_END,
-    UndoAppointmentForm,
     selected_appointment,
     stored_correction,
 )
@@ -59,7 +59,7 @@ from workflows.organization.staffing.people import (
 )
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import POLICY, StaffingRules
-from workflows.organization.staffing.term_commands import UndoEnd
+from workflows.organization.staffing.term_commands import APPOINTMENT_ENTRY, UndoEnd
 
 AT_ONCE: Final = "at_once"
 """The action that makes a person whose last day is today leave immediately instead of at midnight."""
@@ -83,14 +83,16 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
     action = sent.act
     if action in {UNDO_DEPARTURE, UNDO_END}:
         return _undo(person_id, action)
+    if action == UNDO_APPOINTMENT:
+        with reading() as read:
+            appointment = selected_appointment(read, _get_permitted_person(read, person_id)) or abort(403)
+        return take_back(APPOINTMENT_ENTRY, appointment.id, needs_reason=False, input_name="why")
     if action == AT_ONCE:
         return _leave_at_once(person_id)
     with reading() as read:
         member = _get_permitted_person(read, person_id)
         if action == CORRECT:
             form: StaffingForm = TermForm(read, selected_appointment(read, member) or abort(403))
-        elif action == UNDO_APPOINTMENT:
-            form = UndoAppointmentForm(selected_appointment(read, member) or abort(403))
         else:
             form = _form(read, member, sent)
     if form.save():
@@ -171,7 +173,6 @@ def _approval_hints(
     if appointment is not None:
         actions[CORRECT] = rules.actions(begins=[appointment.position], ends=[appointment.position])
         actions[UNDO_END] = rules.undo_end_actions(appointment)
-        actions[UNDO_APPOINTMENT] = rules.undo_appointment_actions(appointment)
     return {form: " ".join(names) for form, names in actions.items()}
 
 
@@ -186,7 +187,6 @@ def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = No
     corrections = corrections_of(session, member, limit=20)
     appointment = selected_appointment(read, member)
     term_form = TermForm(read, appointment) if appointment is not None else None
-    undo_form = UndoAppointmentForm(appointment) if appointment is not None else None
     return render_template(
         "staffing/person.html",
         person=member,
@@ -208,7 +208,6 @@ def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = No
         can_return=rules.may_undo_departure(member),
         selected_appointment_id=appointment.id if appointment is not None else None,
         term_form=rejected_form if isinstance(rejected_form, TermForm) else term_form,
-        undo_form=rejected_form if isinstance(rejected_form, UndoAppointmentForm) else undo_form,
         corrections=describe_corrections(corrections),
         names=describe_authors(
             session, STAFFING_ACTIONS, ((row.recorded_by, row.recorded_at, row.request_id) for row in corrections)

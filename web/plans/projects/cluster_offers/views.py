@@ -20,6 +20,7 @@ from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, signed_in
+from web.core.withdrawals.views import take_back
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.duplicates import duplicates_of
 from web.plans.projects.cluster_offers.forms import OfferForm, ReplyForm
@@ -34,8 +35,8 @@ from web.plans.projects.cluster_offers.page import (
 from web.plans.working_copy import load_workspace, plan_to_write
 from workflows.plans.content.models import Offer
 from workflows.plans.content.offers.answering import record_offer_answer
-from workflows.plans.content.offers.queries import OfferState
-from workflows.plans.content.offers.sending import offer_projects, withdraw
+from workflows.plans.content.offers.queries import OfferState, get_offer_holder, get_offer_with_history
+from workflows.plans.content.offers.sending import OFFER_ENTRY, offer_projects
 from workflows.plans.content.similarity.duplicate_search import (
     DuplicateSearchRunner,
     SearchProgress,
@@ -194,15 +195,12 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
 @blueprint.post("/offers/<int:offer_id>/withdraw")
 @signed_in
 @describe_route(_l("Withdraw the offer"), expect.DRAFT_EDITORS.not_found)
-def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response:
+def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response | tuple[str, int]:
     """Withdraw an offer that has not been answered."""
-    key = _writable_plan_key(cycle, unit)
-    transact(lambda uow: withdraw(uow, key, offer_id))
-    if _external_partners(key):
-        flash(_("The offer is withdrawn. If the cluster already has it, send a new sealed file."), "done")
-    else:
-        flash(_("The offer is withdrawn, and the cluster is notified."), "done")
-    return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
+    with reading() as read:
+        holder = get_offer_holder(read.session, plan_to_write(read, cycle, unit), read.now)
+        get_offer_with_history(read.session, holder, offer_id, Offer.province == unit)
+    return take_back(OFFER_ENTRY, offer_id, needs_reason=False)
 
 
 def _external_partners(plan_key: str) -> list[str]:

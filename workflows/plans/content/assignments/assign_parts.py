@@ -11,8 +11,10 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.core.thai import shortened
 from workflows.organization.custom_cases import MAX_SUBJECT_LENGTH
+from workflows.organization.positions.titles import position_title
 from workflows.organization.roles import group
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.content.assignments.submit_parts import PART_BINDING, notify_about_part
@@ -29,6 +31,7 @@ if TYPE_CHECKING:
 _WITHDRAWN_REASON: Final = "ผู้จัดทำแผนเรียกส่วนนี้คืน"
 _REASSIGNED_REASON: Final = "ผู้จัดทำแผนมอบหมายส่วนนี้ใหม่"
 _OTHER_OFFICE_REASON: Final = "ผู้จัดทำแผนมอบหมายส่วนนี้ให้หน่วยงานอื่น"
+ASSIGNMENT_ENTRY: Final = "part_assignment"
 
 
 def assignable_offices(session: Session, unit: str, at: dt.datetime) -> dict[str, str]:
@@ -83,7 +86,9 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
         )
 
 
-def withdraw_assignment(uow: UnitOfWork, plan_key: str, uid: str, *, position: str | None = None) -> None:
+def withdraw_assignment(
+    uow: UnitOfWork, plan_key: str, uid: str, *, position: str | None = None, reason: str = ""
+) -> None:
     """Withdraw a part from its office. The office's edits are kept.
 
     Raises:
@@ -94,7 +99,9 @@ def withdraw_assignment(uow: UnitOfWork, plan_key: str, uid: str, *, position: s
         if assignment := assigned_parts(uow, copy.document).get(uid):
             if position and position != assignment.position:
                 raise StaleRevision(uid, theirs=copy.find(uid), yours=None)
-            _notify_withdrawal(uow, copy, assignment, _WITHDRAWN_REASON)
+            office = position_title(uow.session, assignment.position)
+            note = note_withdrawal(uow, ASSIGNMENT_ENTRY, f"{copy.document.id}:{uid}", reason, value=office)
+            _notify_withdrawal(uow, copy, assignment, ": ".join(filter(None, (_WITHDRAWN_REASON, note.reason))))
         withdraw_parts(uow, copy.document, {uid}, reason=_WITHDRAWN_REASON)
 
 

@@ -10,6 +10,7 @@ import hashlib
 from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING, Final
 
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.organization.geography import cluster_of, provinces_overlapping
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.models import Offer
@@ -51,6 +52,7 @@ if TYPE_CHECKING:
 MAX_TEXT_LENGTH: Final = 5_000
 MAX_OFFERS: Final = 500
 """The limit for one province and one plan, including offers that were sent again."""
+OFFER_ENTRY: Final = "cluster_offer"
 
 
 def offer_projects(
@@ -106,7 +108,7 @@ def offer_projects(
     return new_offers
 
 
-def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
+def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str = "") -> None:
     """Withdraw an offer that has not been answered.
 
     Raises:
@@ -123,6 +125,7 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
     if row.state != OfferState.OPEN:
         raise OfferChanged(state=row.state)
     mark_withdrawn(row)
+    note_withdrawal(uow, OFFER_ENTRY, row.id, reason)
     if cluster is province:
         return
     if offered.addendum is not None:

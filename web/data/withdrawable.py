@@ -1,0 +1,59 @@
+"""The entries of a data catalogue that can be taken back: a series, and a release as open data."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import abort, url_for
+from flask_babel import gettext as _
+
+from web.core.composition import Reading
+from web.core.withdrawals.kinds import Entry, Withdrawable
+from web.data.catalogues import editable_measure
+from web.data.labels import series_label
+from workflows.data.decisions import SERIES_ENTRY, withdraw_series
+from workflows.data.models import Series
+from workflows.data.releases.commands import RELEASE_ENTRY, withdraw
+from workflows.data.releases.description import MAX_LINE_LENGTH
+
+_MAX_SERIES_REASON: Final = 1000
+
+
+def _series(read: Reading, series_id: int) -> Entry:
+    series = read.session.get(Series, series_id) or abort(404)
+    measure_id = series.measure_id
+    return Entry(
+        action=_("Withdraw this series"),
+        name=editable_measure(read, measure_id).name,
+        url=url_for("data.measure", measure_id=measure_id, series=series_id),
+        done=_("The series was withdrawn."),
+        done_url=url_for("data.measure", measure_id=measure_id),
+        withdraw=lambda uow, reason: withdraw_series(
+            uow.session, measure_id, series_id, actor=uow.actor, now=uow.now, note=reason
+        ),
+        consequences=[
+            _(
+                "All periods of “%(name)s” will leave the pages, downloads, new data requests and new releases. Plans "
+                "keep the values that they cite. To bring the series back, import it again.",
+                name=series_label(series),
+            )
+        ],
+        reason_limit=_MAX_SERIES_REASON,
+    )
+
+
+def _release(read: Reading, measure_id: int) -> Entry:
+    return Entry(
+        action=_("Withdraw the data"),
+        name=editable_measure(read, measure_id).name,
+        url=url_for("data_releases.show", measure_id=measure_id),
+        done=_("The data is no longer public."),
+        withdraw=lambda uow, reason: withdraw(uow, measure_id, reason),
+        consequences=[
+            _("The page and its files disappear within a minute. Copies that people have downloaded remain.")
+        ],
+        reason_limit=MAX_LINE_LENGTH,
+    )
+
+
+WITHDRAWABLE: Final = (Withdrawable(SERIES_ENTRY, _series), Withdrawable(RELEASE_ENTRY, _release))

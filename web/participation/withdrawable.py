@@ -1,0 +1,73 @@
+"""The entries of this area that can be taken back: agreements, deliveries and committee meetings."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import abort, url_for
+from flask_babel import gettext as _
+
+from web.core.composition import Reading, current_access
+from web.core.text.formatting import long_date
+from web.core.withdrawals.kinds import Entry, Withdrawable
+from web.participation.committees.page import load_meeting
+from workflows.core.money import format_baht
+from workflows.organization.permissions import PlanningOfficeAccess
+from workflows.participation.committees import meetings
+from workflows.participation.committees.seats import MAX_LINE_LENGTH
+from workflows.participation.partnerships import commands, deliveries
+from workflows.participation.partnerships.models import Commitment, PartnerDelivery
+from workflows.participation.partnerships.queries import readable_partnership
+
+
+def _agreement(read: Reading, partnership_id: int) -> Entry:
+    access = current_access(PlanningOfficeAccess)
+    partnership = readable_partnership(read.session, partnership_id, access)
+    access.require_write(partnership.unit)
+    return Entry(
+        action=_("Withdraw the agreement"),
+        name=partnership.title,
+        url=url_for("partnerships.show", partnership_id=partnership_id),
+        done=_("The record is saved."),
+        withdraw=lambda uow, reason: commands.withdraw(uow, partnership_id, reason),
+        consequences=[
+            _("Use this for an abandoned proposal or a wrong entry. It leaves all totals, and cannot be restored.")
+        ],
+    )
+
+
+def _delivery(read: Reading, delivery_id: int) -> Entry:
+    access = current_access(PlanningOfficeAccess)
+    delivery = read.session.get(PartnerDelivery, delivery_id) or abort(404)
+    partnership_id = read.session.get_one(Commitment, delivery.commitment_id).partnership_id
+    partnership = readable_partnership(read.session, partnership_id, access)
+    deliveries.find_delivery(partnership, delivery_id, access)
+    amount = _("%(amount)s baht", amount=format_baht(delivery.amount)) if delivery.amount else ""
+    return Entry(
+        action=_("Withdraw this delivery"),
+        name=" · ".join(filter(None, (partnership.title, long_date(delivery.delivered_on), amount))),
+        url=url_for("partnerships.show", partnership_id=partnership_id),
+        done=_("The record is saved."),
+        withdraw=lambda uow, reason: deliveries.withdraw_delivery(uow, partnership_id, delivery_id, reason),
+        consequences=[_("The delivery no longer counts in any total.")],
+    )
+
+
+def _meeting(read: Reading, meeting_id: int) -> Entry:
+    meeting = load_meeting(read, meeting_id, write=True)
+    return Entry(
+        action=_("Cancel the meeting"),
+        name=f"{_('Committee meeting %(number)s', number=meeting.number)} · {long_date(meeting.day)}",
+        url=url_for("committees.show", meeting_id=meeting_id),
+        done=_("Meeting cancelled"),
+        withdraw=lambda uow, reason: meetings.cancel(uow, meeting_id, " ".join(reason.split())),
+        consequences=[_("Items without a resolution return to the waiting list.")],
+        reason_limit=MAX_LINE_LENGTH,
+    )
+
+
+WITHDRAWABLE: Final = (
+    Withdrawable(commands.AGREEMENT_ENTRY, _agreement),
+    Withdrawable(deliveries.DELIVERY_ENTRY, _delivery),
+    Withdrawable(meetings.MEETING_ENTRY, _meeting),
+)

@@ -1,0 +1,57 @@
+"""The entries of a plan that can be taken back: the assignment of a part, and an unanswered offer."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import abort, url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from web.core.composition import Reading, directory
+from web.core.withdrawals.kinds import Entry, Withdrawable
+from web.plans.working_copy import plan_to_write, plan_url_arguments
+from workflows.plans.content.assignments.assign_parts import ASSIGNMENT_ENTRY, withdraw_assignment
+from workflows.plans.content.models import ContentAssignment, Offer
+from workflows.plans.content.offers.sending import OFFER_ENTRY, withdraw
+from workflows.plans.content.queries import working_copy
+from workflows.plans.models import Document
+from workflows.plans.paper_records.exchange.queries import exchange_partners
+
+
+def _assignment(read: Reading, instance_id: int) -> Entry:
+    """Find an assignment by its case, so that an old link cannot withdraw a later assignment of the same part."""
+    assignment = read.session.scalar(select(ContentAssignment).filter_by(run=str(instance_id))) or abort(404)
+    uid, position = assignment.uid, assignment.position
+    place = plan_url_arguments(read.session.get_one(Document, assignment.document_id).plan_key)
+    plan_key = plan_to_write(read, **place).plan_key
+    item = working_copy(read, plan_key).items.get(uid) or abort(404)
+    office = directory().group_titles(read.session, [position]).get(position, "")
+    return Entry(
+        action=_("Recall from the office"),
+        name=f"{item.body.name} · {office}",
+        url=url_for("writing.part", uid=uid, **place),
+        done=_("The office no longer has this part. What it wrote stays."),
+        withdraw=lambda uow, reason: withdraw_assignment(uow, plan_key, uid, position=position, reason=reason),
+        consequences=[_("The office is told why, and can no longer edit this part. What it wrote stays.")],
+    )
+
+
+def _offer(read: Reading, offer_id: int) -> Entry:
+    offer = read.session.get(Offer, offer_id) or abort(404)
+    cycle = plan_url_arguments(read.session.get_one(Document, offer.document_id).plan_key)["cycle"]
+    province = plan_to_write(read, cycle, offer.province)
+    plan_key = province.plan_key
+    return Entry(
+        action=_("Withdraw the offer"),
+        name=offer.name,
+        url=url_for("projects.offers", cycle=cycle, unit=offer.province),
+        done=_("The offer is withdrawn. If the cluster already has it, send a new sealed file.")
+        if exchange_partners(read.session, province, read.now)
+        else _("The offer is withdrawn, and the cluster is notified."),
+        withdraw=lambda uow, reason: withdraw(uow, plan_key, offer_id, reason),
+        consequences=[_("The cluster will no longer consider this offer. Your own plan does not change.")],
+    )
+
+
+WITHDRAWABLE: Final = (Withdrawable(ASSIGNMENT_ENTRY, _assignment), Withdrawable(OFFER_ENTRY, _offer))
