@@ -15,8 +15,9 @@ from web.organization.staffing.confirmations import confirm_applied, name_of, ti
 from web.organization.staffing.forms import MAX_REASON_LENGTH
 from web.organization.staffing.permissions import rules_for_current_user
 from web.organization.staffing.staff_members.corrections import undo_appointment_command
-from workflows.organization.approvals.changes import rehearse
+from workflows.organization.approvals.lifecycle import as_requester
 from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.reversals import transfer_origins
 from workflows.organization.staffing.term_commands import APPOINTMENT_ENTRY
 
 
@@ -29,8 +30,9 @@ def _appointment(read: Reading, appointment_id: int) -> Entry:
 
     def try_out(trial_run: UnitOfWork, reason: str) -> None:
         command = undo_appointment_command(appointment_id, reason)
-        command.check(trial_run)
-        rehearse(trial_run, command)
+        with as_requester(trial_run):
+            command.check(trial_run)
+            command.differences(trial_run)
 
     def submit(reason: str) -> None:
         command = undo_appointment_command(appointment_id, reason)
@@ -50,6 +52,9 @@ def _appointment(read: Reading, appointment_id: int) -> Entry:
                 "in it stays in the history."
             )
         ],
+        advice=""
+        if all(map(rules.may_change, transfer_origins(read.session, appointment)))
+        else _("This transferred the person to another office. Only someone in charge of both offices can undo it."),
         reason_limit=MAX_REASON_LENGTH,
     )
 

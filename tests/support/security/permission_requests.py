@@ -186,6 +186,7 @@ def _url_replacements(
     yield "<int:document_id>", world.action_plans.get(thing, UNKNOWN_ID)
     yield "<int:cycle_id>", world.action_cycle if thing == "cycle" else UNKNOWN_ID
     yield "<int:agency_plan_id>", 1
+    yield "<original_kind>/<original_key>", f"completed_task/{UNKNOWN_ID}"
     yield "/answers/<uid>", "/answers/bridge"
     yield "<int:sent_id>", UNKNOWN_ID
     if known:

@@ -10,7 +10,7 @@ from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.proposals import WEIR, register_plan
 from workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects
 from workflows.budget.action_plans.screening.commands import record_results
-from workflows.budget.action_plans.screening.results import Y1, result_for_full_request
+from workflows.budget.action_plans.screening.results import Y1, ScreeningResult, result_for_full_request
 from workflows.budget.action_plans.screening.submission import get_submission
 from workflows.budget.ledger.models import YearActivity, YearProject
 from workflows.budget.ledger.origins import find_project_origin
@@ -141,3 +141,15 @@ def test_only_planners_pick_for_the_provincial_office(name, lead, is_open):
     (candidate,) = list_candidate_projects(Content(frame, [project]), Content(frame, []))
     assert candidate.is_open_to(None)
     assert candidate.is_open_to(Mock(office=Mock(unit="TH-55-A1"))) is is_open
+
+
+def test_the_public_request_shows_the_supported_amount(office):
+    office.browser("planner").post(f"{office.url}/pick", {"uid": "weir"})
+    office.play_to("record_letter")
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        record_results(uow, office.document_id, {"build": ScreeningResult(Y1, 500_000_00)}, source="นร 1112/ว 501")
+    office.play_to("end")
+
+    for part in ("amount", "total"):
+        shown = found(office.app.test_client(), f"/p/TH-55/{office.cycle}", f"string(//*[@data-supported-{part}])")
+        assert "500,000" in shown

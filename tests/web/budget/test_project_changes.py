@@ -139,3 +139,19 @@ def test_a_request_without_a_project_says_where_to_find_money(office):
     planner = office.browser("planner")
     page = submit(planner, planner.get(f"/budget/{office.year_id}/changes/new"), target="y2:market", reason="พร้อม")
     assert "1,000,000 บาท โปรดเปิดหน้าโครงการ" in page.text
+
+
+def test_the_letter_number_of_a_transfer_is_corrected_by_a_note(office):
+    change = office.send(CUT)
+    office.approve(change)
+    planner, page, money = office.browser("planner"), f"/project-changes/{change.id}", office.money()
+    link = texts_at_xpath(planner.get(page), "//@href[../@data-add-correction]")[-1]
+    note = {"correction": "พิมพ์เลขที่ผิด", "letter_number": "นน 0017.2/4321"}
+
+    assert office.browser("secretary").post(link, note).status_code == 404
+    assert planner.post(link, note | {"letter_number": "ไม่ทราบ"}).status_code == 422
+    for _click in range(2):
+        assert planner.post(link, note).location == page
+
+    (shown,) = texts_at_xpath(office.browser("agency").get(page), "//*[@data-correction-note]")
+    assert ("0017.2/4321" in shown, office.money()) == (True, money)

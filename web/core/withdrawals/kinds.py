@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.withdrawals.notes import shown_notes
+from workflows.core.entry_notes.commands import MAX_REASON
 
 _EXTENSION: Final = "withdrawable_kinds"
 
@@ -32,6 +33,10 @@ class Entry:
         figures: Reads formatted figures by their labels. The preview lists those that the withdrawal changes.
         advice: What the user can do instead if it is too late.
         done_url: The page that follows the withdrawal, if it is not `url`.
+        reason_limit: The length of the longest reason.
+        submit: Submits a withdrawal that a second person may have to approve, and shows its own message. `withdraw`
+            then serves only the preview.
+        approval_actions: The actions of the two-person rule that the withdrawal counts as.
     """
 
     action: str
@@ -43,6 +48,9 @@ class Entry:
     figures: Callable[[Session], Mapping[str, str]] = lambda _session: {}
     advice: str = ""
     done_url: str = ""
+    reason_limit: int = MAX_REASON
+    submit: Callable[[str], None] | None = None
+    approval_actions: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)

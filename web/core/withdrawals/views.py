@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from flask import Blueprint, abort, flash, redirect
 from flask_babel import lazy_gettext as _l
+from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading
@@ -11,6 +12,7 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form, LongText
+from web.core.record_forms.field_set import Submission
 from web.core.withdrawals.kinds import Entry, load_entry, take_back_url
 from web.core.withdrawals.preview import preview_withdrawal
 from workflows.core.database.ids import is_valid_id
@@ -25,13 +27,25 @@ class TakeBackForm(Form):
 
     reason = LongText(_l("Reason (others read it)"), limit=MAX_REASON, height=2)
 
+    def __init__(self, entry: Entry, input_name: str = "reason") -> None:
+        super().__init__()
+        self._input_name = input_name
+        self.change("reason", limit=entry.reason_limit)
+
+    @override
+    def submission(self) -> Submission:
+        """Accept the reason under the name that a feature's own route uses."""
+        sent = super().submission()
+        return {**sent, "reason": sent.get(self._input_name, [""])}
+
 
 @blueprint.get("/<entry_kind>/<int:entry_id>")
 @signed_in
 @describe_route(_l("Take back an entry"), expect.UNIT_PLANNERS)
 def ask(entry_kind: str, entry_id: int) -> tuple[str, int]:
     """Show what taking an entry back will change, or why it is too late."""
-    return _render(_load(entry_kind, entry_id), TakeBackForm(), take_back_url(entry_kind, entry_id))
+    entry = _load(entry_kind, entry_id)
+    return _render(entry, TakeBackForm(entry), take_back_url(entry_kind, entry_id))
 
 
 @blueprint.post("/<entry_kind>/<int:entry_id>")
@@ -42,14 +56,21 @@ def submit(entry_kind: str, entry_id: int) -> Response | tuple[str, int]:
     return take_back(entry_kind, entry_id)
 
 
-def take_back(kind: str, entry_id: int, *, needs_reason: bool = True) -> Response | tuple[str, int]:
+def take_back(
+    kind: str, entry_id: int, *, needs_reason: bool = True, input_name: str = "reason"
+) -> Response | tuple[str, int]:
     """Withdraw an entry with the posted reason, or show the page with the error. Features' own routes call this too."""
     entry = _load(kind, entry_id)
-    form = TakeBackForm()
+    form = TakeBackForm(entry, input_name)
     form.change("reason", required=needs_reason)
-    if not form.submit(lambda uow: entry.withdraw(uow, form.reason)):
+    if submit_for_approval := entry.submit:
+        saved = bool(form.attempt(lambda: submit_for_approval(form.reason)))
+    else:
+        saved = bool(form.submit(lambda uow: entry.withdraw(uow, form.reason)))
+    if not saved:
         return _render(entry, form, take_back_url(kind, entry_id))
-    flash(entry.done, "done")
+    if entry.done:
+        flash(entry.done, "done")
     return redirect(entry.done_url or entry.url, 303)
 
 

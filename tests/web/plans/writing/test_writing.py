@@ -299,6 +299,13 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
     assert (tasks(), office.get(DESK).status_code, texts_of(drafting, own)) == ([], 403, ["ข้าวและลำไย"])
 
     give(own)
+    link = f"/take-back/part_assignment/{tasks()[0].instance_id}"
+    assert link in planner.get(f"{DESK}/{own}").text
+    assert (office.get(link).status_code, planner.get(link).status_code) == (403, 200)
+    withdrawn = planner.post(link, {"reason": "มอบหมายผิดบท"})
+    assert (tasks(), "มอบหมายผิดบท" in planner.get(withdrawn.location).text) == ([], True)
+
+    give(own)
     with drafting.engine.unit_of_work() as uow:
         uow.instances.cancel(tasks()[0].instance_id, reason="ผิดหน่วยงาน")
     assert "หน่วยงานส่งแล้ว" not in planner.get(f"{DESK}/{own}").text, "a task that was stopped is not handed in"
