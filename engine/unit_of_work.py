@@ -41,6 +41,7 @@ from engine.services.messages import Messages
 from engine.services.outbox import Outbox
 from engine.services.queries import Queries
 from engine.services.task_reopening import Reopenings
+from engine.services.task_repetition import Repetitions
 from engine.services.tasks import Tasks
 from engine.services.unclaimed_jobs import UnclaimedJobs
 from engine.store.database import begin, is_in_memory
@@ -119,6 +120,7 @@ class UnitOfWork:
     """
 
     tasks = _Service(lambda tx, commands, _: Tasks(tx, commands))
+    repetitions = _Service(lambda tx, *_: Repetitions(tx))
     reopenings = _Service(lambda tx, *_: Reopenings(tx))
     instances = _Service(lambda tx, commands, _: Instances(tx, commands))
     optional_work = _Service(lambda tx, commands, unit: OptionalWork(tx, commands, unit.instances))

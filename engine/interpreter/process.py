@@ -26,6 +26,7 @@ from engine.interpreter.contract import (
 from engine.interpreter.elements.ad_hoc_sub_process import AdHocSubProcess
 from engine.interpreter.elements.boundary_event import BoundaryEvent
 from engine.interpreter.elements.listening import EventPart, ListeningNode
+from engine.interpreter.elements.multi_instance import MultiInstanceActivity
 from engine.interpreter.elements.node import WorkNode
 from engine.interpreter.elements.throwing import deliver_signal, escalate, throw_error
 from engine.interpreter.expressions import whole_number
@@ -190,6 +191,22 @@ class LoadedProcess:
         token.firing += 1
         token.mark(READY)
         self._instance.work.append(token)
+
+    def repeat_body(self, part: str, element_id: str) -> None:
+        """Run the item of a finished body again. `part` is the state part that the body had.
+
+        Raises:
+            StateConflict: The element is no running parallel multi-instance activity, or cannot repeat the item.
+        """
+        wrapper_id, _dot, index = part.rpartition(".")
+        wrapper = self._instance.find(wrapper_id)
+        if not (
+            wrapper is not None
+            and isinstance(wrapper.task_spec, MultiInstanceActivity)
+            and wrapper.task_spec.element.id == element_id
+            and wrapper.task_spec.repeat_body(wrapper, int(index))
+        ):
+            raise StateConflict(f"Expected {element_id!r} to be able to repeat an item, but it cannot.")
 
     def activate(self, ad_hoc: str, element_ids: Sequence[str]) -> None:
         """Start elements in an ad-hoc sub-process, which is identified by its token ID or element ID.

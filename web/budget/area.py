@@ -46,6 +46,9 @@ from web.budget.project_changes import install_panels as install_project_changes
 from web.budget.search import SOURCES as SEARCH_SOURCES
 from web.budget.statements.views import blueprint as statements_blueprint
 from web.budget.subpages import SUBPAGES
+from web.budget.withdrawals.ledger import LEDGER_ENTRIES
+from web.budget.withdrawals.monitoring import MONITORING_ENTRIES
+from web.budget.withdrawals.proposals import PROPOSAL_ENTRIES
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import FISCAL_YEAR, NavigationPage
 from workflows.core.ordering import Ordered
@@ -116,6 +119,7 @@ AREA: Final = WebArea(
         Ordered(220, install_evaluation_panels),
         Ordered(230, install_ledger_panels),
     ),
+    withdrawable=(*LEDGER_ENTRIES, *MONITORING_ENTRIES, *PROPOSAL_ENTRIES),
     set_up=(lambda _app: describe_submissions(),),
     search=(*SEARCH_SOURCES, *SUBPAGES),
 )

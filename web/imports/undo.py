@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
+from dataclasses import replace
 
-from flask import flash, redirect, render_template
+from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
@@ -22,19 +23,24 @@ from web.core.forms.change_commands import (
     submit_change,
     translate_rows,
 )
+from web.core.inputs import Button
 from web.core.pagination import offset_page
 from web.core.text.formatting import date_time
 from web.core.text.imports.undo import dependency_sentences
+from web.core.withdrawals.kinds import Entry
+from web.core.withdrawals.preview import Preview, preview_withdrawal
+from web.core.withdrawals.views import TakeBackForm
 from web.imports.importer import Importer
+from workflows.core.entry_notes.queries import notes_of
 from workflows.core.errors import DomainError
 from workflows.imports.codec import parse
 from workflows.imports.models import ImportState, StoredImport
 from workflows.imports.undo import AlreadyUndone, ImportInUse, UndoUnavailable
 from workflows.install import UNDO_COMMANDS
 from workflows.organization.approvals.changes import needs_approval
-from workflows.organization.approvals.commands import payload_of
+from workflows.organization.approvals.commands import command_of
 from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.approvals.undo import UndoImport, undo_command
+from workflows.organization.approvals.undo import UndoByWithdrawal, UndoImport, undo_command
 
 _LABELS = {
     "added": _l("Added by the import"),
@@ -49,41 +55,72 @@ _LABELS = {
 }
 
 
-def confirmation_page(importer: Importer, import_id: int) -> str:
+class UndoForm(TakeBackForm):
+    """Asks why an import is undone. A request without the field needs no reason."""
+
+    has_reason_field = Button(name="reason")
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.change("reason", required=self.has_reason_field or not self._is_sent())
+
+
+def confirmation_page(importer: Importer, import_id: int, form: UndoForm | None = None) -> str:
     """Render what an undo would change, or the work that prevents it."""
     # This transaction is rolled back, so nothing changes.
     with trying() as trial_run:
         stored = importer.find(trial_run, import_id)
         command = undo_command(stored)
-        context: dict[str, object]
+        context: dict[str, object] = {}
+        preview = Preview()
+        requires_approval = False
         try:
             requires_approval = needs_approval(trial_run, command)
             rows = command.differences(trial_run)
             page = offset_page("page", len(rows))
             context = {
-                "requires_approval": requires_approval,
                 "page": page,
                 "rows": translate_rows(trial_run, page.slice(rows)),
             }
             context["warnings"] = importer.undo_warnings(trial_run, stored)
             context["offers_withdrawal"] = command.with_withdrawal(trial_run) is not None
         except ImportInUse as error:
-            context = {"refusal": user_message(error), "dependencies": dependency_sentences(error)}
+            preview = Preview(refusal=user_message(error))
+            context = {"dependencies": dependency_sentences(error)}
         except DomainError as error:
-            context = {"refusal": specific_error_message(error)}
-    return render_template("imports/undo.html", command=command, back_url=importer.url(import_id), **context)
+            preview = Preview(refusal=specific_error_message(error) or user_message(UndoUnavailable))
+    entry = Entry(
+        action=_("Request approval to undo") if requires_approval else _("Undo this import"),
+        name=command.file_name,
+        url=importer.url(import_id),
+        done=_("The import has been undone."),
+        withdraw=lambda uow, _reason: command.apply(uow),
+        consequences=[
+            _("The changes below are made together. Other work stays as it is, and you can import the file again.")
+        ],
+    )
+    if isinstance(command, UndoByWithdrawal) and not preview.refusal:  # Only these undos open or end tasks.
+        preview = preview_withdrawal(entry)
+    action = url_for("imports.undo", import_id=import_id)
+    return render_template(
+        "imports/undo.html", entry=entry, preview=preview, form=form or UndoForm(), action=action, **context
+    )
 
 
 def submit_undo(importer: Importer, command: UndoImport) -> Response | tuple[str, int]:
     """Undo an import, or request two-person approval. A second click changes nothing."""
     back = importer.url(command.import_id)
+    form = UndoForm()
+    if not form.validate():
+        return confirmation_page(importer, command.import_id, form), form.status
+    command = replace(command, reason=form.reason)
     try:
         with suppress(AlreadyUndone):
             submit_change(command, back=back)
             if done := presentation_of(command.kind).done:
                 done(command, None)
     except DomainError:
-        return confirmation_page(importer, command.import_id), 409
+        return confirmation_page(importer, command.import_id, form), 409
     return redirect(back, code=303)
 
 
@@ -100,13 +137,15 @@ def undo_status(read: Reading, stored: StoredImport) -> str:
             if undo_record["operator"]
             else directory().names_of(read.session, [undo_record["by"]]).get(undo_record["by"], undo_record["by"])
         )
-        return str(_("Undone on %(time)s by: %(name)s", time=date_time(stored.changed_at), name=name))
+        status = _("Undone on %(time)s by: %(name)s", time=date_time(stored.changed_at), name=name)
+        notes = notes_of(read.session, "import", [stored.id]).get(stored.id, [])
+        # The ID of a deleted import can be used again, so older notes do not count.
+        return " · ".join([status, *(note.reason for note in notes if note.at == stored.changed_at)])
     command = undo_command(stored)
-    waiting = select(ChangeRequest.id).filter_by(
-        state=RequestState.WAITING, kind=command.kind, payload=payload_of(command)
-    )
+    waiting = select(ChangeRequest).filter_by(state=RequestState.WAITING, kind=command.kind)
     # `covers` is empty for commands that never need two-person approval.
-    is_waiting = command.covers and read.session.scalar(waiting.limit(1))
+    requested = [command_of(request) for request in read.session.scalars(waiting)] if command.covers else []
+    is_waiting = any(isinstance(undo, UndoImport) and undo.import_id == stored.id for undo in requested)
     return str(_("A request to undo this import is waiting for approval.")) if is_waiting else ""
 
 

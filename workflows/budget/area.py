@@ -21,7 +21,7 @@ from workflows.budget.evaluation.carried_results import funded_one_offs, latest_
 from workflows.budget.evaluation.chapter import build_results_chapter
 from workflows.budget.evaluation.commands import YEAR_EVALUATION
 from workflows.budget.evaluation.next_plan import count_open_lessons
-from workflows.budget.ledger.follow_up import YEAR, StartFollowUp
+from workflows.budget.ledger.follow_up import REENTRY, YEAR, StartFollowUp
 from workflows.budget.ledger.owners import link_years
 from workflows.budget.ledger.undo import UndoBudgetImport
 from workflows.budget.monitoring.reports import periods
@@ -77,6 +77,7 @@ AREA: Final = PlanningArea(
         Ordered(40, OBJECTION),
         Ordered(50, YEAR),
         Ordered(60, YEAR_EVALUATION),
+        Ordered(65, REENTRY),
         Ordered(70, CHANGE),
         Ordered(80, REPORT),
         Ordered(90, WARNING),

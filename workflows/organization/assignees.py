@@ -37,6 +37,8 @@ DATA_UPDATE: Final = "data-update"
 """The process that asks an office for new values of its expired measures."""
 FOLLOW_UP_YEAR: Final = "follow-up-year"
 """The process that accompanies a budget year."""
+BUDGET_REENTRY: Final = "budget-reentry"
+"""The process that asks again for an entry of a budget year that was taken back."""
 PROGRESS_REPORT: Final = "progress-report"
 """The process that asks one office for the progress of its projects."""
 COMMITTEE_MEETING: Final = "committee-meeting"
@@ -67,6 +69,7 @@ FEATURE_PROCESSES: Final = frozenset(
         COMMITTEE_MEETING,
         DATA_UPDATE,
         FOLLOW_UP_YEAR,
+        BUDGET_REENTRY,
         PARTNERSHIP,
         PARTNER_COMMITMENT,
         SUPPORT_OFFER,

@@ -162,6 +162,28 @@ class MultiInstanceActivity(RepeatedActivity):
             write_variables(instance, outer, result_at_path(token, name, self.gather(token)), within=body_scopes(token))
         super().leave(token)
 
+    def repeat_body(self, wrapper: Token, index: int) -> bool:
+        """Start a further body for an item whose body has finished, and return whether that was possible.
+
+        It is not if the diagram has used the finished body, in an output, a completion condition or an event.
+        """
+        settings = self.settings
+        progress = wrapper.many
+        assert progress is not None
+        is_used = settings.output_element or settings.completion_condition or settings.complex_events
+        if is_used or settings.none_event or settings.one_event or self.sequential or progress.spawned < progress.total:
+            return False
+        items, total = self._evaluate_collection(wrapper)
+        is_running = any(body.scope.values.get("loopCounter") == index + 1 for body in self.load_bodies(wrapper))
+        if is_running or index >= total:
+            return False
+        values: dict[str, Any] = {"loopCounter": index + 1}
+        if settings.input_element is not None and items is not None:
+            values[settings.input_element] = items[index]
+        progress.total += 1
+        self.make_body(wrapper, values)
+        return True
+
     # -- bodies and their parts ---------------------------------------------------------------------------------------
 
     @override

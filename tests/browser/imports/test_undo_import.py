@@ -24,5 +24,6 @@ def test_an_import_is_undone_on_a_phone(site, phone):
     expect(phone.locator("tbody th")).to_have_text([row[0] for row in case.rows])
     assert flaws(phone) == []
 
+    phone.get_by_label("เหตุผล").fill("ผิดไฟล์")
     phone.get_by_role("button", name="ยกเลิกการนำเข้าครั้งนี้").click()
     expect(phone.locator("main")).to_contain_text("ยกเลิกเมื่อ")

@@ -60,6 +60,8 @@ def submit(office, url, *ticked, choice=None):
     )
     values = dict(form.form_values()) | {name: form.inputs[name].get("value") for name in ticked}
     values |= {key: choice for key in values if choice and key.startswith("row:")}
+    if form.action.endswith("undo"):
+        values["reason"] = "ผิดไฟล์"
     return office.client.post(form.action, values).status_code
 
 

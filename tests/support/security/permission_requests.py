@@ -193,6 +193,7 @@ def _url_replacements(
         yield "/sheets/<int:import_id>", f"/sheets/{world.sheet_import}"
     yield "<int:year_id>/import/<int:import_id>", f"<int:year_id>/import/{world.budget_import}"
     yield "/spending/import/<int:import_id>", f"/spending/import/{world.spending_import if known else UNKNOWN_ID}"
+    yield "/take-back/<entry_kind>/<int:entry_id>", f"/take-back/statement/{1 if known else UNKNOWN_ID}"
     yield "<int:line_id>", 1
     yield "/meetings/<int:meeting_id>", f"/meetings/{1 if known else UNKNOWN_ID}"
     yield "/items/<int:item_id>", "/items/1"

@@ -223,7 +223,7 @@ def test_a_confirmed_name_is_remembered_until_its_import_is_undone(office, plann
 
     assert found(planner, preview("second@example.org"), "//form//@data-status") == ["changed"]
 
-    assert submit(planner, f"{first}/undo", "//form[contains(@action, '/undo')]").status_code == 303
+    assert submit(planner, f"{first}/undo", "//form[contains(@action, '/undo')]", reason="ผิดไฟล์").status_code == 303
     assert found(planner, preview("third@example.org"), "//*[@data-near-match]")
 
 

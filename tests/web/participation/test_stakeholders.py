@@ -156,7 +156,7 @@ def test_a_list_extends_the_offices_once_and_can_be_undone(office):
     assert {one.phone for one in after.values()} == {"", "0 5471 0000 ต่อ 12", "0810000000"}
     imported(office, file)
     assert entries(office) == after
-    assert submit(office, f"{first}/undo", "/undo").status_code == 303
+    assert submit(office, f"{first}/undo", "/undo", reason="ผิดไฟล์").status_code == 303
     assert entries(office) == before
     imported(office, file)
     assert entries(office) == after

@@ -14,7 +14,7 @@ from web.core.task_panels.slots import Contribution
 from web.core.text.years import format_year
 from workflows.budget.evaluation.next_plan import count_open_lessons
 from workflows.budget.evaluation.scopes import EvaluationScope, previous_scope
-from workflows.budget.ledger.follow_up import EVALUATE, YEAR
+from workflows.budget.ledger.follow_up import EVALUATE, requested_step
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.plans.editions.lifecycle import find_document
 
@@ -29,10 +29,10 @@ def install_panels(panels: Panels) -> None:
 
 def _year_slots(read: Reading, task: Task) -> Contribution | None:
     """Show what the evaluation still lacks on the task that evaluates a budget year."""
-    if task.ended_at or YEAR.action_of(read, task) != EVALUATE:
+    if (step := requested_step(read, task, [EVALUATE])) is None:
         return None
-    year = YEAR.record_of_task(read.session, task)
-    if year is None or not current_access(BudgetAccess).may_read(year.unit):
+    year, _action = step
+    if not current_access(BudgetAccess).may_read(year.unit):
         return None
     view = load_evaluation(read, EvaluationScope(year.unit, year.fiscal_year, year.fiscal_year), ignore_interim=True)
     context = {"url": url_for("evaluation.year", year_id=year.id), "gaps": [text for text, _url in view.gaps()]}

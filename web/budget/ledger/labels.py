@@ -52,6 +52,8 @@ ACTIONS: Final[Mapping[str, LazyString]] = {
     LedgerAction.PROJECT_CORRECTED: _l("Project details corrected"),
     LedgerAction.STATEMENT_RECORDED: _l("Statement recorded"),
     LedgerAction.STATEMENT_WITHDRAWN: _l("Statement withdrawn"),
+    LedgerAction.REPORT_WITHDRAWN: _l("Progress report withdrawn"),
+    LedgerAction.LEFTOVER_WITHDRAWN: _l("Release of leftover money withdrawn"),
     LedgerAction.SHARES_CONFIRMED: _l("Line assigned to activities"),
     LedgerAction.RESERVED: _l("Funds held"),
     LedgerAction.FREED: _l("Hold on funds ended"),

@@ -26,6 +26,7 @@ from web.core.text.plan_content import SCHEMES
 from workflows.budget.ledger.balances import YearPosition
 from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.corrections import correct_project
+from workflows.budget.ledger.lines import year_is_in_use
 from workflows.budget.ledger.models import BudgetYear, LedgerStatement, StatementLine, YearActivity, YearProject
 from workflows.budget.ledger.origins import ProjectOrigin, find_project_origin
 from workflows.budget.ledger.permissions import readable_project
@@ -130,7 +131,10 @@ def _other_years(read: Reading, frame: YearFrame, year_project: YearProject) -> 
     """Return the same project in the unit's other fiscal years, where the user may read it."""
     query = select(BudgetYear.fiscal_year, YearProject.year_id, YearProject.id).join_from(YearProject, BudgetYear)
     query = query.where(
-        YearProject.uid == year_project.uid, YearProject.id != year_project.id, BudgetYear.unit == frame.year.unit
+        YearProject.uid == year_project.uid,
+        YearProject.id != year_project.id,
+        BudgetYear.unit == frame.year.unit,
+        year_is_in_use(),
     )
     if not frame.reads_all:
         query = query.where(YearProject.owner.in_(frame.access.offices))

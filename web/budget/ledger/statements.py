@@ -19,19 +19,12 @@ from web.core.pagination import int_cursor, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form, LongText
-from workflows.budget.ledger.command_support import MAX_TEXT
+from web.core.withdrawals.views import take_back
 from workflows.budget.ledger.follow_up import DOCUMENTS
 from workflows.budget.ledger.lines import current_statements, load_statement_lines
 from workflows.budget.ledger.models import Withdrawal
-from workflows.budget.ledger.statements import get_ledger_statement, withdraw_statement
+from workflows.budget.ledger.statements import get_ledger_statement
 from workflows.budget.ledger.years import activities_of
-
-
-class WithdrawalForm(Form):
-    """Withdraws a statement that was recorded in error."""
-
-    reason = LongText(_l("Reason"), limit=MAX_TEXT, height=2)
 
 
 def add_routes(blueprint: Blueprint) -> None:
@@ -56,10 +49,6 @@ def statements(year_id: int) -> Response:
 @describe_route(_l("Budget statements"), expect.UNIT_READERS)
 def statement(year_id: int, statement_id: int) -> str:
     """Show a statement's lines with their shares and remainders."""
-    return _render_statement(year_id, statement_id, WithdrawalForm())
-
-
-def _render_statement(year_id: int, statement_id: int, form: WithdrawalForm) -> str:
     with reading() as read:
         session = read.session
         frame = load_readable_year(read, year_id)
@@ -72,7 +61,6 @@ def _render_statement(year_id: int, statement_id: int, form: WithdrawalForm) -> 
             statement=stored_statement,
             lines=page.slice(lines),
             page=page,
-            form=form,
             remainder=sum(line.remainder for line in lines),
             activities={activity.id: activity for activity in activities_of(session, year_id).values()},
             current=current_statements(session, [year_id])[year_id],
@@ -113,8 +101,5 @@ def withdraw(year_id: int, statement_id: int) -> Response | tuple[str, int]:
     """Withdraw a statement that was recorded in error."""
     with reading() as read:
         load_writable_year(read, year_id)
-    form = WithdrawalForm()
-    if not form.submit(lambda uow: withdraw_statement(uow, year_id, statement_id, form.reason)):
-        return _render_statement(year_id, statement_id, form), form.status
-    flash(_("The statement was withdrawn."), "done")
-    return redirect(url_for(".overview", year_id=year_id), 303)
+        get_ledger_statement(read.session, year_id, statement_id)
+    return take_back("statement", statement_id)

@@ -25,7 +25,7 @@ from web.core.text.years import format_year
 from web.data.labels import area_label
 from web.processes.tasks.waiting_block import waiting_block
 from workflows.budget.ledger.balances import load_year_position, load_year_positions
-from workflows.budget.ledger.follow_up import RECORD_DOCUMENT, YEAR
+from workflows.budget.ledger.follow_up import RECORD_DOCUMENT, YEAR, requested_step
 from workflows.budget.ledger.models import BudgetYear, LedgerStatement, Withdrawal, YearEvent
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.core.calendar import day_of
@@ -142,10 +142,9 @@ def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
 
 def _document_slots(read: Reading, task: Task) -> Contribution | None:
     """Link a task that asks for the bill, the act or an allotment to the pages that record it."""
-    action = None if task.ended_at else YEAR.action_of(read, task)
-    if action is None or (kind := RECORD_DOCUMENT.get(action)) is None:
+    if (step := requested_step(read, task, RECORD_DOCUMENT)) is None:
         return None
-    year = YEAR.record_of_task(read.session, task)
-    if year is None or not current_access(BudgetAccess).may_write(year.unit):
+    year, action = step
+    if not current_access(BudgetAccess).may_write(year.unit):
         return None
-    return Contribution("budget/slots/document.html", {"year_id": year.id, "kind": kind})
+    return Contribution("budget/slots/document.html", {"year_id": year.id, "kind": RECORD_DOCUMENT[action]})

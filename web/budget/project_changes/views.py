@@ -26,10 +26,9 @@ from web.core.pagination import PAGE_SIZE, cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
-from web.core.record_forms import Form, Text
+from web.core.withdrawals.views import take_back
 from web.organization.approvals.forms import send_for_confirmation
 from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.permissions import budget_access_of, readable_project
 from workflows.budget.project_changes import commands, queries
@@ -63,12 +62,6 @@ class ResolutionTask(QueryOrAction):
     """The task whose resolution is recorded from paper."""
 
     task_id = Parameter(str, name="task")
-
-
-class WithdrawalForm(Form):
-    """Withdraws a pending change."""
-
-    reason = Text(_l("Reason"), limit=MAX_TEXT)
 
 
 @blueprint.get("/budget/<int:year_id>/changes")
@@ -148,9 +141,7 @@ def new(year_id: int) -> ResponseReturnValue:
 def show(change_id: int) -> str:
     """Show a change with its route and decisions."""
     with reading() as read:
-        return render_template(
-            "project_changes/show.html", page=_load_change_page(read, change_id), form=WithdrawalForm()
-        )
+        return render_template("project_changes/show.html", page=_load_change_page(read, change_id))
 
 
 @blueprint.post("/project-changes/<int:change_id>/withdraw")
@@ -158,15 +149,7 @@ def show(change_id: int) -> str:
 @describe_route(_l("Withdraw the request"), expect.UNIT_PLANNERS.checked)
 def withdraw(change_id: int) -> ResponseReturnValue:
     """Withdraw a pending change."""
-    with reading() as read:
-        if not _load_change_page(read, change_id).may_manage:
-            abort(403)
-    form = WithdrawalForm()
-    if not form.submit(lambda uow: commands.withdraw_change(uow, change_id, form.reason)):
-        with reading() as read:
-            return form.render("project_changes/show.html", page=_load_change_page(read, change_id))
-    flash(_("The request is withdrawn, and its funds are no longer reserved."), "done")
-    return redirect(url_for(".show", change_id=change_id), code=303)
+    return take_back("change-request", change_id)
 
 
 @blueprint.route("/project-changes/<int:change_id>/from-paper", methods=["GET", "POST"])

@@ -86,6 +86,7 @@ HISTORY_KINDS: dict[str, LazyString] = {
     "task_escalated": _l("Escalated"),
     "task_due_changed": _l("Due date moved"),
     "task_completed": _l("Done"),
+    "task_repeated": _l("Submission withdrawn"),
     "task_reopened": _l("Reopened because the action that closed it was undone"),
     "task_cancelled": _l("No longer needed"),
     "incident_created": _l("Incidents"),

@@ -31,6 +31,8 @@ class Entry:
             back, so it must change nothing outside the database.
         consequences: Sentences about what changes, apart from the figures and tasks.
         figures: Reads formatted figures by their labels. The preview lists those that the withdrawal changes.
+        is_in_effect: False if there is nothing left to take back, for a command that accepts being repeated.
+        hidden_inputs: The names and values that select the entry, if its ID is not enough.
         advice: What the user can do instead if it is too late.
         done_url: The page that follows the withdrawal, if it is not `url`.
         reason_limit: The length of the longest reason.
@@ -46,6 +48,8 @@ class Entry:
     withdraw: Callable[[UnitOfWork, str], object]
     consequences: Sequence[str] = ()
     figures: Callable[[Session], Mapping[str, str]] = lambda _session: {}
+    is_in_effect: bool = True
+    hidden_inputs: Sequence[tuple[str, str]] = ()
     advice: str = ""
     done_url: str = ""
     reason_limit: int = MAX_REASON

@@ -11,8 +11,10 @@ from engine import UnitOfWork, events
 from web.core.composition import directory, trying
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import describe_form_refusal
+from web.core.error_pages.user_messages import user_message
 from web.core.text.translated_names import translated
 from web.core.withdrawals.kinds import Entry
+from workflows.core.entry_notes.errors import NothingToWithdraw
 from workflows.core.errors import DomainError
 
 _TRIAL_REASON: Final = "Preview of a withdrawal"
@@ -34,6 +36,8 @@ def preview_withdrawal(entry: Entry) -> Preview:
         with trying() as uow:
             before = entry.figures(uow.session)
             entry.withdraw(uow, _TRIAL_REASON)
+            if not entry.is_in_effect:
+                return Preview(refusal=user_message(NothingToWithdraw))
             uow.session.flush()
             after = entry.figures(uow.session)
             return Preview(

@@ -27,10 +27,10 @@ class TakeBackForm(Form):
 
     reason = LongText(_l("Reason (others read it)"), limit=MAX_REASON, height=2)
 
-    def __init__(self, entry: Entry, input_name: str = "reason") -> None:
+    def __init__(self, limit: int = MAX_REASON, input_name: str = "reason") -> None:
         super().__init__()
         self._input_name = input_name
-        self.change("reason", limit=entry.reason_limit)
+        self.change("reason", limit=limit)
 
     @override
     def submission(self) -> Submission:
@@ -41,19 +41,24 @@ class TakeBackForm(Form):
 
 @blueprint.get("/<entry_kind>/<int:entry_id>")
 @signed_in
-@describe_route(_l("Take back an entry"), expect.UNIT_PLANNERS)
+@describe_route(_l("Withdraw an entry"), expect.UNIT_PLANNERS)
 def ask(entry_kind: str, entry_id: int) -> tuple[str, int]:
     """Show what taking an entry back will change, or why it is too late."""
-    entry = _load(entry_kind, entry_id)
-    return _render(entry, TakeBackForm(entry), take_back_url(entry_kind, entry_id))
+    return take_back_page(entry_kind, entry_id)
 
 
 @blueprint.post("/<entry_kind>/<int:entry_id>")
 @signed_in
-@describe_route(_l("Take back an entry"), expect.UNIT_PLANNERS.checked)
+@describe_route(_l("Withdraw an entry"), expect.UNIT_PLANNERS.checked)
 def submit(entry_kind: str, entry_id: int) -> Response | tuple[str, int]:
     """Take an entry back."""
     return take_back(entry_kind, entry_id)
+
+
+def take_back_page(kind: str, entry_id: int) -> tuple[str, int]:
+    """Return the page with an empty form."""
+    entry = _load(kind, entry_id)
+    return _render(entry, TakeBackForm(entry.reason_limit), take_back_url(kind, entry_id))
 
 
 def take_back(
@@ -61,7 +66,7 @@ def take_back(
 ) -> Response | tuple[str, int]:
     """Withdraw an entry with the posted reason, or show the page with the error. Features' own routes call this too."""
     entry = _load(kind, entry_id)
-    form = TakeBackForm(entry, input_name)
+    form = TakeBackForm(entry.reason_limit, input_name)
     form.change("reason", required=needs_reason)
     if submit_for_approval := entry.submit:
         saved = bool(form.attempt(lambda: submit_for_approval(form.reason)))

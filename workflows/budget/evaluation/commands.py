@@ -21,13 +21,14 @@ from workflows.budget.evaluation.queries import evaluation_figures, find_evaluat
 from workflows.budget.evaluation.scopes import EvaluationScope, budget_years_in_scope, evaluation_scopes
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.follow_up import EVALUATE, YEAR, lock_year_process
+from workflows.budget.ledger.follow_up import EVALUATE, YEAR, ask_again, close_reentries, lock_year_process
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import budget_access_of
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.database.handler_context import ActorContext
 from workflows.core.database.payloads import dump_payload
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.organization.models import Unit
 from workflows.processes.bindings.binding import ActionEffects
 
@@ -62,21 +63,36 @@ def lock_note(uow: Context, scope: EvaluationScope, key: str, *, is_lesson: bool
 
 def conclude_evaluation(uow: UnitOfWork, scope: EvaluationScope) -> None:
     """Freeze today's figures and the texts, and close the year's task if it is open."""
-    years = budget_years_in_scope(uow.session, scope) if scope.is_year else []
-    for year in years:
-        lock_year_process(uow, year.id)
+    years = _lock_year_processes(uow, scope)
     _freeze_figures(uow, scope, _authorize_and_lock(uow, scope))
     with uow.as_system():
         for year in years:
             if YEAR.open_task(uow, year, EVALUATE):
                 uow.messages.correlate("year-evaluated", f"budget-{year.id}")
+    for year in years:
+        close_reentries(uow, year, {EVALUATE.name})
 
 
-def reopen_evaluation(uow: Context, scope: EvaluationScope) -> None:
-    """Discard the frozen figures and allow changes again."""
+def reopen_evaluation(uow: UnitOfWork, scope: EvaluationScope, reason: str = "") -> None:
+    """Discard the frozen figures and allow changes again. A year that is over gets its task back."""
+    years = _lock_year_processes(uow, scope)
     evaluation = _authorize_and_lock(uow, scope)
+    if evaluation.concluded_on is None:
+        return
+    if scope.is_over(evaluation.concluded_on):
+        for year in years:
+            ask_again(uow, year, EVALUATE)
     evaluation.concluded_on = evaluation.figures = None
     save_revision(uow, evaluation)
+    note_withdrawal(uow, "evaluation", evaluation.id, reason)
+
+
+def _lock_year_processes(uow: UnitOfWork, scope: EvaluationScope) -> list[BudgetYear]:
+    """Lock the process of the evaluated year, and return the year. A plan's evaluation has none."""
+    years = list(budget_years_in_scope(uow.session, scope)) if scope.is_year else []
+    for year in years:
+        lock_year_process(uow, year.id)
+    return years
 
 
 def _conclude_with_task(acting: ActorContext, year: BudgetYear, _event: engine.events.TaskCompleted) -> None:

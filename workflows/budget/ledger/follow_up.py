@@ -2,27 +2,30 @@
 
 The budget documents (bill, act and allotment) can be recorded whenever they arrive. The ledger notifies the process,
 and never waits for it. A `YearPosition` holds the year's balances.
+
+The process cannot go back to a step whose result is withdrawn, so the process `budget-reentry` asks for it again.
 """
 
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Collection
 from typing import Final
 
 from sqlalchemy import select
 
-from engine import Prepared, UnitOfWork
+from engine import Prepared, Task, TaskFilter, TaskState, UnitOfWork
 from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.lines import year_is_in_use
-from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.models import BudgetYear, ReentryRequest
 from workflows.budget.ledger.states import StatementKind
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
 from workflows.core.jobs.scheduled import TimedDuty
-from workflows.organization.assignees import FOLLOW_UP_YEAR
+from workflows.organization.assignees import BUDGET_REENTRY, FOLLOW_UP_YEAR
 from workflows.processes.bindings.binding import Binding
-from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
+from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required, single_task_contract
 
 DOCUMENTS: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
 # For each kind of statement, the documents that need no reminder once it is recorded.
@@ -67,6 +70,19 @@ CONTRACT: Final = Contract(
     ),
 )
 YEAR: Final[Binding[BudgetYear]] = Binding(CONTRACT, BudgetYear.process_instance_id)
+
+_RECORD_AGAIN: Final = Action("year.record_again", "record_again")
+_REENTRY_STEP_REASON: Final = Reason(
+    Ground.RECORD,
+    "This step reminds the planners of an entry that was withdrawn.",
+    "ขั้นตอนนี้เตือนหน่วยจัดทำแผนให้บันทึกรายการที่ถอนไปแล้วอีกครั้ง",
+)
+REENTRY: Final[Binding[ReentryRequest]] = Binding(
+    single_task_contract(
+        BUDGET_REENTRY, _RECORD_AGAIN, _REENTRY_STEP_REASON, FixedRole(_RECORD_AGAIN, _LEDGER_ROLE_REASON)
+    ),
+    ReentryRequest.process_instance_id,
+)
 
 
 class StartFollowUp(TimedDuty):
@@ -121,10 +137,57 @@ def synchronize_year_process(uow: UnitOfWork, year: BudgetYear) -> None:
             variables = {"year_key": key, "year_starts": f"{first_day(year)}T08:30:00+07:00"}
             YEAR.start(uow, year, year.unit, f"งบประมาณ พ.ศ. {year.fiscal_year}", variables)
         message_id = f"{key}-{year.process_instance_id}"  # A year that is registered again has a new instance.
-        for kind in _needless_documents(position):
-            uow.messages.correlate(f"budget-{kind}-recorded", key, message_id=message_id)
-        for step in _completed_year_end_steps(uow, year, position):
+        done = _completed_steps(uow, year, position)
+        for step in done:
             uow.messages.correlate(f"budget-{step}-recorded", key, message_id=message_id)
+    close_reentries(uow, year, {f"year.record_{step}" for step in done})
+
+
+def ask_again_if_missing(uow: UnitOfWork, year: BudgetYear, step: str) -> None:
+    """Ask for a kind of document or a year-end step if the ledger lacks it after a withdrawal."""
+    action = _action_named(f"year.record_{step}")
+    if action and step not in _completed_steps(uow, year, load_year_position(uow.session, year.id)):
+        ask_again(uow, year, action)
+
+
+def ask_again(uow: UnitOfWork, year: BudgetYear, action: Action) -> None:
+    """Give the planners a task for a step, unless they have one or their diagram has no such step.
+
+    The task has the due date that the step had. The caller has locked the year's process.
+    """
+    instance_id = YEAR.instance_id(year)
+    if not instance_id or YEAR.open_task(uow, year, action) or _running_reentries(uow, year, {action.name}):
+        return
+    process = uow.deployments.process(uow.instances.get(instance_id).definition_id)
+    step = next((step for step in process.elements.values() if CONTRACT.action_at(process, step.id) == action), None)
+    if step is None:
+        return
+    due_days = [
+        day_of(task.due_at).isoformat()
+        for state in (TaskState.COMPLETED, TaskState.CANCELLED)
+        for task in uow.tasks.find(TaskFilter(instance_id=instance_id, element_id=step.id, state=state))
+        if task.due_at
+    ]
+    request = ReentryRequest(year_id=year.id, action=action.name)
+    REENTRY.start(uow, request, year.unit, f"{step.name} พ.ศ. {year.fiscal_year}", {"due": max(due_days, default=None)})
+
+
+def close_reentries(uow: UnitOfWork, year: BudgetYear, action_names: Collection[str]) -> None:
+    """Complete the tasks that ask again for steps that are now done."""
+    for request in _running_reentries(uow, year, action_names):
+        REENTRY.complete(uow, request, _RECORD_AGAIN, for_anyone=True)
+
+
+def requested_step(read: UnitOfWork, task: Task, among: Collection[Action]) -> tuple[BudgetYear, Action] | None:
+    """Return the year and the step for which an open task asks, for the first time or again, if it is among these."""
+    if task.ended_at:
+        return None
+    request = REENTRY.record_of_task(read.session, task)
+    action = _action_named(request.action) if request else YEAR.action_of(read, task)
+    if action is None or action not in among:
+        return None
+    year = read.session.get(BudgetYear, request.year_id) if request else YEAR.record_of_task(read.session, task)
+    return (year, action) if year else None
 
 
 def stop_if_unused(uow: UnitOfWork, year: BudgetYear, reason: str) -> None:
@@ -133,7 +196,23 @@ def stop_if_unused(uow: UnitOfWork, year: BudgetYear, reason: str) -> None:
         select(BudgetYear.id).filter_by(id=year.id).where(year_is_in_use())
     ):
         YEAR.stop(uow, year, reason)
+        for request in _running_reentries(uow, year, {action.name for action in CONTRACT.actions}):
+            REENTRY.stop(uow, request, reason)
         year.process_instance_id = None
+
+
+def _action_named(name: str) -> Action | None:
+    return next((action for action in CONTRACT.actions if action.name == name), None)
+
+
+def _running_reentries(read: UnitOfWork, year: BudgetYear, action_names: Collection[str]) -> list[ReentryRequest]:
+    query = select(ReentryRequest).filter_by(year_id=year.id).where(ReentryRequest.action.in_(action_names))
+    requests = read.session.scalars(query).all() if action_names else ()
+    return REENTRY.running(read, requests) if requests else []
+
+
+def _completed_steps(uow: UnitOfWork, year: BudgetYear, position: YearPosition) -> list[str]:
+    return [*_needless_documents(position), *_completed_year_end_steps(uow, year, position)]
 
 
 def _needless_documents(position: YearPosition) -> tuple[StatementKind, ...]:

@@ -36,6 +36,16 @@ class BudgetYear(Base):
     opened_at: Mapped[Moment]
 
 
+class ReentryRequest(Base):
+    """A request to repeat a step of a year's process, because its result was taken back."""
+
+    __tablename__ = "budget_reentry"
+
+    process_instance_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_process_instance.id"), primary_key=True)
+    year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), index=True)
+    action: Mapped[Txt]  # The name of the step's action, such as "year.record_act".
+
+
 class YearProject(Base):
     """A project of the plan in force."""
 

@@ -33,6 +33,7 @@ from workflows.budget.ledger.models import LedgerStatement, StatementLine, Withd
 from workflows.budget.ledger.shares import Shares, append_shares
 from workflows.budget.ledger.states import Expense, LedgerAction, StatementKind
 from workflows.core.database.ids import is_valid_id
+from workflows.core.entry_notes.commands import note_withdrawal
 
 MAX_LINES: Final = 10_000
 
@@ -148,7 +149,8 @@ def get_ledger_statement(session: Session, year_id: int, statement_id: int) -> L
 
 def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason: str) -> None:
     """Mark a statement as recorded in error, so that the previous one counts again. Repeating this changes nothing."""
-    writable_year(uow, year_id)
+    follow_up.lock_year_process(uow, year_id)
+    year = writable_year(uow, year_id)
     statement = get_ledger_statement(uow.session, year_id, statement_id)
     reason = checked_text(reason, "reason", required=True)
     if uow.session.scalar(select(Withdrawal.id).where(Withdrawal.statement_id == statement_id)):
@@ -156,6 +158,8 @@ def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason:
     with protect_funds_in_use(uow, year_id):
         uow.session.add(Withdrawal(**audit_columns(uow, year_id), statement_id=statement_id, reason=reason))
     log_year_event(uow, year_id, LedgerAction.STATEMENT_WITHDRAWN, statement.kind, statement.total)
+    note_withdrawal(uow, "statement", statement_id, reason)
+    follow_up.ask_again_if_missing(uow, year, statement.kind)
 
 
 def _checked_total(new: NewStatement) -> int:

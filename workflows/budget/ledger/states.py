@@ -59,6 +59,8 @@ class LedgerAction(StrEnum):
     PROJECT_CORRECTED = "project_corrected"
     STATEMENT_RECORDED = "statement_recorded"
     STATEMENT_WITHDRAWN = "statement_withdrawn"
+    REPORT_WITHDRAWN = "report_withdrawn"
+    LEFTOVER_WITHDRAWN = "leftover_withdrawn"
     SHARES_CONFIRMED = "shares_confirmed"
     RESERVED = "reserved"
     FREED = "freed"

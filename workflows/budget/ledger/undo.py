@@ -13,6 +13,7 @@ from sqlalchemy import select
 from typing_extensions import override
 
 from workflows.budget.ledger.command_support import audit_columns, protect_funds_in_use, writable_year
+from workflows.budget.ledger.follow_up import lock_year_process
 from workflows.budget.ledger.imports import StatementRecord
 from workflows.budget.ledger.lines import statement_is_valid
 from workflows.budget.ledger.models import LedgerStatement, Withdrawal
@@ -35,6 +36,7 @@ class UndoBudgetImport(UndoByWithdrawal):
 
     @override
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        lock_year_process(uow, int(stored.scope))
         writable_year(uow, int(stored.scope))
 
     @override
@@ -50,7 +52,7 @@ class UndoBudgetImport(UndoByWithdrawal):
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        withdraw_statement(uow, int(stored.scope), _statement_id(uow, stored), UNDO_REASON)
+        withdraw_statement(uow, int(stored.scope), _statement_id(uow, stored), self.reason or UNDO_REASON)
 
 
 def _statement_id(uow: UnitOfWork, stored: StoredImport) -> int:

@@ -83,7 +83,7 @@ class UndoProgressImport(UndoByWithdrawal):
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         record = load_undo_record(stored, SheetRecord)
         for statement_id in reversed(record.statements):
-            withdraw_statement(uow, record.year_id, statement_id, UNDO_REASON)
+            withdraw_statement(uow, record.year_id, statement_id, self.reason or UNDO_REASON)
         if added := set(record.projects):
             remaining = (
                 project for project in RowTargets(uow.session, record.year_id).projects if project.id not in added

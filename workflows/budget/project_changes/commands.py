@@ -23,6 +23,7 @@ from workflows.budget.project_changes.proposals import ChangeRequest, build_chan
 from workflows.budget.project_changes.queries import readable_change
 from workflows.budget.project_changes.values import BODIES, ChangeState, digest
 from workflows.core.database.payloads import dump_payload
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import split_group
 from workflows.organization.structure.installation_scope import is_external, planner_of
@@ -87,6 +88,7 @@ def withdraw_change(uow: UnitOfWork, change_id: int, reason: str) -> None:
     reason = checked_text(reason, "reason", required=True)
     funding.close(uow, change, ChangeState.WITHDRAWN, reason)
     CHANGE.stop(uow, change, reason)
+    note_withdrawal(uow, "change-request", change_id, reason)
 
 
 def _lock_managed_change(uow: UnitOfWork, change_id: int) -> ProjectChange:

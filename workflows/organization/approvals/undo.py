@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, ClassVar, TypeVar
 
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.imports.codec import build, parse
 from workflows.imports.models import ImportKind, ImportState, StoredImport
 from workflows.imports.store import later_imports
@@ -44,6 +45,7 @@ class UndoImport(ChangeCommand[None]):
     file_name: str = ""  # for the approver; the request is kept longer than the import
     # The operator's system account, if the undo was started from the command line.
     operator: str = ""
+    reason: str = field(default="", kw_only=True)
 
     @abstractmethod
     def authorize(self, uow: UnitOfWork, stored_import: StoredImport, /) -> None:
@@ -99,6 +101,8 @@ class UndoImport(ChangeCommand[None]):
         stored_import = self.load_import(uow)
         self.reverse(uow, stored_import)
         mark_undone(uow, stored_import, self.operator)
+        if self.reason:
+            note_withdrawal(uow, "import", self.import_id, self.reason)
 
     def load_import(self, uow: UnitOfWork) -> StoredImport:
         """Load the import to undo, or raise `UndoUnavailable`."""

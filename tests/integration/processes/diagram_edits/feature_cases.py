@@ -24,8 +24,8 @@ from workflows.budget.evaluation.models import Evaluation
 from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.follow_up import last_day
-from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.ledger.models import BudgetYear, LedgerStatement, ReentryRequest
+from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
 from workflows.budget.ledger.years import activities_of
 from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.queries import projects_for_request
@@ -338,6 +338,18 @@ class YearCase(Case):
             assert load_year_position(read.session, self.year.id).balanced
         concluded = self.office.rows(Evaluation, Evaluation.concluded_on.is_not(None))
         assert len(concluded) == bool(self.done["evaluate"])
+
+
+class ReentryCase(Case):
+    process_id = "budget-reentry"
+
+    def start(self):
+        (act,) = self.office.rows(LedgerStatement)
+        with self.office.work() as uow:
+            withdraw_statement(uow, self.office.year_id, act.id, COMMENT)
+
+    def check(self):
+        assert [request.action for request in self.office.rows(ReentryRequest)] == ["year.record_act"]
 
 
 class ReportCase(Case):

@@ -20,6 +20,7 @@ from web.processes.editor.building_blocks import READY_BLOCKS
 from workflows.budget.action_plans.ministries.models import AgencyPlan
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
 from workflows.budget.action_plans.process.opening import open_action_plans
+from workflows.budget.ledger.statements import withdraw_statement
 from workflows.budget.ledger.years import open_year
 from workflows.budget.monitoring.signals.commands import assign_signal_items as assign_signal
 from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
@@ -128,6 +129,7 @@ def every_task(run):
     _project_changes(run)
     _committee_meeting(run)
     _warning(run)
+    _withdrawn_act(run)
     _partnership(run)
     _site_visit(run)
     _progress_report(run)
@@ -196,6 +198,13 @@ def _warning(run):
         year = funded_year(uow, fiscal_year=2583)
         assign_signal(uow, year.id, stored_signal(uow, year.id, year.projects["water"]), "", run.day(14))
     run.show("act_on_warning")
+
+
+def _withdrawn_act(run):
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        year = funded_year(uow, fiscal_year=2589)
+        withdraw_statement(uow, year.id, year.act_id, REMARK)
+    run.show("record_again")
 
 
 def _site_visit(run):

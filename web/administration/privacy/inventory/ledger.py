@@ -33,6 +33,13 @@ TABLES: Final = (
     ),
     table("budget_activity", Treatment.NONE, "plain:uid,name,state,outcome,district", NO_PERSONAL_DATA),
     table("project_change_project", Treatment.NONE, "plain:uid", NO_PERSONAL_DATA),
+    table("budget_reentry", Treatment.NONE, "plain:action", NO_PERSONAL_DATA),
+    table(
+        "entry_note",
+        Treatment.BY_LAW,
+        "plain:kind,entry_key,action,capacity text:reason,value person:author",
+        ("who withdrew or corrected an entry, and why", PUBLIC_TASK, "who sees the entry", "for good, as proof"),
+    ),
     table("progress_request", Treatment.NONE, "plain:office,task_id", NO_PERSONAL_DATA),
     table("progress_schedule", Treatment.NONE, "", NO_PERSONAL_DATA),
     table("budget_reported_spending", Treatment.NONE, "", NO_PERSONAL_DATA),
@@ -61,7 +68,7 @@ TABLES: Final = (
     table(
         "signal_decision",
         Treatment.BY_LAW,
-        "plain:state,item_keys,position text:comment,instruction person:recorded_by,replied_by",
+        "plain:state,item_keys,capacity,position text:comment,instruction person:recorded_by,replied_by",
         _LEDGER_TERMS,
     ),
     table("signal_check", Treatment.NONE, "plain:coverage", NO_PERSONAL_DATA),

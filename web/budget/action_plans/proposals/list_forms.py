@@ -58,7 +58,7 @@ class TickedProjectsForm(Form):
 
 
 class BulkChangeForm(TickedProjectsForm):
-    """Applies one change to the ticked proposals, or withdraws them."""
+    """Applies one change to the ticked proposals, or withdraws them. The action `take_back` asks first."""
 
     action = Code(name="change")
     shown_ministries = ByKey("was:")  # They reveal a colleague's change.
@@ -86,7 +86,7 @@ class BulkChangeForm(TickedProjectsForm):
         needs_text = self.action == "ministry" or self.action.startswith(_EVIDENCE_PREFIX)
         if needs_text and not self.text:
             self.add_error("text", _("Enter the ministry's name or the note."))
-        if not needs_text and self.action not in {*_BULK_CHANGES, "withdraw"}:
+        if not needs_text and self.action not in {*_BULK_CHANGES, "withdraw", "take_back"}:
             self.add_error("action", _("Choose what to do with the ticked projects."))
 
     def apply(self, uow: UnitOfWork, plan_key: str) -> None:

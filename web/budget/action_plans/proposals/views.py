@@ -23,11 +23,14 @@ from web.budget.action_plans.proposals.loading import (
     pickable_projects,
     writable_plan_key,
 )
-from web.core.composition import reading, transact
+from web.core.composition import present_user, reading, transact
+from web.core.http.post_redirect_get import keep_page
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.core.withdrawals.notes import ShownNote, shown_notes
+from web.core.withdrawals.views import take_back_page
 from web.plans.checks.display import unresolved_findings
 from web.plans.projects.office_notices import describe_change_by_others
 from workflows.budget.action_plans.proposals.initial_content import (
@@ -36,6 +39,7 @@ from workflows.budget.action_plans.proposals.initial_content import (
     newest_source_edition,
 )
 from workflows.budget.action_plans.rules.checks import edition_checks
+from workflows.organization.positions.capacities import split_capacity
 from workflows.plans.content.annual.requests import request_of, requested_amount
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
 from workflows.plans.content.objects.kinds import Project
@@ -61,6 +65,9 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         key = writable_plan_key(read, document_id)
     form = BulkChangeForm()
+    if form.action == "take_back" and form.validate():
+        keep_page()
+        return take_back_page("proposals", document_id)
     if not form.submit(lambda uow: form.apply(uow, key)):
         return _list_page(document_id, form), form.status
     if form.action == "withdraw":
@@ -79,6 +86,13 @@ def adopt_source(document_id: int) -> Response:
     transact(lambda uow: adopt_newest_source(uow, accessible_plan(uow, document_id).plan_key))
     flash(_("The action plan now uses the newest edition of the development plan."), "done")
     return redirect(url_for(".index", document_id=document_id), code=303)
+
+
+def _withdrawals(document_id: int, *, own_only: bool) -> list[ShownNote]:
+    """Return the notes of withdrawn proposals and submissions. An office may read only its own."""
+    notes = shown_notes("proposals", [document_id]).get(document_id, [])
+    positions = present_user().actor.groups
+    return [note for note in notes if not own_only or split_capacity(note.capacity)[0] in positions]
 
 
 def _list_page(document_id: int, form: BulkChangeForm) -> str:
@@ -130,6 +144,7 @@ def _list_page(document_id: int, form: BulkChangeForm) -> str:
             source=source,
             source_title=source and get_document(session, source.plan).title,
             has_newer_source=newest_source_edition(session, document) not in (None, source),
+            withdrawals=_withdrawals(document_id, own_only=office is not None),
             candidates=pickable_projects(read, workspace, office),
             changes_by_others=[
                 (change, description)

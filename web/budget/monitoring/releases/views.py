@@ -20,8 +20,9 @@ from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
+from web.core.withdrawals.views import take_back
 from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
+from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.budget.monitoring.releases.preview import build_snapshot
 from workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
 from workflows.budget.monitoring.visits.queries import approved_photos
@@ -64,13 +65,9 @@ def release(year_id: int) -> Response | tuple[str, int]:
 @blueprint.post("/withdraw")
 @signed_in
 @describe_route(_l("Remove from the public site"), expect.UNIT_PLANNERS)
-def withdraw(year_id: int) -> Response:
+def withdraw(year_id: int) -> Response | tuple[str, int]:
     """Remove the year from the public site."""
-    with reading() as read:
-        load_writable_year(read, year_id)
-    transact(lambda uow: unpublish_year_progress(uow, year_id))
-    flash(_("The figures were removed from the public site."), "done")
-    return redirect(url_for(".show", year_id=year_id), 303)
+    return take_back("public-progress", year_id, needs_reason=False)
 
 
 def _render_preview(year_id: int, *, outdated: bool = False) -> str:

@@ -14,6 +14,7 @@ from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.spending_history import spending_history
 from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.status import reports_in_force
+from workflows.budget.monitoring.reports.withdrawal import may_withdraw_report
 
 _PAGE_SIZE: Final = 20
 
@@ -21,11 +22,13 @@ _PAGE_SIZE: Final = 20
 def load_cards(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
     """Return a project's dated figures, disagreements and reports, or None if it has none of them."""
     position = frame.ledger(read)
-    query = select(ProgressReport).where(reports_in_force([frame.year.id]), ProgressReport.project_id == project.id)
+    query = select(ProgressReport, reports_in_force([frame.year.id]).label("is_in_force"))
+    query = query.where(ProgressReport.project_id == project.id, ProgressReport.withdraws_id.is_(None))
     if before := int_cursor("reports_before"):
         query = query.where(ProgressReport.id < before)
     query = query.options(joinedload(ProgressReport.spending)).order_by(ProgressReport.id.desc()).limit(_PAGE_SIZE + 1)
-    fetched_reports = read.session.scalars(query).unique().all()
+    rows = read.session.execute(query).unique().all()
+    fetched_reports = [report for report, _is_in_force in rows]
     events = spending_history(read.session, position, project)
     if not (fetched_reports or events):
         return None
@@ -40,6 +43,10 @@ def load_cards(read: Reading, frame: YearFrame, project: YearProject) -> dict[st
         ],
         "status": frame.progress(read).get(project.id),
         "reports": reports,
+        "withdrawn_ids": {report.id for report, is_in_force in rows if not is_in_force},
+        "withdrawable_ids": {
+            report.id for report in reports if may_withdraw_report(frame.access, frame.year, project, report)
+        },
         "page": page,
         "shows_older_reports": before is not None,
         "names": directory().names_of(read.session, {report.recorded_by for report in reports}),

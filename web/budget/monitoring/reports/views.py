@@ -38,6 +38,7 @@ from web.core.task_forms.checks import marks_to_confirm, read_confirmed_marks
 from web.core.task_forms.widgets import WidgetState
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
+from web.core.withdrawals.views import take_back
 from web.processes.tasks.waiting_block import WaitingBlock, waiting_blocks
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.models import BudgetYear
@@ -55,7 +56,6 @@ from workflows.budget.monitoring.reports.recording import (
     may_report,
     record_reports,
     require_same_money,
-    withdraw_reports,
 )
 from workflows.budget.monitoring.reports.status import accepts_reports, is_progress_monitored
 from workflows.budget.monitoring.reports.tasks import RECORD, REPORT
@@ -243,7 +243,7 @@ def frequency(year_id: int) -> Response:
 @blueprint.post("/progress/withdraw")
 @signed_in
 @describe_route(_l("Withdraw this report"), expect.UNIT_PLANNERS)
-def withdraw(year_id: int) -> Response:
+def withdraw(year_id: int) -> Response | tuple[str, int]:
     """Withdraw a report that was recorded in error."""
     with reading() as read:
         load_writable_year(read, year_id)
@@ -251,10 +251,7 @@ def withdraw(year_id: int) -> Response:
         project_id = read.session.scalar(select(ProgressReport.project_id).filter_by(id=report_id, year_id=year_id))
     if project_id is None:
         return redirect(url_for(".index", year_id=year_id), 303)
-    with unit_of_work() as uow:
-        withdraw_reports(uow, year_id, [report_id])
-    flash(_("The report is withdrawn."), "done")
-    return redirect(url_for("budget.project", year_id=year_id, project_id=project_id), 303)
+    return take_back("report", report_id, needs_reason=False)
 
 
 def _render_report_form(

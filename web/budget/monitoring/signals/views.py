@@ -18,7 +18,7 @@ from engine import Task, TaskFilter
 from web.budget.layout import load_readable_year
 from web.budget.monitoring.signals import labels
 from web.budget.monitoring.signals.forms import DecisionForm, SignalQuery
-from web.core.composition import Reading, current_access, directory, reading, trying
+from web.core.composition import Reading, current_access, directory, present_user, reading, trying
 from web.core.http.preferences import select_locale
 from web.core.pagination import offset_page
 from web.core.permissions import expect
@@ -35,6 +35,7 @@ from workflows.budget.monitoring.signals.commands import WARNING
 from workflows.budget.monitoring.signals.models import Signal, SignalItem
 from workflows.budget.monitoring.signals.states import ACTIVE, ANSWERED_BY_REPORT, UNIT, SignalState, WarningRule
 from workflows.budget.monitoring.signals.summary import item_states
+from workflows.budget.monitoring.signals.withdrawal import may_withdraw_decision
 from workflows.core.calendar import day_of
 from workflows.organization.positions.titles import position_titles
 
@@ -108,6 +109,13 @@ def _render_signal(year_id: int, signal_id: int, form: DecisionForm | None = Non
             query=SignalQuery(),
             uids=_fundable_uids(read, signal, frame.year),
             may_decide=commands.is_planner_or_leader(frame.access, frame.year.unit),
+            withdrawable=[
+                decision
+                for decision in signal.decisions
+                if not decision.cancelled
+                and decision.state != SignalState.DONE
+                and may_withdraw_decision(frame.access, present_user().actor.id, decision)
+            ],
             actions={key: _ACTIONS[key] for key in offered},
             form=form or DecisionForm(read, signal),
             tasks={

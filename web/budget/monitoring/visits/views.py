@@ -30,6 +30,7 @@ from web.core.permissions.access_expectations import describe_route, set_access_
 from web.core.permissions.route_guards import signed_in
 from web.core.runtime.cpu_slots import heavy_computation
 from web.core.task_panels.registry import Panels
+from web.core.withdrawals.views import take_back
 from web.plans.attachments.images import send_image
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
@@ -123,13 +124,11 @@ def follow_up(year_id: int, visit_id: int) -> Response | tuple[str, int]:
 @blueprint.post("/visits/<int:visit_id>/withdraw")
 @signed_in
 @describe_route(_l("Withdraw this visit"), expect.UNIT_PLANNERS)
-def withdraw(year_id: int, visit_id: int) -> Response:
+def withdraw(year_id: int, visit_id: int) -> Response | tuple[str, int]:
     """Withdraw a visit that was recorded in error."""
-    with unit_of_work() as uow:
-        commands.withdraw_visit(uow, year_id, visit_id)
-        project_id = uow.session.get_one(Visit, visit_id).project_id
-    flash(_("The visit is withdrawn."), "done")
-    return redirect(url_for("budget.project", year_id=year_id, project_id=project_id), 303)
+    with reading() as read:
+        _load_editable_visit(read, year_id, visit_id)
+    return take_back("visit", visit_id, needs_reason=False)
 
 
 @blueprint.post("/visits/<int:visit_id>/photos")
@@ -281,14 +280,15 @@ def _render_visit(
 
 
 def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
-    query = select(Visit).filter_by(project_id=project.id, withdrawn=False).options(joinedload(Visit.photos))
+    query = select(Visit).filter_by(project_id=project.id).options(joinedload(Visit.photos))
     visits = read.session.scalars(query.order_by(Visit.id.desc())).unique().all()
     before = int_cursor("visits_before")
     older = [visit for visit in visits if not before or visit.id < before]
     page_visits, page = cursor_page("visits_before", older[: _PAGE_SIZE + 1], _PAGE_SIZE, lambda visit: visit.id)
     today = day_of(read.now)
     may_record = commands.Site(frame.year, project, frame.access).may_edit()
-    checks = checks_from_visits(project, frame.progress(read).get(project.id), visits)
+    in_force = [visit for visit in visits if not visit.withdrawn]
+    checks = checks_from_visits(project, frame.progress(read).get(project.id), in_force)
     if not (visits or checks or may_record):
         return None
     return {"visits": page_visits, "page": page, "checks": checks, "may_record": may_record, "today": today}

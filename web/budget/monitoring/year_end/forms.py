@@ -1,4 +1,4 @@
-"""The forms that extend or reverse a year end, and that release a project's leftover money.
+"""The forms that extend a year end, and that release a project's leftover money.
 
 At the year end, unpaid money is carried over for a limited time, or expires. Releasing gives money that a project no
 longer needs to the year's free funds. The prefix "v:" gives the inputs the same names as in task forms, and a field
@@ -15,7 +15,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.record_forms import Day, EditForm, Form, LongText, Money
+from web.core.record_forms import Day, EditForm, LongText, Money
 from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.follow_up import carry_over_limits
@@ -43,14 +43,6 @@ class ExtensionForm(EditForm[Settlement]):
     @override
     def lock(self, uow: UnitOfWork) -> Settlement:
         return Settlement(uow.session, lock_year(uow, self._year_id), day_of(uow.now))
-
-
-class ReversalForm(Form):
-    """The reason for reversing a year end."""
-
-    name_prefix = "v:"
-
-    reason = LongText(_l("Reason"), limit=2000)
 
 
 class LeftoverForm(EditForm[YearPosition]):

@@ -16,7 +16,7 @@ from sqlalchemy import select
 
 from engine import Task, UnitOfWork
 from web.budget.layout import YearFrame, add_project_section, load_readable_year, load_writable_year
-from web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm, ReversalForm
+from web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm
 from web.core.composition import Reading, current_access, reading, transact
 from web.core.error_pages.user_messages import user_message
 from web.core.http.request_limits import takes_long_form
@@ -29,10 +29,11 @@ from web.core.task_forms import FormError
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.core.text.value_messages import INVALID_AMOUNT
+from web.core.withdrawals.views import take_back
 from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
 from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.command_support import checked_text
-from workflows.budget.ledger.follow_up import RECORD_YEAR_END, YEAR
+from workflows.budget.ledger.follow_up import RECORD_YEAR_END, requested_step
 from workflows.budget.ledger.models import YearActivity, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, readable_project
 from workflows.budget.monitoring.project_rows import project_rows
@@ -171,16 +172,7 @@ def extend(year_id: int) -> ResponseReturnValue:
 @describe_route(_l("Reverse the year end"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def reopen(year_id: int) -> ResponseReturnValue:
     """Reverse all carry-overs and lapses."""
-    with reading() as read:
-        load_writable_year(read, year_id)
-    form = ReversalForm()
-    return _submit_or_render(
-        form,
-        lambda uow: commands.reverse_year_end(uow, year_id, form.reason),
-        url_for(".show", year_id=year_id),
-        _("Reverse the year end"),
-        _("This reverses every carry-over and lapse, so that you can start again. The history keeps them."),
-    )
+    return take_back("year-end", year_id, input_name="v:reason")
 
 
 @blueprint.route("/projects/<int:project_id>/leftover", methods=["GET", "POST"])
@@ -267,10 +259,10 @@ def _load_project_section(read: Reading, frame: YearFrame, project: YearProject)
 
 
 def _year_end_panel(read: Reading, task: Task) -> Contribution | None:
-    if task.ended_at or YEAR.action_of(read, task) not in RECORD_YEAR_END:
+    if (step := requested_step(read, task, RECORD_YEAR_END)) is None:
         return None
-    year = YEAR.record_of_task(read.session, task)
-    if year is None or not current_access(BudgetAccess).may_write(year.unit):
+    year, _action = step
+    if not current_access(BudgetAccess).may_write(year.unit):
         return None
     return Contribution("monitoring/year_end/slots/list.html", {"year_id": year.id})
 

@@ -15,6 +15,7 @@ from sqlalchemy import func, select
 
 from engine import NotAuthorized
 from workflows.budget.action_plans.proposals.initial_content import lock_for_proposals
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.core.errors import N_, DomainError
 from workflows.core.files.store import StoredFile
 from workflows.plans.commands import ensure_within_quota
@@ -114,12 +115,12 @@ def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: R
                 copy.change(uid, replace(project, request=request))
 
 
-def withdraw_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> None:
+def withdraw_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], reason: str = "") -> None:
     """Remove proposals with their activities. Undo restores them."""
-    lock_for_proposals(uow, plan_key)
+    document = lock_for_proposals(uow, plan_key)
     with edit_working_copy_or_share(uow, plan_key) as copy:
         for uid in dict.fromkeys(uids):
-            _require_project(copy, uid)
+            note_withdrawal(uow, "proposals", document.id, reason, value=_require_project(copy, uid).name)
             copy.remove(uid)
 
 

@@ -12,6 +12,7 @@ from workflows.budget.monitoring.releases.preview import build_snapshot
 from workflows.budget.monitoring.releases.queries import current_release
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
+from workflows.core.entry_notes.commands import note_withdrawal
 
 
 def publish_year_progress(uow: Context, year_id: int, previewed: str | None = None) -> None:
@@ -34,9 +35,10 @@ def publish_year_progress(uow: Context, year_id: int, previewed: str | None = No
     log_year_event(uow, year_id, LedgerAction.PUBLISHED)
 
 
-def unpublish_year_progress(uow: Context, year_id: int) -> None:
+def unpublish_year_progress(uow: Context, year_id: int, reason: str = "") -> None:
     """Remove a year from the public site. Earlier releases do not become public again."""
     writable_year(uow, year_id)
     if current := current_release(uow.session, year_id):
         current.ended_at = uow.now
         log_year_event(uow, year_id, LedgerAction.UNPUBLISHED)
+        note_withdrawal(uow, "public-progress", year_id, reason)

@@ -135,8 +135,13 @@ def append_reports(
 
 def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int]) -> None:
     """Mark reports as recorded in error, so that the others count as if these had never been made."""
-    year = writable_year(uow, year_id)
-    common = {**audit_columns(uow, year.id), "as_of": day_of(uow.now), "source": ReportSource.WITHDRAWAL}
+    writable_year(uow, year_id)
+    append_withdrawals(uow, year_id, report_ids)
+
+
+def append_withdrawals(uow: Context, year_id: int, report_ids: Collection[int]) -> None:
+    """Withdraw reports of a locked year. This checks no permission."""
+    common = {**audit_columns(uow, year_id), "as_of": day_of(uow.now), "source": ReportSource.WITHDRAWAL}
     _withdraw_spending(uow, year_id, report_ids)
     reports = select(ProgressReport).where(reports_in_force([year_id]), ProgressReport.id.in_(report_ids))
     for row in uow.session.scalars(reports).all():

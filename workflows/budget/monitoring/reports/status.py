@@ -60,6 +60,8 @@ class ReportedStatus:
     stale: bool = False  # the expected end has passed since the last report, so the work may be finished
     outputs_on: dt.date | None = None
     outputs_outdated: bool = False  # the milestone or the percentage has changed since the outputs were written
+    # `first_end`, `expected_end` and `postponements` before the project was reported as finished.
+    schedule_before_finish: tuple[dt.date | None, dt.date | None, int] = (None, None, 0)
 
     @property
     def current_outputs(self) -> str:
@@ -165,7 +167,14 @@ def _date_outputs(status: ReportedStatus, outputs: str | None, *, has_moved: boo
 
 
 def _set_end(status: ReportedStatus, end: dt.date | None) -> None:
-    """Update the expected end, the number of postponements and the actual end from one report."""
+    """Update the expected end, the number of postponements and the actual end from one report.
+
+    If a project turns out not to be finished, its supposed day of completion does not count as a deadline.
+    """
+    if status.finished_on is None:
+        status.schedule_before_finish = status.first_end, status.expected_end, status.postponements
+    elif status.milestone != Milestone.FINISHED:
+        status.first_end, status.expected_end, status.postponements = status.schedule_before_finish
     if end:
         if status.expected_end and end > status.expected_end:
             status.postponements += 1

@@ -76,18 +76,24 @@ class ReportTasks(TimedDuty):
         if row is None:
             return 0
         with uow.as_system():
-            for request in _running_requests(uow, row.year_id):
-                # Lock the instance before the year, as completing a task does.
-                uow.instances.hold(REPORT.instance_id(request))
-            _update_tasks(uow, lock_year(uow, row.year_id))
+            update_report_tasks(uow, lock_report_tasks(uow, row.year_id))
         uow.session.flush()
         return 1
 
 
-def _update_tasks(uow: UnitOfWork, year: BudgetYear) -> None:
+def lock_report_tasks(uow: UnitOfWork, year_id: int) -> BudgetYear:
+    """Lock the instances of a year's report tasks and then the year, as completing a task does."""
+    for request in _running_requests(uow, year_id):
+        uow.instances.hold(REPORT.instance_id(request))
+    return lock_year(uow, year_id)
+
+
+def update_report_tasks(uow: UnitOfWork, year: BudgetYear) -> None:
     """Stop the requests that are outdated or no longer needed, and start the missing ones."""
     session = uow.session
-    schedule = session.get_one(ReportSchedule, year.id, with_for_update=True, populate_existing=True)
+    schedule = session.get(ReportSchedule, year.id, with_for_update=True, populate_existing=True)
+    if schedule is None:
+        return
     schedule.check_at = None
     schedule.last_event = session.scalar(select(func.max(YearEvent.id)).where(YearEvent.year_id == year.id))
     to_request = _positions_owing_reports(uow, year)

@@ -32,6 +32,7 @@ from workflows.budget.monitoring.signals.summary import item_states, summarize_s
 from workflows.core.calendar.local_time import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.database.handler_context import ActorContext
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.core.errors import N_, DomainError
 from workflows.organization.assignees import WARNING_ACTION
 from workflows.organization.models import Unit
@@ -150,8 +151,9 @@ def reopen_signal(uow: UnitOfWork, year_id: int, signal_id: int, *, seen_decisio
     if seen_decision_count not in (None, len(signal.decisions)):
         raise BudgetChanged
     for decision in signal.decisions:
-        if decision.state in (SignalState.POSTPONED, SignalState.DISMISSED):
+        if decision.state in (SignalState.POSTPONED, SignalState.DISMISSED) and not decision.cancelled:
             decision.cancelled = True
+            note_withdrawal(uow, "warning-decision", decision.id, "")
     summarize_signal(signal, day_of(uow.now))
 
 
@@ -301,6 +303,7 @@ def _record_decision(
     uow: UnitOfWork, signal: Signal, state: SignalState, keys: list[str], **values: object
 ) -> SignalDecision:
     decision = SignalDecision(state=state, item_keys=keys, recorded_by=uow.actor.id, recorded_at=uow.now, **values)
+    decision.capacity = uow.actor.capacity or ""
     signal.decisions.append(decision)
     summarize_signal(signal, day_of(uow.now))
     uow.session.flush()

@@ -111,6 +111,8 @@ class SignalDecision(Base):
     position: Mapped[Txt] = mapped_column(default="")
     process_instance_id: Mapped[Ref | None] = mapped_column(ForeignKey("bpm_process_instance.id"), index=True)
     recorded_by: Mapped[Txt]
+    # The position in which the author was working. Earlier releases left it empty.
+    capacity: Mapped[Txt] = mapped_column(default="", server_default="")
     recorded_at: Mapped[Moment]
     replied_by: Mapped[Txt | None]  # who completed the task
     replied_at: Mapped[Moment | None]

@@ -28,6 +28,7 @@ from workflows.budget.monitoring.visits.states import UsageVerdict
 from workflows.budget.monitoring.visits.tasks import VISIT
 from workflows.core.calendar.local_time import day_of
 from workflows.core.database.ids import is_valid_id
+from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.structure.installation_scope import planner_of
 
@@ -120,8 +121,8 @@ def correct_visit(uow: UnitOfWork, year_id: int, visit_id: int, new: NewVisit) -
     reschedule_checks(uow, year_id)
 
 
-def withdraw_visit(uow: UnitOfWork, year_id: int, visit_id: int) -> None:
-    """Hide a visit that was recorded in error, delete its photographs and cancel its follow-up."""
+def withdraw_visit(uow: UnitOfWork, year_id: int, visit_id: int, reason: str = "") -> None:
+    """Mark a visit as recorded in error, delete its photographs and cancel its follow-up."""
     _site, visit = editable_visit(uow, year_id, visit_id)
     if visit.process_instance_id and uow.tasks.find(TaskFilter(instance_id=str(visit.process_instance_id)), limit=1):
         with uow.as_system():
@@ -130,6 +131,7 @@ def withdraw_visit(uow: UnitOfWork, year_id: int, visit_id: int) -> None:
     visit.changed_by = uow.actor.id
     visit.changed_at = uow.now
     visit.photos.clear()
+    note_withdrawal(uow, "visit", visit_id, reason)
     reschedule_checks(uow, year_id)
 
 

@@ -12,18 +12,20 @@ from collections.abc import Mapping, Sequence
 from engine import NotAuthorized, UnitOfWork
 from workflows.budget.ledger import follow_up
 from workflows.budget.ledger.balances import BudgetPosition, load_year_position
-from workflows.budget.ledger.command_support import check_amount, checked_text, lock_year, writable_year
+from workflows.budget.ledger.command_support import check_amount, checked_text, lock_year, log_year_event, writable_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, FundsInUse, InvalidEntry
 from workflows.budget.ledger.funds import Move, append_moves, move_funds
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.ledger.states import MovementKind
+from workflows.budget.ledger.states import LedgerAction, MovementKind
 from workflows.budget.monitoring.year_end.errors import AlreadyCompensated, NotLeftover, SpendingUnknown
 from workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
 from workflows.budget.project_changes.compensation import compensations
 from workflows.budget.project_changes.errors import ChangePending
 from workflows.budget.project_changes.queries import pending_changes
 from workflows.core.calendar import day_of
+from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.core.entry_notes.errors import NothingToWithdraw
 
 
 def may_release_leftover(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:
@@ -66,6 +68,20 @@ def release_leftover(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], r
     if position.leftover + sum(movement.amount for movement in moves) < 0:
         raise FundsInUse
     move_funds(uow, year_id, moves, basis=checked_text(reason, "reason", required=True))
+
+
+def withdraw_leftover(uow: UnitOfWork, year_id: int, project_id: int, reason: str) -> None:
+    """Return all released money to a project, unless other projects have used it."""
+    lock_year(uow, year_id)
+    position = load_year_position(uow.session, year_id)
+    activity_ids = position.project_activities.get(project_id, ())
+    totals = {activity_id: 0 for activity_id in activity_ids if position.activity_or_pool(activity_id).released}
+    if not totals:
+        raise NothingToWithdraw
+    release_leftover(uow, year_id, totals, reason)
+    note = note_withdrawal(uow, "leftover", project_id, reason)
+    name = uow.session.get_one(YearProject, project_id).name
+    log_year_event(uow, year_id, LedgerAction.LEFTOVER_WITHDRAWN, f"{name} · {note.reason}")
 
 
 def settle_year(
@@ -126,6 +142,9 @@ def reverse_year_end(uow: UnitOfWork, year_id: int, reason: str) -> None:
     ]
     _ensure_compensations_covered(uow, year, settlement, moves)
     append_moves(uow, year_id, moves, basis=checked_text(reason, "reason", required=True))
+    if moves:
+        note_withdrawal(uow, "year-end", year_id, reason)
+        follow_up.ask_again_if_missing(uow, year, "settlement")
 
 
 def _lock_settlement(uow: UnitOfWork, year_id: int) -> tuple[BudgetYear, Settlement]:

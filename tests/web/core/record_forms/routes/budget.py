@@ -40,6 +40,7 @@ _ACTION_PLANS = {
 _LEDGER = {
     "budget.correct": Versioned(ProjectForm, "test_an_older_project_form_keeps_a_colleagues_code"),
     "budget.record": OwnVersion("revision", "test_letters_add_up_and_can_be_corrected_or_withdrawn"),
+    "withdrawals.submit": CHANGES_STATE,
     "budget.withdraw": CHANGES_STATE,
     "budget_statements.read_file": ADDS,
     "budget_statements.apply": PREVIEWED,

@@ -1,0 +1,42 @@
+"""Asks one participant of a parallel task again, while the others are still working."""
+
+from __future__ import annotations
+
+from sqlalchemy import select
+
+from engine.execution import stepper
+from engine.execution.run_locks import lock_instance
+from engine.execution.transaction import Transaction
+from engine.services.authority import check_task
+from engine.services.task_lists import TaskLists
+from engine.store import TaskRow
+
+
+class Repetitions:
+    """Repeat items of parallel multi-instance user tasks."""
+
+    def __init__(self, tx: Transaction) -> None:
+        self._tx = tx
+        self._tasks = TaskLists(tx)
+
+    def repeat(self, task_id: str, *, reason: str = "") -> None:
+        """Open a new task for the item of a completed one. The activity then waits for the new task too.
+
+        Unlike reopening, this undoes nothing and needs no snapshot. To repeat an item several times, always pass its
+        first task. The authority policy checks the action `reopen`.
+
+        Raises:
+            TaskNotFound: The task does not exist.
+            InstanceNotActive: The instance is suspended or has ended.
+            StateConflict: The activity has ended, the item is open, or the diagram has used its result.
+            NotAuthorized: The actor lacks permission.
+        """
+        task = self._tasks.get(task_id)
+        instance = lock_instance(self._tx, int(task.instance_id))
+        check_task(self._tx, "reopen", task)
+        instance.ensure_active()
+        part = self._tx.connection.execute(select(TaskRow.part).where(TaskRow.id == int(task.id))).scalar_one()
+        instance.record("task_repeated", task.element_id, {"task": task.id, "reason": reason}, by=self._tx.actor)
+        stepper.advance(instance, lambda process: process.repeat_body(part, task.element_id))
+        instance.save()
+        self._tx.dispatch()

@@ -1,0 +1,218 @@
+"""Entries of the budget are withdrawn on one page, stay visible, and get their tasks back."""
+
+import datetime as dt
+from contextlib import closing
+
+import pytest
+from lxml import html
+
+from engine import SYSTEM
+from tests.support.budget.ledger import MILLION, funded_year
+from tests.support.budget.progress import ReportOffice, request_now
+from tests.support.budget.project_changes import change_at_committee
+from tests.support.budget.signals import stored_signal
+from workflows.budget.evaluation.commands import conclude_evaluation
+from workflows.budget.evaluation.scopes import EvaluationScope
+from workflows.budget.ledger.models import YearProject
+from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.monitoring.releases.commands import publish_year_progress
+from workflows.budget.monitoring.reports.recording import Spending
+from workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_items, postpone_or_dismiss
+from workflows.budget.monitoring.visits.commands import NewVisit, record_visit
+from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
+from workflows.core.entry_notes.models import EntryNote
+from workflows.organization.roles import UnitKind
+from workflows.organization.units import add_unit
+
+REASON = "บันทึกผิดรายการ"
+TODAY = dt.date(2027, 2, 10)
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(ReportOffice(database_url, tmp_path)) as office:
+        yield office
+
+
+def run(office, command, *arguments, by="planner", **options):
+    with office.engine.unit_of_work(office.actor(by)) as uow:
+        return command(uow, *arguments, **options)
+
+
+def withdraw(browser, page, entry, *, trace_at=None):
+    """Follow a page's link, confirm with a reason, check the trace, and return the preview."""
+    url = f"/take-back/{entry}"
+    assert f'href="{url}"' in browser.get(page).text
+    preview = browser.get(url).text
+    assert browser.post(url, {"reason": REASON}).status_code == 303
+    assert REASON in browser.get(trace_at or page).text
+    return preview
+
+
+def is_refused(browser, entry):
+    url = f"/take-back/{entry}"
+    return "data-refusal" in browser.get(url).text and browser.post(url, {"reason": REASON}).status_code == 422
+
+
+def test_an_officer_withdraws_their_report_and_is_asked_again(office):
+    run(office, request_now, 1)
+    (report_id,) = office.report("road", by="agency", percent=40, spending={1: Spending(MILLION, 0)})
+    assert "agency" not in office.asked()
+    agency = office.browser("agency")
+    assert agency.post(f"/take-back/report/{report_id}", {"reason": " "}).status_code == 422
+    assert (office.status().percent, office.rows(EntryNote)) == (40, [])
+
+    preview = withdraw(agency, "/budget/1/projects/1", f"report/{report_id}")
+
+    assert "1,000,000" in preview
+    assert office.asked()["agency"].name in preview
+    assert office.status() is None
+    assert REASON in office.browser("planner").get("/budget/1/history").text
+
+
+def test_an_officer_cannot_withdraw_what_others_wrote_or_built_on(office):
+    (own,) = office.report("road", by="agency", percent=40, spending={1: Spending(MILLION, 0)})
+    agency = office.browser("agency")
+    run(office, release_leftover, 1, {1: MILLION}, "เหลือจ่าย")
+    assert is_refused(agency, f"report/{own}")
+    withdraw(office.browser("planner"), "/budget/1/projects/1", "leftover/1", trace_at="/budget/1/history")
+    assert "data-refusal" not in agency.get(f"/take-back/report/{own}").text
+
+    (planners,) = office.report("road", percent=50)
+    (foreign,) = office.report("water", percent=50)
+
+    assert is_refused(agency, f"report/{own}")
+    for entry, status in ((f"report/{planners}", 403), (f"report/{foreign}", 404), ("statement/1", 404), ("x/1", 404)):
+        assert agency.post(f"/take-back/{entry}", {"reason": REASON}).status_code == status
+
+
+def test_a_mistaken_day_of_completion_is_no_deadline(office):
+    end = dt.date(2027, 6, 30)
+    office.report("road", milestone="finished", expected_end=dt.date(2026, 12, 30))
+    office.report("road", percent=10, expected_end=end)
+
+    status = office.status()
+    assert (status.first_end, status.days_late, status.postponements) == (end, 0, 0)
+
+
+@pytest.mark.both_databases
+def test_the_act_the_year_end_and_the_evaluation_are_requested_again(office):
+    office.asked("2027-10-05")
+    planner = office.browser("planner")
+    act = NewStatement("act", TODAY, [NewLine("ถนน", MILLION, shares={1: MILLION})])
+    steps = (
+        ("statement", "statements/1", lambda uow: record_statement(uow, 1, act), "statements/new"),
+        ("year-end", "year-end", lambda uow: settle_year(uow, 1, unknown_is_zero=True), "year-end"),
+        (
+            "evaluation",
+            "evaluation",
+            lambda uow: conclude_evaluation(uow, EvaluationScope("TH-55", 2570, 2570)),
+            "evaluation",
+        ),
+    )
+    for kind, page, record, work_page in steps:
+        if kind != "statement":
+            run(office, record)
+        preview = withdraw(planner, f"/budget/1/{page}", f"{kind}/1")
+        planner.post(f"/take-back/{kind}/1", {"reason": REASON})
+
+        (task,) = office.engine.tasks(process_id="budget-reentry")
+        assert task.name in preview
+        assert (task.due_at is None) == (kind == "statement")
+        assert f"/budget/1/{work_page}" in planner.get(f"/tasks/{task.id}").text
+        run(office, record)
+        assert office.engine.tasks(process_id="budget-reentry") == []
+    assert len(office.rows(EntryNote)) == len(steps)
+
+
+def test_a_visit_a_change_and_a_release_leave_their_trace(office):
+    run(office, record_visit, 1, 1, NewVisit(TODAY, "คณะติดตาม", "ทรุด"))
+    run(office, change_at_committee, 1)
+    run(office, publish_year_progress, 1)
+    planner = office.browser("planner")
+
+    withdraw(planner, "/budget/1/visits/1", "visit/1", trace_at="/budget/1/projects/1")
+    withdraw(planner, "/project-changes/1", "change-request/1")
+    withdraw(planner, "/budget/1/public", "public-progress/1")
+
+
+@pytest.mark.both_databases
+def test_only_its_author_withdraws_an_assignment_and_only_before_work_begins(office):
+    signal = run(office, stored_signal, 1, 1)
+    page = f"/budget/1/warnings/{signal}"
+    due = dt.date(2027, 3, 1)
+    planner = office.browser("planner")
+    governor = office.browser("governor")
+    run(office, postpone_or_dismiss, 1, signal, "ทราบแล้ว")
+    withdraw(planner, page, "warning-decision/1")
+    run(office, assign_signal_items, 1, signal, "", due, by="governor")
+    assert planner.post("/take-back/warning-decision/2", {"reason": REASON}).status_code == 403
+
+    withdraw(governor, page, "warning-decision/2")
+    run(office, assign_signal_items, 1, signal, OWNERS, due, by="governor")
+
+    (task,) = office.engine.tasks(process_id="warning-action")
+    run(office, lambda uow: uow.tasks.claim(task.id), by="agency")
+    assert is_refused(governor, "warning-decision/3")
+
+
+@pytest.mark.both_databases
+def test_an_office_withdraws_its_submission_while_the_collection_is_open(office):
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        details = {"name_th": "แขวงทางหลวง", "name_en": "", "sector": "regional", "owes_data": True}
+        add_unit(uow.session, "TH-55-A2", kind=UnitKind.AGENCY, parent="TH-55", **details)
+    office.employ("other", "agency@TH-55-A2")
+    office.open_action_plan()
+    office.play_to("propose")
+    agency = office.browser("agency")
+    page = f"/action-plans/{office.document_id}/proposals"
+    entry = f"submission/{office.document_id}"
+
+    def submit(person):
+        tasks = office.engine.tasks(business_key=office.key)
+        (task,) = (task for task in tasks if office.positions[person] in task.candidate_groups)
+        office.engine.complete(task.id, {}, office.actor(person))
+        return task.due_at
+
+    due = submit("agency")
+    withdraw(agency, page, entry)
+    assert is_refused(agency, entry)
+    assert submit("agency") == due
+    withdraw(agency, page, entry)
+    assert REASON not in office.browser("other").get(page).text
+    submit("other")
+    office.add_project(by="agency")
+    submit("agency")
+
+    assert [task.element_id for task in office.engine.tasks(business_key=office.key)] == ["rank"]
+    assert is_refused(agency, entry)
+    assert office.engine.verify_audit().verified
+
+
+def test_ticked_proposals_are_previewed_and_listed_as_withdrawn(office):
+    office.open_action_plan()
+    uid = office.add_project("ขุดลอกคลอง")
+    planner = office.browser("planner")
+    page = f"/action-plans/{office.document_id}/proposals"
+
+    preview = planner.post(page, {"uid": uid, "change": "take_back"}, follow_redirects=True).text
+    (form,) = html.fromstring(preview).xpath("//main//form")
+    planner.post(form.action, dict(form.form_values()) | {"reason": REASON})
+
+    listed = html.fromstring(planner.get(page).text)
+    assert "ขุดลอกคลอง" in preview
+    assert "ขุดลอกคลอง" in listed.xpath("string(//*[@data-withdrawal])")
+    assert listed.xpath("//*[@data-proposal]") == []
+
+
+def test_a_project_does_not_link_to_an_undone_year(office):
+    year = run(office, funded_year, office.unit, 2568, act=False)
+    planner = office.browser("planner")
+    link = f"/budget/{year.id}/projects/"
+    assert link in planner.get("/budget/1/projects/1").text
+
+    with office.engine.unit_of_work() as uow:
+        for project_id in year.projects.values():
+            uow.session.get_one(YearProject, project_id).state = "dropped"
+
+    assert link not in planner.get("/budget/1/projects/1").text

@@ -1,0 +1,46 @@
+"""Reads the figures that the preview of a withdrawal compares."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from flask_babel import gettext as _
+from sqlalchemy.orm import Session
+
+from web.budget.labels import STATUSES, amount
+from web.budget.ledger.labels import AMOUNTS
+from web.budget.monitoring.reports.labels import project_status
+from web.core.text.formatting import long_date
+from workflows.budget.ledger.balances import BudgetPosition, load_year_position
+from workflows.budget.monitoring.releases.queries import current_release
+from workflows.budget.monitoring.reports.queries import all_progress
+
+_COMPARED_AMOUNTS: Final = ("bill", "act", "allotted", "budget", "reserved", "committed", "paid", "carried", "lapsed")
+
+
+def year_figures(year_id: int, session: Session) -> dict[str, str]:
+    """Return a year's totals by their labels."""
+    return _amounts(load_year_position(session, year_id).total)
+
+
+def project_figures(year_id: int, project_id: int, today: dt.date, session: Session) -> dict[str, str]:
+    """Return a project's progress and money by their labels."""
+    row = next(row for row in all_progress(session, year_id, today) if row.project.id == project_id)
+    figures = {_("Status"): str(STATUSES[project_status(row)])}
+    if row.status and row.status.percent is not None:
+        figures[_("Percent done")] = str(row.status.percent)
+    if row.status and row.status.expected_end:
+        figures[_("Expected or actual end")] = long_date(row.status.expected_end)
+    return figures | _amounts(row.money)
+
+
+def release_reminder(session: Session, year_id: int) -> list[str]:
+    """Return a sentence about the public figures, if the year has any."""
+    if current_release(session, year_id) is None:
+        return []
+    return [_("The public figures stay as they are until a planner releases them again.")]
+
+
+def _amounts(money: BudgetPosition) -> dict[str, str]:
+    return {f"{AMOUNTS[name]} ({_('baht')})": amount(getattr(money, name)) for name in _COMPARED_AMOUNTS}

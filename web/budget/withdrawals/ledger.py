@@ -1,0 +1,99 @@
+"""Describes the statements, year ends, leftovers and change requests that can be taken back."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Final
+
+from flask import abort, url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from web.budget.layout import load_readable_year, load_writable_year
+from web.budget.ledger.labels import KINDS
+from web.budget.withdrawals.figures import project_figures, release_reminder, year_figures
+from web.core.composition import Reading, current_access
+from web.core.text.formatting import long_date
+from web.core.text.years import format_year
+from web.core.withdrawals.kinds import Entry, Withdrawable
+from workflows.budget.ledger.models import LedgerStatement, Withdrawal, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess, readable_project
+from workflows.budget.ledger.statements import withdraw_statement
+from workflows.budget.monitoring.year_end.commands import reverse_year_end, withdraw_leftover
+from workflows.budget.project_changes.commands import withdraw_change
+from workflows.budget.project_changes.queries import readable_change
+from workflows.core.calendar import day_of
+
+
+def _statement(read: Reading, statement_id: int) -> Entry:
+    statement = read.session.get(LedgerStatement, statement_id) or abort(404)
+    year_id = load_writable_year(read, statement.year_id).year.id
+    return Entry(
+        action=_("Withdraw this statement"),
+        name=f"{KINDS[statement.kind]} · {long_date(statement.as_of)}",
+        url=url_for("budget.statement", year_id=year_id, statement_id=statement_id),
+        done=_("The statement was withdrawn."),
+        done_url=url_for("budget.overview", year_id=year_id),
+        withdraw=lambda uow, reason: withdraw_statement(uow, year_id, statement_id, reason),
+        consequences=[
+            _(
+                "A withdrawn statement stays readable but no longer counts. "
+                "The totals of later statements do not change."
+            ),
+            *release_reminder(read.session, year_id),
+        ],
+        figures=partial(year_figures, year_id),
+        is_in_effect=not read.session.scalar(select(Withdrawal.id).filter_by(statement_id=statement_id)),
+    )
+
+
+def _year_end(read: Reading, year_id: int) -> Entry:
+    frame = load_writable_year(read, year_id)
+    total = frame.ledger(read).total
+    return Entry(
+        action=_("Reverse the year end"),
+        name=_("Budget for fiscal year %(year)s", year=format_year(frame.year.fiscal_year)),
+        url=url_for("year_end.show", year_id=year_id),
+        done=_("The record is saved."),
+        withdraw=lambda uow, reason: reverse_year_end(uow, year_id, reason),
+        consequences=[
+            _("This reverses every carry-over and lapse, so that you can start again. The history keeps them."),
+            *release_reminder(read.session, year_id),
+        ],
+        figures=partial(year_figures, year_id),
+        is_in_effect=bool(total.carried or total.lapsed),
+    )
+
+
+def _leftover(read: Reading, project_id: int) -> Entry:
+    year_id = (read.session.get(YearProject, project_id) or abort(404)).year_id
+    frame = load_readable_year(read, year_id, require_full_access=False)
+    return Entry(
+        action=_("Undo the release of leftover money"),
+        name=readable_project(read.session, frame.year, project_id, frame.access).name,
+        url=url_for("budget.project", year_id=year_id, project_id=project_id, _anchor="leftover"),
+        done=_("The record is saved."),
+        withdraw=lambda uow, reason: withdraw_leftover(uow, year_id, project_id, reason),
+        consequences=release_reminder(read.session, year_id),
+        figures=partial(project_figures, year_id, project_id, day_of(read.now)),
+    )
+
+
+def _change_request(read: Reading, change_id: int) -> Entry:
+    change, _year = readable_change(read.session, change_id, current_access(BudgetAccess))
+    return Entry(
+        action=_("Withdraw the request"),
+        name=f"{_('Change request')} · {long_date(change.recorded_at)}",
+        url=url_for("project_changes.show", change_id=change_id),
+        done=_("The request is withdrawn, and its funds are no longer reserved."),
+        withdraw=lambda uow, reason: withdraw_change(uow, change_id, reason),
+        consequences=[_("The projects stay as they are, and the funds held for this request become free.")],
+    )
+
+
+LEDGER_ENTRIES: Final = (
+    Withdrawable("statement", _statement),
+    Withdrawable("year-end", _year_end),
+    Withdrawable("leftover", _leftover),
+    Withdrawable("change-request", _change_request),
+)

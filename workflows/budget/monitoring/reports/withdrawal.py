@@ -1,0 +1,76 @@
+"""Takes back one progress report, and asks for it again if it is due."""
+
+from __future__ import annotations
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from engine import NotAuthorized, UnitOfWork
+from workflows.budget.ledger.command_support import log_year_event
+from workflows.budget.ledger.models import BudgetYear, Movement, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from workflows.budget.ledger.states import LedgerAction
+from workflows.budget.monitoring.reports.models import ProgressReport
+from workflows.budget.monitoring.reports.recording import append_withdrawals, may_report
+from workflows.budget.monitoring.reports.status import reports_in_force
+from workflows.budget.monitoring.reports.tasks import lock_report_tasks, update_report_tasks
+from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.core.errors import N_, DomainError
+from workflows.organization.positions.capacities import split_capacity
+
+
+class ReportInUse(DomainError):
+    """Expected a report on which nobody has built, but another position has reported or money has moved since."""
+
+    code = "progress_report_in_use"
+    user_message = N_(
+        "Since this report, someone else has reported on the project or its money has moved. "
+        "Send a new report, or ask a planner to withdraw this one."
+    )
+
+
+def may_withdraw_report(access: BudgetAccess, year: BudgetYear, project: YearProject, report: ProgressReport) -> bool:
+    """Return whether a user is a planner, or holds the author's position in the office that still owns the project."""
+    is_author = split_capacity(report.capacity)[0] in access.groups
+    return access.may_write(year.unit) or (is_author and may_report(access, year, project))
+
+
+def withdraw_report(uow: UnitOfWork, report_id: int, reason: str) -> None:
+    """Withdraw a report. Only planners may once someone has built on it. Repeating this changes nothing."""
+    session = uow.session
+    report = session.get_one(ProgressReport, report_id)
+    year = lock_report_tasks(uow, report.year_id)
+    project = session.get_one(YearProject, report.project_id, populate_existing=True)
+    access = budget_access_of(uow)
+    if not may_withdraw_report(access, year, project, report):
+        message = "Only a report's author and the planning office may withdraw it."
+        raise NotAuthorized(message, act="keep_budget", unit=year.unit)
+    if not is_report_in_force(session, report):
+        return
+    if not access.may_write(year.unit) and _is_built_on(session, report, access):
+        raise ReportInUse
+    append_withdrawals(uow, year.id, [report_id])
+    note = note_withdrawal(uow, "report", report_id, reason)
+    log_year_event(uow, year.id, LedgerAction.REPORT_WITHDRAWN, " · ".join(filter(None, [project.name, note.reason])))
+    with uow.as_system():
+        update_report_tasks(uow, year)
+
+
+def is_report_in_force(session: Session, report: ProgressReport) -> bool:
+    """Return whether a report counts."""
+    query = select(ProgressReport.id).filter_by(id=report.id).where(reports_in_force([report.year_id]))
+    return session.scalar(query) is not None
+
+
+def _is_built_on(session: Session, report: ProgressReport, access: BudgetAccess) -> bool:
+    later_authors = select(ProgressReport.capacity).filter_by(project_id=report.project_id)
+    later_authors = later_authors.where(reports_in_force([report.year_id]), ProgressReport.id > report.id)
+    if any(split_capacity(capacity)[0] not in access.groups for capacity in session.scalars(later_authors)):
+        return True
+    # A movement that has been reversed adds up to zero.
+    moved = select(func.sum(Movement.amount)).group_by(Movement.source_id, Movement.kind)
+    moved = moved.where(
+        Movement.source_id.in_([figure.activity_id for figure in report.spending]),
+        Movement.recorded_at >= report.recorded_at,
+    )
+    return any(session.scalars(moved))
