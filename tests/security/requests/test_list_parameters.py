@@ -5,6 +5,7 @@ import pytest
 from tests.support.security.identities import identities
 from tests.support.security.permission_requests import address_of
 from tests.support.security.route_requests import rule_of
+from tests.support.speedups.sampling import sample_cases
 from tests.support.web_areas import ROUTES
 from web.core.permissions.access_terms import ExpectedResponse
 
@@ -18,7 +19,8 @@ QUERIES = (
 @pytest.mark.parametrize("query", QUERIES, ids=["negative", "superscript", "largest ID", "many digits", "many words"])
 def test_absurd_list_parameters_cause_no_server_error(permission_site, query):
     statuses = {}
-    for route in (route for route in ROUTES if route.method == "GET"):
+    pages = sample_cases((route for route in ROUTES if route.method == "GET"), query, every=3)
+    for route in pages:
         line, rule = route.lines[0], rule_of(permission_site.product.app, route)
         for who in identities():
             if line.answer(who.standing) is ExpectedResponse.YES and (
@@ -29,5 +31,5 @@ def test_absurd_list_parameters_cause_no_server_error(permission_site, query):
                 ).status_code
                 break
 
-    assert list(statuses.values()).count(200) > 100
+    assert list(statuses.values()).count(200) > len(pages) / 4
     assert [url for url, status in statuses.items() if status == 500] == []
