@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).parents[2]
-READS_REQUEST = re.compile(r"request(\(\))?\.(form|args|values|files)\b|\bsent_values\(")
+READS_REQUEST = re.compile(r'request(\(\))?\.(form|args|values|files)\b|\bsent_values\(|ByKey\(""\)')
 REASONS = {
     "web/api/common/oauth.py": "OAuth 2.0 prescribes the token request and its errors.",
     "web/api/v2/bodies.py": "It refuses query arguments that an API operation does not know.",
@@ -48,12 +48,14 @@ REASONS = {
     "web/participation/committees/resolution_form.py": "It submits a diagram's task form from an agenda item.",
     "web/participation/invitations/task_page.py": "It compares the rows of a diagram's task form with the check-in.",
     "web/plans/checks/bulk_fixes.py": "It reads the cells of the grid that fixes findings.",
+    "web/plans/checks/name_matching.py": "It is a grid with a choice for each typed name.",
     "web/plans/documents/form_versions.py": "It is the editor of print templates, and receives fonts.",
     "web/plans/documents/letterhead_form.py": "It receives the emblem, which is not kept in the file store.",
     "web/plans/documents/verification.py": "It receives a PDF that is checked and not stored.",
     "web/plans/projects/grid/bulk_form.py": "It reads the toolbar of the project grid.",
     "web/plans/projects/saving.py": "The project editor saves while the user types and does its own merging.",
     "web/plans/registration/questions.py": "It reads the answers to questions that an uploaded file raises.",
+    "web/plans/required_files/forms.py": "It is a grid with a choice for each step and file.",
     "web/plans/seals/forms.py": "It receives a certificate, which is not kept in the file store.",
     "web/plans/writing/images.py": "It receives the images of the chapter editor.",
     "web/plans/writing/views.py": "The content editor saves while the user types and does its own merging.",

@@ -190,7 +190,7 @@ def end_sessions(account_id: int) -> Response:
     sent = SessionChoice()
 
     def end(uow: UnitOfWork, account: Account) -> int:
-        if not sent.names_session:
+        if not sent.session:
             return sessions.end_all_sessions(uow.session, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
         if not is_valid_id(sent.session):
             return 0

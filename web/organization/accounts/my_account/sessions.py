@@ -11,7 +11,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
-from web.core.inputs import Action, Code, Flag, Parameter
+from web.core.inputs import Action, Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
@@ -42,8 +42,7 @@ END_REASON_LABELS: dict[EndReason, LazyString] = {
 class SessionChoice(Action):
     """The session to end, or "others" for all but the current one."""
 
-    session = Parameter(int, default=0)
-    names_session = Flag(name="session")
+    session = Code()
     which = Code()
 
 
@@ -84,9 +83,9 @@ def end() -> Response:
             return sessions.end_all_sessions(
                 uow.session, account_id, EndReason.BY_OWNER, now=uow.now, keeping=current_id
             )
-        if not is_valid_id(sent.session):
+        if not sent.session.isdecimal() or not is_valid_id(int(sent.session)):
             return 0
-        return int(sessions.end_session(uow.session, sent.session, account_id, EndReason.BY_OWNER, now=uow.now))
+        return int(sessions.end_session(uow.session, int(sent.session), account_id, EndReason.BY_OWNER, now=uow.now))
 
     count = transact(end_selected)
     log_security_event("sessions_ended_by_owner", account=account_id, count=count)
