@@ -192,9 +192,11 @@ def end_sessions(account_id: int) -> Response:
     def end(uow: UnitOfWork, account: Account) -> int:
         if not sent.session:
             return sessions.end_all_sessions(uow.session, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
-        if not is_valid_id(sent.session):
+        if not is_valid_id(sent.session_id):
             return 0
-        return int(sessions.end_session(uow.session, sent.session, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now))
+        return int(
+            sessions.end_session(uow.session, sent.session_id, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
+        )
 
     def end_and_log(uow: UnitOfWork) -> int:
         account = _account_or_404(uow, account_id)

@@ -45,6 +45,11 @@ class SessionChoice(Action):
     session = Code()
     which = Code()
 
+    @property
+    def session_id(self) -> int:
+        """The session's ID, or 0 if the request names none."""
+        return int(self.session) if self.session.isdecimal() else 0
+
 
 @blueprint.get("/sessions")
 @signed_in
@@ -83,9 +88,9 @@ def end() -> Response:
             return sessions.end_all_sessions(
                 uow.session, account_id, EndReason.BY_OWNER, now=uow.now, keeping=current_id
             )
-        if not sent.session.isdecimal() or not is_valid_id(int(sent.session)):
+        if not is_valid_id(sent.session_id):
             return 0
-        return int(sessions.end_session(uow.session, int(sent.session), account_id, EndReason.BY_OWNER, now=uow.now))
+        return int(sessions.end_session(uow.session, sent.session_id, account_id, EndReason.BY_OWNER, now=uow.now))
 
     count = transact(end_selected)
     log_security_event("sessions_ended_by_owner", account=account_id, count=count)
