@@ -19,6 +19,7 @@ from web.core.error_pages.error_texts import ErrorText
 from web.core.http import downloads
 from workflows.core.files.integrity import is_intact
 from workflows.core.files.kinds import KIND_OF_TYPE
+from workflows.deadlines.conversation.models import CaseFile
 from workflows.organization.approvals.models import ApprovalFile
 from workflows.participation.partnerships.models import ProofFile
 from workflows.plans.content.errors import SealBroken
@@ -41,7 +42,7 @@ SAVED_POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox"
 """The Content Security Policy for downloads. If a browser displays the file anyway, no code in it can run."""
 
 
-def open_stored(file: PlanFile | ReturnFile | ApprovalFile | ProofFile) -> tuple[BinaryIO, int] | None:
+def open_stored(file: PlanFile | ReturnFile | ApprovalFile | ProofFile | CaseFile) -> tuple[BinaryIO, int] | None:
     """Return a stream of the file and its size, or None if the content does not match its hash."""
     # These files hold content that was written in the application. They come from the database, not the file store.
     if isinstance(file, PlanFile) and file.role in GENERATED_FILE_ROLES:
@@ -56,7 +57,12 @@ def open_stored(file: PlanFile | ReturnFile | ApprovalFile | ProofFile) -> tuple
 
 
 def send_bytes(
-    file: PlanFile | ReturnFile | ApprovalFile | ProofFile, stream: BinaryIO, size: int, *, name: str, inline: bool
+    file: PlanFile | ReturnFile | ApprovalFile | ProofFile | CaseFile,
+    stream: BinaryIO,
+    size: int,
+    *,
+    name: str,
+    inline: bool,
 ) -> AnyResponse:
     """Return a response that sends the file, or the requested byte range, under the given name."""
     media_type = file.media_type

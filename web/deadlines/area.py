@@ -13,11 +13,14 @@ from flask_babel import lazy_gettext as _l
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import DEADLINES, NavigationPage
 from web.deadlines.analytics import blueprint as analytics_blueprint
+from web.deadlines.conversation.thread import install_thread_panel
+from web.deadlines.conversation.views import blueprint as conversation_blueprint
 from web.deadlines.due_dates import blueprint as due_dates_blueprint
 from web.deadlines.escalation import blueprint as escalation_blueprint
 from web.deadlines.holidays import blueprint as holidays_blueprint
 from web.deadlines.overview import blueprint as deadlines_blueprint
 from web.deadlines.subpages import SUBPAGES
+from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(
@@ -26,7 +29,9 @@ AREA: Final = WebArea(
         escalation_blueprint,
         holidays_blueprint,
         analytics_blueprint,
+        conversation_blueprint,
     ),
+    task_panels=(Ordered(290, install_thread_panel),),
     search=SUBPAGES,
     navigation=(
         NavigationPage(

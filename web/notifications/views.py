@@ -192,10 +192,16 @@ def _message_url(message: NotificationMessage, *, whole_group: bool) -> str:
         # A head who is no administrator sees their requests on their office's page.
         return _approval_url(facts) if may_see else url_for("staffing.offices")
     if not is_owner(message):
-        return _subject_url(message)
+        return _note_url(message) if message.kind is MessageKind.TASK_NOTE else _subject_url(message)
     if whole_group and may_see:
         return url_for("tasks.inbox", tab=TaskList.TO_DO.value)
     return url_for("tasks.show", task_id=str(facts.get("task_id", ""))) if may_see else ""
+
+
+def _note_url(message: NotificationMessage) -> str:
+    """Return a note's URL. A question goes to a person, who can answer it in any capacity."""
+    may_open = message.facts["how"] == "question" or _may_see_task(message)
+    return url_for("conversation.note", note_id=message.facts["note_id"]) if may_open else ""
 
 
 def _content_url(message: NotificationMessage) -> str:

@@ -50,6 +50,7 @@ from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.data.releases.commands import release
 from workflows.data.releases.description import ReleaseTerms
 from workflows.data.subscriptions.commands import subscribe
+from workflows.deadlines.conversation.commands import add_comment
 from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.imports.models import ImportKind
 from workflows.imports.readers.findings import RowLocation
@@ -99,8 +100,9 @@ def build_permission_site(path: Path, folder: Path) -> PermissionSite:
     _plans(world)
     _rounds(world)
     _action_plans(world)
-    _paper_record(world)
     _deadlines(world)
+    _note(world)
+    _paper_record(world)
     _tasks(world)
     _messages(world)
     with product.engine.unit_of_work() as uow:
@@ -320,6 +322,14 @@ def _deadlines(world: PermissionSite) -> None:
             deadline_id = read.session.scalars(select(TaskDeadline.id).where(TaskDeadline.business_key == key)).first()
             assert deadline_id is not None
             world.deadlines[key] = deadline_id
+            world.deadline_tasks[key] = read.session.get_one(TaskDeadline, deadline_id).task_id
+
+
+def _note(world: PermissionSite) -> None:
+    """The first note, with the first file, is a planner's comment on Lampang's open task."""
+    file = Attachment("note.pdf", world.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF)))
+    with world.product.engine.unit_of_work(Actor(_colleague("province_strategy"), "province_strategy@TH-52")) as uow:
+        add_comment(uow, str(world.deadline_tasks[LAMPANG]), "ความเห็น", files=[file])
 
 
 def _absences(world: PermissionSite) -> None:

@@ -175,6 +175,8 @@ def _url_replacements(
     if "<int:message_id>" in address:
         recipient = {"own_record": who.name, "foreign_record": other_identity_name(who)}.get(thing, "")
         yield "<int:message_id>", world.messages.get(recipient, UNKNOWN_ID)
+    yield "<int:task_id>", world.deadline_tasks.get(PLANS.get(thing, ""), UNKNOWN_ID)
+    yield from (("<int:note_id>", 1 if known else UNKNOWN_ID), ("<int:attachment_id>", 1))
     yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
     if "/images/<sha256>" in address:
         yield "<sha256>", hashlib.sha256(picture()).hexdigest()

@@ -50,6 +50,7 @@ class PermissionSite:
     account: int = 0  # somebody's
     files: dict[str, int] = field(default_factory=dict)
     remarks: dict[str, int] = field(default_factory=dict)
+    deadline_tasks: dict[str, int] = field(default_factory=dict)
     deadlines: dict[str, int] = field(default_factory=dict)  # the clock of a plan's open step, by the plan's key
     rounds: dict[str, int] = field(default_factory=dict)  # the id of a round, its group and its opinion, by plan
     spending_import: int = 0

@@ -6,10 +6,12 @@ import re
 
 import pytest
 from lxml import html
+from sqlalchemy import delete
 
 from tests.support.pages.crawl import Visitor, traced_statements
 from tests.support.pages.task_targets.demo_run import demo_run, load_demo
 from tests.support.pages.task_targets.scripts import MAE_HONG_SON, reach_draft
+from workflows.deadlines.conversation.models import CaseNote
 
 LAMPANG = "FY2571-NEW/TH-52"
 PAGE_STATEMENTS = 60
@@ -121,3 +123,21 @@ def anatomy_faults(text):
         "at most one filled button": len(filled_buttons) <= 1,
     }
     return [rule for rule, holds in rules.items() if not holds]
+
+
+def test_the_signing_page_stays_within_50_statements_with_200_notes(demo):
+    run, statements = demo
+    (task,) = run.engine.tasks(business_key=LAMPANG, element_id="sign_invitation")
+    with run.engine.unit_of_work() as uow:
+        note = {"instance_id": int(task.instance_id), "task_id": int(task.id), "at": uow.now, "capacity": ""}
+        uow.session.add_all(
+            CaseNote(**note, kind="comment", side="task", author=VISITORS[number % 3], text=f"Note {number}")
+            for number in range(200)
+        )
+
+    page = Visitor(run.app, statements, "demo-th52-governor").cost(f"/tasks/{task.id}", limit=50)
+    with run.engine.unit_of_work() as uow:
+        uow.session.execute(delete(CaseNote).filter_by(task_id=int(task.id)))
+
+    assert page.text.count('data-note="comment"') == 200
+    assert page.statements <= 50

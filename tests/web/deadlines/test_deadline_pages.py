@@ -137,14 +137,14 @@ def test_who_is_above_a_late_office_adds_a_remark_and_leaves_its_cause(product: 
     assert fromstring(empty.text).xpath('//textarea[@name="note"][@aria-invalid]')
     (remark,) = fromstring(shown).xpath('//li[contains(., "โปรดเร่งดำเนินการ")]')
     assert product.holder("nesdc@TH").name in remark.text_content()
-    assert 'value="agency_data" selected' in shown
+    assert 'data-cause="agency_data"' in shown
     assert 'name="cause"' not in above.get(path).text
 
 
 def test_a_cause_does_not_replace_the_one_that_a_colleague_gave(product: Product) -> None:
     planner, path = browser(product, PLANNER), f"/deadlines/{clock_of(product, 'TH-52')}"
 
-    assert_keeps_a_colleagues_value(planner, path, "cause", "disaster", "system")
+    assert_keeps_a_colleagues_value(planner, f"{path}/cause", "cause", "disaster", "system")
 
 
 def test_the_calendar_shows_days_off_and_what_is_due(product: Product) -> None:

@@ -134,6 +134,7 @@ def referenced_upload_hashes(connection: Connection) -> frozenset[str]:
         "content_image": "SELECT DISTINCT sha256 FROM content_image",
         "site_photo": "SELECT sha256 FROM site_photo UNION SELECT small_sha256 FROM site_photo",
         "partnership_file": "SELECT DISTINCT sha256 FROM partnership_file",
+        "case_file": "SELECT DISTINCT sha256 FROM case_file",
         "approval_file": "SELECT DISTINCT sha256 FROM approval_file",
     }
     return frozenset(

@@ -149,6 +149,8 @@ TABLE_LABELS: Final[dict[str, LazyString]] = {
     "clock_clock": _l("Due dates"),
     "clock_event": _l("Changes of due dates, and reminders"),
     "arrival_event": _l("Pending new-task notifications"),
+    "case_note": _l("Notes on tasks"),
+    "case_file": _l("Files of notes on tasks"),
     "deadline_cause": _l("Causes of delay"),
     "clock_ladder_revision": _l("Changes of the reminders"),
     "clock_order": _l("Orders that moved due dates"),

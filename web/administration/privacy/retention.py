@@ -19,6 +19,7 @@ from web.core.config.settings import Settings
 from web.core.http import post_redirect_get
 from workflows.budget.monitoring.visits.queries import unused_by_visits
 from workflows.core.files.store import DirectoryStore
+from workflows.deadlines.conversation.queries import unused_by_notes
 from workflows.imports.store import IMPORT_RETENTION
 from workflows.participation.committees.agenda import PACK_RETENTION
 from workflows.participation.invitations.contacts import expired_contacts, expired_walk_ins
@@ -209,6 +210,7 @@ def _unreferenced(engine: ProcessEngine, paths: Sequence[Path]) -> list[Path]:
         unused = unused_images(read.session, unreferenced_hashes(read.session, [path.name for path in paths]))
         unused = frozenset(unused_by_visits(read.session, unused))
         unused = frozenset(unused_by_partnerships(read.session, unused))
+        unused = unused_by_notes(read.session, unused)
     return [path for path in paths if path.name in unused and path.stat().st_mtime < _file_cutoff()]
 
 

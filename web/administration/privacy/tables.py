@@ -22,6 +22,7 @@ from workflows.budget.project_changes import models as project_changes
 from workflows.core.calendar import models as calendar
 from workflows.data.releases import models as releases
 from workflows.data.subscriptions import models as subscriptions
+from workflows.deadlines.conversation import models as conversation
 from workflows.deadlines.due_dates import models as due_dates
 from workflows.deadlines.overview import models as deadlines
 from workflows.deadlines.recalculation import models as recalculation
@@ -67,6 +68,7 @@ MODEL_MODULES: Final = (
     partnerships,
     service_accounts,
     seals,
+    conversation,
 )
 """The modules whose import registers the tables."""
 

@@ -6,14 +6,19 @@ call a deadline a "clock", and the explanation its "due sum".
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from flask import render_template, request
+from flask_babel import gettext as _
 from flask_login import current_user
 
 from web.core.composition import Reading, directory
+from web.core.text import labels
 from web.core.text.labels import describe_cycle_date
 from workflows.core.calendar import SAME_DAY
 from workflows.core.calendar.breakdown import break_down_period
 from workflows.deadlines.due_dates import DeadlineView, Explanation, explain_deadline, find_deadline
+from workflows.deadlines.due_dates.extensions import GRANT_AUTHORITY
 from workflows.organization.authority import may_read_all_deadlines
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.processes.cycle_dates import CycleDate, read_cycle_date
@@ -32,10 +37,25 @@ def render_due_date_explanation(read: Reading, deadline: DeadlineView | None) ->
     return render_template(template, **due_date_context(read, deadline))
 
 
+def with_grants_in_words(deadline: DeadlineView) -> DeadlineView:
+    """Describe the time that was given in the conversation, whose codes stand among the official orders."""
+    history = tuple(
+        replace(
+            entry, order_ref=_("Time given in the conversation"), reason=labels.label(labels.DELAY_CAUSES, entry.reason)
+        )
+        if entry.order_ref.startswith(GRANT_AUTHORITY)
+        else entry
+        for entry in deadline.history
+    )
+    orders = tuple(order for order in deadline.orders if order.authority != GRANT_AUTHORITY)
+    return replace(deadline, history=history, orders=orders)
+
+
 def due_date_context(read: Reading, deadline: DeadlineView | None) -> dict[str, object]:
     """Return the template context of due_sum.html, for pages that include it."""
     if deadline is None:
         return {"clock": None}
+    deadline = with_grants_in_words(deadline)
     moves = [entry for entry in deadline.history if entry.kind in DEADLINE_CHANGE_KINDS]
     return {
         **due_rule_context(deadline.rule, explain_deadline(read.session, deadline, areas_of)),

@@ -210,6 +210,10 @@ RUNNING_PLAN_VIEWERS: Final = _running_plan(anywhere=SIGNED_IN)
 RUNNING_PLAN_STAFF_AND_SUPERIORS: Final = _running_plan(anywhere=IN_OFFICE - GUESTS - AUDITORS)
 RUNNING_PLAN_STAFF_AND_OVERSEERS: Final = _running_plan(PROVINCE, anywhere=OVERSEERS)
 RUNNING_PLAN_DRAFTERS: Final = _running_plan(PLANNERS)
+# The sample task is the planners', and is due on a date of the cycle.
+CYCLE_DATE_DECIDERS: Final = _running_plan(anywhere=DEADLINE_MANAGERS)
+PLANNERS_SUPERIORS: Final = _running_plan(_HEADS | {"deputy_governor"})
+PLANNERS_NOTE_READERS: Final = record(PLANNERS | _HEADS | {"deputy_governor"})
 RUNNING_PLAN_GOVERNOR: Final = _running_plan(frozenset({"governor"}))
 RUNNING_PLAN_GOVERNOR_AND_SECRETARY: Final = _running_plan(frozenset({"governor", "province_committee"}))
 

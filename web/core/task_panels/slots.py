@@ -24,7 +24,7 @@ DETAILS: Final = {
     "documents": _l("Documents"),
     "comparison": _l("What has changed"),
     "remarks": _l("Remarks and opinions"),
-    "history": _l("History"),
+    "history": _l("Conversation"),
     "diagram": _l("Diagram"),
     "proof": _l("Evidence"),
     "about": _l("Assignment, deadline and legal basis"),

@@ -25,6 +25,7 @@ from web.core.record_forms import (
 from web.core.text.formatting import long_date
 from web.deadlines.due_dates.labels import ORDERS
 from workflows.core.errors import DomainError
+from workflows.deadlines.conversation.time_requests import extend_by_order
 from workflows.deadlines.due_dates import DeadlineState, DeadlineView, find_deadline
 from workflows.deadlines.due_dates.errors import OrderRefused
 from workflows.deadlines.due_dates.extensions import MAX_EXTENSION, Order, OrderKind, Orders
@@ -72,7 +73,7 @@ class OrderForm(EditForm[DeadlineView]):
         orders = Orders(areas_of)
         order = Order(number=self.number, dated=self.dated, authority=self.authority, reason=self.reason)
         if self.act == OrderKind.EXTEND and self.due is not None:
-            orders.extend(uow, self.task_id, order, self.due)
+            extend_by_order(uow, self.task_id, order, self.due)
         elif self.act == OrderKind.PAUSE:
             orders.pause(uow, self.task_id, order)
         else:

@@ -19,8 +19,9 @@ from web.core.permissions.access_expectations import describe_route, set_access_
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import may_open_task, readable_task
 from web.core.text.escalation import describe_timing
+from web.deadlines.conversation.thread import Thread
 from web.deadlines.due_dates.forms import OrderForm
-from web.deadlines.due_dates.labels import STATES, describe_deadline_history
+from web.deadlines.due_dates.labels import STATES
 from workflows.core.calendar import late_from
 from workflows.deadlines.due_dates import DeadlineView, find_deadline, upcoming_escalations
 from workflows.organization.authority import Authority, may_read_all_deadlines
@@ -92,7 +93,7 @@ def _render_page(read: Reading, task: Task, deadline: DeadlineView | None, form:
         )
         if deadline
         else None,
-        history=describe_deadline_history(read, deadline) if deadline else [],
+        thread=Thread(read, task),
         upcoming_reminders=[
             (describe_timing(step.days), at) for step, at in upcoming_escalations(read.session, deadline, areas_of)
         ]

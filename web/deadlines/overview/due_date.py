@@ -1,4 +1,4 @@
-"""Views that show one deadline with its history, remind its owner and record why it is late.
+"""Views that show one deadline with its task's thread, remind its owner and record why it is late.
 
 `clock_id` is the deadline's ID. The flash categories "done", "due" and "late" are the styles for success, warning and
 error.
@@ -12,7 +12,6 @@ from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
-from flask_login import current_user
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
@@ -25,23 +24,25 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import mask_for_partner_by_key
 from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import may_open_task
 from web.core.record_forms import (
     Choice,
     EditForm,
-    Form,
     LongText,
 )
 from web.core.text import labels
-from web.deadlines.due_dates.labels import describe_deadline_history
+from web.deadlines.conversation.forms import CommentForm
+from web.deadlines.conversation.thread import Thread
+from web.deadlines.conversation.views import render_thread_form
 from web.deadlines.overview.filters import current_visible_units, may_act, unit_holidays_lookup
 from web.deadlines.overview.list_rows import build_deadline_rows
 from web.deadlines.overview.views import blueprint, deadline_url_prefix
 from workflows.core.errors import DomainError
+from workflows.deadlines.conversation.permissions import TASK_SIDE
 from workflows.deadlines.due_dates import find_deadline
 from workflows.deadlines.overview import Cause, WorkItem, find_work_item, record_cause, remind
-from workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH, add_remark, lock_cause
+from workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH, lock_cause
 from workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
+from workflows.deadlines.overview.worklist import task_of_deadline
 
 
 class Reminder(Action):
@@ -87,38 +88,19 @@ class CauseForm(EditForm[WorkItem]):
         self.problems.append(_("This step is not late, so there is no cause to record."))
 
 
-class RemarkForm(Form):
-    """Adds a remark to the history of a late step of another office."""
-
-    note = LongText(
-        _l("Remark"),
-        limit=MAX_NOTE_LENGTH,
-        height=2,
-        hint=_l("shown under your name; only the responsible office records the cause"),
-    )
-
-    def __init__(self, clock_id: int) -> None:
-        super().__init__()
-        self.clock_id = clock_id
-
-    def write(self, uow: UnitOfWork) -> None:
-        """Add the remark."""
-        add_remark(
-            uow, current_visible_units(uow), self.clock_id, self.note, days_off_of=unit_holidays_lookup(uow.session)
-        )
-
-    @override
-    def show_refusal(self, _error: DomainError) -> None:
-        self.problems.append(_("This step is not late, so there is no cause to record."))
-
-
 @blueprint.get("/<int:clock_id>")
 @signed_in
 @describe_route(_l("A due date with its history"), expect.RUNNING_PLAN_VIEWERS)
 def show(clock_id: int) -> str:
-    """Show one deadline with its owner, its history and the cause of its delay."""
+    """Show one deadline with its task's thread. If the task has ended, the page says who finished it."""
     with reading() as read:
-        return _render(read, _visible_work_item(read, clock_id))
+        task_id = task_of_deadline(read.session, current_visible_units(read), clock_id)
+        if task_id is None:
+            raise DeadlineNotFound(clock_id=clock_id)
+        thread = Thread(read, read.tasks.get(task_id))
+        if not thread.is_open or thread.task.due_at is None:
+            return render_template("conversation/show.html", thread=thread)
+        return _render(read, _visible_work_item(read, clock_id), thread)
 
 
 @blueprint.get("/<int:clock_id>/why")
@@ -150,22 +132,38 @@ def remind_owner(clock_id: int) -> Response:
     return redirect(safe_local_url(Reminder().next, url_for("deadlines.show", clock_id=clock_id)), code=303)
 
 
-@blueprint.post("/<int:clock_id>/cause")
+@blueprint.route("/<int:clock_id>/cause", methods=["GET", "POST"])
 @signed_in
-@describe_route(_l("Record a cause of delay"), expect.RUNNING_PLAN_STAFF_AND_SUPERIORS.checked)
+@describe_route(
+    _l("Record a cause of delay"),
+    expect.RUNNING_PLAN_STAFF_AND_SUPERIORS,
+    post=expect.RUNNING_PLAN_STAFF_AND_SUPERIORS.checked,
+)
 def give_cause(clock_id: int) -> Response | tuple[str, int]:
-    """Record the cause of a delay for the user's own office, or add a remark for another office."""
+    """Record the cause of a delay for the user's own office. Another office's note becomes a comment to it."""
     with reading() as read:
         work_item = _visible_work_item(read, clock_id)
         is_own = may_act(read, "explain")(work_item.unit)
         if not is_own and not may_act(read, "remark")(work_item.unit):
             abort(403)
-        form = CauseForm(work_item) if is_own else RemarkForm(clock_id)
+        thread = Thread(read, read.tasks.get(work_item.task_id))
+        form = CauseForm(work_item) if is_own else _comment_to_holder(thread)
     if not form.submit(form.write):
-        with reading() as read:
-            return _render(read, _visible_work_item(read, clock_id), form), form.status
-    flash(_("The cause is recorded.") if is_own else _("The remark has been added to this deadline's history."), "done")
+        template = "conversation/cause.html" if is_own else "conversation/comment.html"
+        return render_thread_form(int(work_item.task_id), form, template)
+    flash(_("The cause is recorded.") if is_own else _("Your comment has been sent."), "done")
     return redirect(url_for("deadlines.show", clock_id=clock_id), code=303)
+
+
+def _comment_to_holder(thread: Thread) -> CommentForm:
+    """Return the comment form with this route's field name, addressed to the task's side by default."""
+    form = thread.comment_form
+    form.change("text", name="note")
+    form.omit("attachment")
+    if "readers" in form.fields:
+        form.change("readers", required=False, empty=TASK_SIDE)
+        form.initial["readers"] = TASK_SIDE
+    return form
 
 
 def _visible_work_item(read: Reading, clock_id: int) -> WorkItem:
@@ -181,23 +179,18 @@ def _visible_work_item(read: Reading, clock_id: int) -> WorkItem:
     return work_item
 
 
-def _render(read: Reading, work_item: WorkItem, form: Form | None = None) -> str:
+def _render(read: Reading, work_item: WorkItem, thread: Thread) -> str:
     if not (is_own := may_act(read, "explain")(work_item.unit)):
         work_item = mask_for_partner_by_key(read, work_item.business_key, work_item)
-    deadline = find_deadline(read.session, work_item.task_id)
-    if deadline is None:
-        abort(404)
     (row,) = build_deadline_rows(read, [work_item])
     return render_template(
         "deadlines/step.html",
         line=row,
         item=work_item,
-        deadline=deadline,
-        history=describe_deadline_history(read, deadline),
-        form=form or (CauseForm(work_item) if is_own else RemarkForm(work_item.clock_id)),
+        deadline=thread.deadline,
+        thread=thread,
         now=read.now,
         may_act=may_act(read),
         is_own=is_own,
-        opens_task=may_open_task(read, current_user, work_item.task_id),
         address_of=deadline_url_prefix(),
     )

@@ -50,6 +50,7 @@ _ACCOUNT_CHANGE_TEXTS: Final[Mapping[str, LazyString]] = {
         "%(who)s has changed your name in the register. Your earlier actions still show your previous name."
     ),
 }
+_KINDS_WITH_PEOPLE: Final = frozenset({*DELEGATION_KINDS, MessageKind.TASK_NOTE})
 # The facts that hold a Thai name which may have a translation.
 _NAME_FACTS: Final = ("step", "word", "check", "signed", "basis", "title", "office")
 _TYPED_NAMES: Final = frozenset(
@@ -71,7 +72,7 @@ def with_display_names(read: Reading, messages: Sequence[NotificationMessage]) -
     """Add the names that the messages' texts need. Only IDs are stored, so that a person can be anonymised."""
     messages = _with_skipped_steps(read, [_with_skip(read, _with_substitute(read, message)) for message in messages])
     messages = [_with_translations(_with_masked_reason(read, _with_provenance(read, message))) for message in messages]
-    all_facts = [message.facts for message in messages if message.kind in DELEGATION_KINDS]
+    all_facts = [message.facts for message in messages if message.kind in _KINDS_WITH_PEOPLE]
     if not all_facts:
         return list(messages)
     names = directory().names_of(
@@ -87,7 +88,7 @@ def with_display_names(read: Reading, messages: Sequence[NotificationMessage]) -
         return {**message_facts, **people, "title": titles.get(str(message_facts.get("group")), "")}
 
     return [
-        replace(message, facts=add_names(message.facts)) if message.kind in DELEGATION_KINDS else message
+        replace(message, facts=add_names(message.facts)) if message.kind in _KINDS_WITH_PEOPLE else message
         for message in messages
     ]
 

@@ -147,6 +147,25 @@ def describe_content_comment(facts: Mapping[str, object], _unit: str) -> str:
     return str(_("A comment on “%(part)s” has been assigned to you: %(note)s", **placeholders))
 
 
+def describe_task_note(facts: Mapping[str, object], _unit: str) -> str:
+    """Say who wrote which kind of note, without quoting it."""
+    day = as_day(facts.get("day"))
+    values = {
+        "who": text(facts, "by_name") or _("Colleague"),
+        "task": text(facts, "name"),
+        "date": weekday_date(day) if day else "",
+    }
+    sentences = {
+        "question": _("%(who)s has a question for you.", **values),
+        "answer": _("%(who)s has answered your question about “%(task)s”.", **values),
+        "grant": _("%(who)s has given time until %(date)s for “%(task)s”.", **values),
+        "refusal": _("%(who)s has declined more time for “%(task)s”.", **values),
+    }
+    if day:
+        sentences["request"] = _("%(who)s asks for time until %(date)s for “%(task)s”.", **values)
+    return str(sentences.get(text(facts, "how")) or _("%(who)s has written about “%(task)s”.", **values))
+
+
 def describe_removed_tasks(facts: Mapping[str, object], _unit: str) -> str:
     """Describe which tasks were removed from the recipient, and how."""
     task = f"“{text(facts, 'name')}”"

@@ -30,6 +30,7 @@ from web.notifications.messages.event_texts import (
     describe_plan_part,
     describe_removed_tasks,
     describe_subscription,
+    describe_task_note,
     describe_waiting_opinions,
 )
 from web.notifications.messages.new_task_texts import (
@@ -431,6 +432,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.OPINIONS_WAIT: describe_waiting_opinions,
     MessageKind.DATA_SUBSCRIPTION: describe_subscription,
     MessageKind.PLAN_CUT: describe_budget_cut,
+    MessageKind.TASK_NOTE: describe_task_note,
     MessageKind.PLAN_COMMENT: describe_content_comment,
     MessageKind.OWN_MATTER: _case_update,
     MessageKind.TAKEN_BACK: describe_removed_tasks,

@@ -41,7 +41,7 @@ from web.processes.tasks.forms import ReassignForm
 from web.processes.tasks.page_sections.answers import Answers, describe_form_answers
 from web.processes.tasks.page_sections.case_numbers import case_numbers_of
 from web.processes.tasks.page_sections.handover_forms import adapt_handover_form
-from web.processes.tasks.page_sections.history_and_diagram import history_and_diagram_slots
+from web.processes.tasks.page_sections.history_and_diagram import own_slots
 from web.processes.tasks.page_sections.newer_drafts import NewerDraft, newer_draft_for_task, with_new_editions
 from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
 from web.processes.tasks.page_sections.other_signers import describe_other_signers, own_work_elsewhere, own_work_warning
@@ -123,7 +123,7 @@ class TaskPageView:
             contributions = [_masked(contribution, mask) for contribution in contributions]
         if detail is None and self.unmet_requirements:
             contributions.append(Contribution("tasks/slots/edition.html"))
-        return [*contributions, history_and_diagram_slots(read, task, mask)]
+        return [*contributions, own_slots(read, task, mask)]
 
     @lazy_property
     def _mask(self) -> PartnerMask | None:

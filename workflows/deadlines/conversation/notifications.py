@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 def notify_of_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
     """Notify the people whom a note concerns, if they may read it."""
-    facts: dict[str, object] = {"note_id": note.id, "how": note.kind, "by": note.author}
+    facts: dict[str, object] = {"note_id": note.id, "how": note.kind, "by": note.author, "as": "reader"}
     if note.until:
         facts["day"] = note.until.isoformat()
     if note.kind != NoteKind.QUESTION:  # A colleague who is asked learns nothing about the case.

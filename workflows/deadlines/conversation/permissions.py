@@ -18,11 +18,13 @@ from engine import Base, Task
 from workflows.core.database.read_cache import once_per_reading
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.organization.custom_cases import is_custom_case
-from workflows.organization.geography import containing_units
+from workflows.organization.geography import containing_units, province_of
+from workflows.organization.people_search import Among
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.roles import READ_ONLY_ROLES, split_group, superiors_of, unit_of
 from workflows.organization.supervision import (
     body_of,
+    is_local,
     is_outside_office,
     planners_for,
     responsible_positions,
@@ -91,9 +93,22 @@ def office_of(position: str) -> str:
 
 def are_colleagues(asker: str, other: str) -> bool:
     """Return whether one position may ask another. Invited organisations ask only their own people."""
-    if is_outside_office(asker) and not superiors_of(asker)[1:]:
+    if _is_invited(asker):
         return office_of(asker) == office_of(other)
     return body_of(asker) == body_of(other)
+
+
+def colleagues_of(person: str, position: str) -> Among:
+    """Return the criteria of a search for the people whom a person can ask."""
+    unit = split_group(position)[1]
+    if not is_local(position):
+        return Among(groups=(position, body_of(position)), without=(person,))
+    province = None if _is_invited(position) else province_of(unit)
+    return Among(units=(unit,), areas=(province,) if province else (), without=(person,))
+
+
+def _is_invited(position: str) -> bool:
+    return is_outside_office(position) and not superiors_of(position)[1:]
 
 
 def local_granters(read: UnitOfWork, task: Task) -> frozenset[str]:

@@ -130,3 +130,8 @@ def addressable_sides(writer: Participant, notes: Collection[CaseNote]) -> list[
     if not writer.is_on_task_side:
         return [TASK_SIDE]
     return sorted({note.side for note in notes if note.shared_with == TASK_SIDE})
+
+
+def unused_by_notes(session: Session, hashes: frozenset[str]) -> frozenset[str]:
+    """Return the file hashes among `hashes` that no note uses."""
+    return hashes.difference(session.scalars(select(CaseFile.sha256).where(CaseFile.sha256.in_(hashes))))

@@ -26,7 +26,7 @@ from workflows.deadlines.conversation.time_rules import (
     time_rule_for,
 )
 from workflows.deadlines.due_dates import DeadlineState, DeadlineView, find_deadline
-from workflows.deadlines.due_dates.extensions import Order, Orders
+from workflows.deadlines.due_dates.extensions import GRANT_AUTHORITY, Order, Orders
 from workflows.deadlines.overview.delay_causes import Cause, store_cause
 from workflows.organization.authority import GRANT_TIME
 from workflows.organization.structure.calendar_areas import areas_of
@@ -35,8 +35,6 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 MAX_GRANT: Final = dt.timedelta(days=366)
-GRANT_AUTHORITY: Final = "task_note"
-"""Stands for the issuer in the order that records a grant. The order's number is the note's, and its reason a cause."""
 
 
 def request_time(uow: UnitOfWork, task_id: str, until: dt.date | None, cause: Cause, text: str = "") -> CaseNote:

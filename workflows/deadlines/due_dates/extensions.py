@@ -42,6 +42,8 @@ if TYPE_CHECKING:
 _DEADLINE: Final = TaskDeadline.__table__.c
 MAX_EXTENSION: Final = dt.timedelta(days=3_652)
 """The longest extension by one order, about ten years. Anything longer is taken for a mistyped year."""
+GRANT_AUTHORITY: Final = "task_note"
+"""The issuer of time that is given in a conversation. The order's number is the note's, and its reason is a cause."""
 
 
 class OrderKind(StrEnum):

@@ -1,4 +1,4 @@
-"""Records the cause of a delay and superiors' remarks on it, and counts the late steps by cause.
+"""Records the cause of a delay, and counts the late steps by cause.
 
 `extent` holds the provinces and other units that the user may see. In the tables, `clock_id` is the deadline's ID and
 `capacity` is the position in which the user acted.
@@ -20,7 +20,7 @@ from workflows.deadlines.overview.board import Lateness, NonWorkingDaysLookup
 from workflows.deadlines.overview.errors import CauseRefused, DeadlineNotFound
 from workflows.deadlines.overview.models import CAUSE, DelayCause
 from workflows.deadlines.overview.visibility import VisibleUnits
-from workflows.deadlines.overview.worklist import WorkItem, find_work_item
+from workflows.deadlines.overview.worklist import find_work_item
 from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory
 
@@ -71,10 +71,14 @@ def record_cause(
         CauseRefused: The step is not late, the cause is unknown, or the note is missing or too long.
     """
     note = "\n".join(note.strip().splitlines())
-    work_item = _authorized_work_item(uow, extent, deadline_id, "explain", days_off_of)
+    work_item = find_work_item(uow.session, extent, deadline_id, now=uow.now, days_off_of=days_off_of)
+    if work_item is None:
+        raise DeadlineNotFound(clock_id=deadline_id)
+    _POLICY.check_unit(uow.session, "explain", uow.actor, uow.now, unit=work_item.unit)
     if cause not in set(Cause) or len(note) > MAX_NOTE_LENGTH or (cause == Cause.OTHER and not note):
         raise CauseRefused(cause=cause)
-    _check_late(work_item)
+    if work_item.lateness is not Lateness.LATE:
+        raise CauseRefused("Expected a late step, but its due date has not passed.", clock_id=deadline_id)
     store_cause(uow, deadline_id, work_item.due, cause, note)
 
 
@@ -102,54 +106,6 @@ def store_cause(uow: UnitOfWork, deadline_id: int, due: dt.datetime, cause: str,
 def lock_cause(session: Session, deadline_id: int) -> None:
     """Lock a due date's row, so that two people record its cause one after the other."""
     session.connection().execute(select(_DEADLINE.id).where(_DEADLINE.id == deadline_id).with_for_update())
-
-
-def add_remark(
-    uow: UnitOfWork, extent: VisibleUnits, deadline_id: int, note: str, *, days_off_of: NonWorkingDaysLookup
-) -> None:
-    """Add a superior's remark to the history of a late step, without changing its cause.
-
-    Raises:
-        DeadlineNotFound: The deadline is not running, or is outside the visible units.
-        NotAuthorized: The actor is neither in the responsible unit nor in one above it.
-        CauseRefused: The step is not late, or the remark is missing or too long.
-    """
-    work_item = _authorized_work_item(uow, extent, deadline_id, "remark", days_off_of)
-    note = "\n".join(note.strip().splitlines())
-    if not note or len(note) > MAX_NOTE_LENGTH:
-        raise CauseRefused(
-            f"Expected a remark of 1 to {MAX_NOTE_LENGTH} characters, but got {len(note)}.", clock_id=deadline_id
-        )
-    _check_late(work_item)
-    _record_event(uow, work_item, DeadlineEventKind.REMARKED, note)
-
-
-def _authorized_work_item(
-    uow: UnitOfWork, extent: VisibleUnits, deadline_id: int, action: str, days_off_of: NonWorkingDaysLookup
-) -> WorkItem:
-    work_item = find_work_item(uow.session, extent, deadline_id, now=uow.now, days_off_of=days_off_of)
-    if work_item is None:
-        raise DeadlineNotFound(clock_id=deadline_id)
-    _POLICY.check_unit(uow.session, action, uow.actor, uow.now, unit=work_item.unit)
-    return work_item
-
-
-def _check_late(work_item: WorkItem) -> None:
-    if work_item.lateness is not Lateness.LATE:
-        raise CauseRefused("Expected a late step, but its due date has not passed.", clock_id=work_item.clock_id)
-
-
-def _record_event(uow: UnitOfWork, work_item: WorkItem, kind: DeadlineEventKind, reason: str) -> None:
-    event = deadline_event_row(
-        work_item.clock_id,
-        kind,
-        uow.now,
-        actor=uow.actor.id,
-        capacity=uow.actor.capacity,
-        due=work_item.due,
-        reason=reason,
-    )
-    uow.session.connection().execute(insert(DeadlineEvent), event)
 
 
 def sums_by_cause(session: Session, extent: VisibleUnits, *, now: dt.datetime) -> tuple[CauseSum, ...]:

@@ -127,6 +127,14 @@ def find_work_item(
     return _work_item(row, reminded_at(session, [deadline_id]).get(deadline_id), now, days_off_of)
 
 
+def task_of_deadline(session: Session, extent: VisibleUnits, deadline_id: int) -> str | None:
+    """Return the ID of a visible deadline's task, whether the deadline is running or not."""
+    task_id = session.scalar(
+        select(_DEADLINE.task_id).where(_DEADLINE.id == deadline_id, extent.unit_condition(session, _DEADLINE.unit))
+    )
+    return None if task_id is None else str(task_id)
+
+
 def reminded_at(session: Session, deadline_ids: Collection[int]) -> Mapping[int, dt.datetime]:
     """Return the time of the last manual reminder for each deadline that has had one."""
     if not deadline_ids:

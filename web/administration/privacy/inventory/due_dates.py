@@ -20,7 +20,16 @@ from web.administration.privacy.inventory.terms import (
 )
 from web.administration.privacy.table_descriptions import Treatment
 
+_CONVERSATION: Final = ("the conversation on a task", PUBLIC_TASK, "the readers of each note", "as long as the case")
+
 TABLES: Final = (
+    table(
+        "case_note",
+        Treatment.REPLACED,
+        "plain:kind,capacity,side,shared_with,deciders,cause person:author,addressee text:text",
+        _CONVERSATION,
+    ),
+    table("case_file", Treatment.DELETED, "plain:sha256,media_type person:author text:name", _CONVERSATION),
     table(
         "clock_clock",
         Treatment.REPLACED,

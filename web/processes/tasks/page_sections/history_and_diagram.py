@@ -25,7 +25,7 @@ from web.core.display.diagrams import find_instance_position, steps_of
 from web.core.display.instance_history import iter_history_entries
 from web.core.display.provenance import describe_provenance_for_staff
 from web.core.display.skipped_tasks import label_skipped_entries, skipped_outcome_label
-from web.core.permissions.partner_masking import is_anothers_opinion
+from web.core.permissions.partner_masking import is_anothers_opinion, partner_mask_for
 from web.core.task_panels.slots import Contribution
 from web.core.text import labels
 from web.core.text.translated_names import translated
@@ -43,7 +43,6 @@ from workflows.plans.states import NATIONAL_BODIES
 from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 MAX_ENTRIES: Final = 300
-VISIBLE_LINES: Final = 15  # Earlier lines are collapsed.
 _MESSAGE: Final = "message_received"
 _SCREENING: Final = "screen"
 _ASSIGNED: Final = "task_assigned"
@@ -62,6 +61,7 @@ class HistoryLine:
     comment: str
     offices: Sequence[str]  # All offices concerned, if `text` names only the first few.
     alike: str  # The key shared with the lines that repeat this one.
+    details: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,16 +71,6 @@ class RecentHistory:
     lines: Sequence[HistoryLine]
     is_cut: bool
     is_limited_to_plan: bool  # The lines are limited to one of the instance's several plans.
-
-    @property
-    def recent(self) -> Sequence[HistoryLine]:
-        """The lines that are always visible."""
-        return self.lines[:VISIBLE_LINES]
-
-    @property
-    def earlier(self) -> Sequence[HistoryLine]:
-        """The older lines, which are collapsed."""
-        return self.lines[VISIBLE_LINES:]
 
 
 def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *, is_partner: bool) -> RecentHistory:
@@ -306,20 +296,18 @@ def _grouping_key(entry: HistoryEntry, review_task_names: Mapping[str, str]) -> 
     return (entry.kind, entry.element_id, task_name, entry.details.get("outcome"), entry.details.get("comment"))
 
 
-def history_and_diagram_slots(read: Reading, task: Task, mask: PartnerMask | None) -> Contribution:
-    """Return the history and diagram of a task's page. `mask` hides personal data from a partner."""
-    context = {
-        "history": partial(_history_context, read, task, mask),
-        "diagram": partial(_diagram_context, read, task, mask),
-    }
-    return Contribution("tasks/slots/task.html", context)
+def own_slots(read: Reading, task: Task, mask: PartnerMask | None) -> Contribution:
+    """Return the state and diagram of a task's page. `mask` hides personal data from a partner."""
+    return Contribution("tasks/slots/task.html", {"diagram": partial(_diagram_context, read, task, mask)})
 
 
-def _history_context(read: Reading, task: Task, mask: PartnerMask | None) -> dict[str, object]:
+def task_history(read: Reading, task: Task) -> RecentHistory:
+    """Return the history of a task's instance, masked if the user is a partner."""
+    mask = partner_mask_for(read, task.business_key)
     steps = steps_of(read.deployments.xml(task.definition_id), task.process_id)
     names = {step.element_id: translated(step.name) for step in steps}
-    context: dict[str, object] = {"history": read_history(read, task, names, is_partner=mask is not None)}
-    return mask.mask_view(context) if mask is not None else context
+    history = read_history(read, task, names, is_partner=mask is not None)
+    return mask.mask_view(history) if mask is not None else history
 
 
 def _diagram_context(read: Reading, task: Task, mask: PartnerMask | None) -> dict[str, object]:

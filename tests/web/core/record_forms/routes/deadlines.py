@@ -8,7 +8,16 @@ from web.deadlines.overview.due_date import CauseForm
 
 PREVIEWED = OwnVersion("seen", "test_a_change_that_was_previewed_before_a_colleagues_is_previewed_again")
 
+ANSWERS_REQUEST = NoOverwrite("Only the first answer to a request counts, and a due date only moves later.")
+
 ROUTES = {
+    "conversation.comment": ADDS,
+    "conversation.ask": ADDS,
+    "conversation.note": ADDS,
+    "conversation.request_more_time": ADDS,
+    "conversation.give_time": ANSWERS_REQUEST,
+    "conversation.decline": ANSWERS_REQUEST,
+    "conversation.reassign": NoOverwrite("It gives an open task to another person, and the draft goes with it."),
     "deadlines.remind_owner": ADDS,
     "deadlines.give_cause": (Versioned(CauseForm, "test_a_cause_does_not_replace_the_one_that_a_colleague_gave"), ADDS),
     "clocks.order": Versioned(OrderForm, "test_an_extension_does_not_replace_a_due_date_that_its_page_did_not_show"),

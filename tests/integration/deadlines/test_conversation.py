@@ -1,0 +1,186 @@
+"""Who reads the notes on a task, and who may give it more time."""
+
+import datetime as dt
+from contextlib import closing
+from types import SimpleNamespace
+
+import pytest
+from sqlalchemy import select, update
+
+from engine import NotAuthorized
+from tests.support.deadlines.conversation import AGENCY, GOVERNOR, HEAD, NESDC, PLANNER, act, give_task
+from tests.support.plans.editions import at_once
+from tests.support.product import Product
+from tests.support.security.identities import HOME
+from workflows.core.calendar import day_of
+from workflows.deadlines.conversation import commands, errors, queries, time_requests
+from workflows.deadlines.conversation.commands import add_comment, answer_question, ask_colleague
+from workflows.deadlines.conversation.models import CaseNote
+from workflows.deadlines.conversation.permissions import TASK_SIDE, participant_in
+from workflows.deadlines.conversation.time_requests import decline_time, extend_by_order, grant_time, request_time
+from workflows.deadlines.due_dates import find_deadline
+from workflows.deadlines.due_dates.extensions import Order
+from workflows.deadlines.due_dates.models import TaskDeadline
+from workflows.deadlines.overview import Cause
+from workflows.notifications.models import Notification
+from workflows.organization.roles import ROLES, group
+
+LATER = dt.date(2026, 3, 20)
+SUPERIORS = {"governor", "deputy_governor", "province_office_head"}
+
+
+@pytest.fixture
+def product(sqlite_url, tmp_path):
+    with closing(Product(sqlite_url, tmp_path)) as opened:
+        yield opened
+
+
+def reading_roles(product, task, note_id):
+    """Return the roles in and above Lampang that read a note. Nobody in another province or agency may."""
+    positions = {role.code: group(role.code, HOME[role.level]) for role in ROLES.values()}
+    positions |= {"agency": AGENCY, "other agency": "agency@TH-52-OTHER", "other governor": "governor@TH-51"}
+    with product.engine.reading() as read:
+        note = read.session.get(CaseNote, note_id)
+        return {
+            role
+            for role, position in positions.items()
+            if participant_in(read, task, "someone", [position]).may_read(note)
+        }
+
+
+def asked(product, position):
+    person = product.holder(position).actor.id
+    with product.engine.reading() as read:
+        return [found.note.id for found in queries.asked_of(read.session, person, [position])]
+
+
+def test_who_reads_each_kind_of_note_for_every_role(product):
+    task = give_task(product)
+    task_side = SUPERIORS | {"agency", "province_strategy"}
+    question = act(product, AGENCY, ask_colleague, task.id, product.holder(HEAD).actor.id, "Which length?")
+    request = act(product, AGENCY, request_time, task.id, LATER, Cause.DISASTER)
+    expected = {
+        question: set(),
+        act(product, HEAD, answer_question, question, "48 metres"): set(),
+        request: task_side,
+        act(product, PLANNER, decline_time, task.id, request): task_side,
+        act(product, GOVERNOR, grant_time, task.id, LATER): task_side,
+        act(product, AGENCY, add_comment, task.id, "Inside"): task_side,
+        act(product, NESDC, add_comment, task.id, "Ours"): {"nesdc"},
+        act(product, NESDC, add_comment, task.id, "To you", shared_with=TASK_SIDE): task_side | {"nesdc"},
+        act(product, AGENCY, add_comment, task.id, "Reply", shared_with=NESDC): task_side | {"nesdc"},
+    }
+
+    assert {note: reading_roles(product, task, note) for note in expected} == expected
+
+
+@pytest.mark.parametrize(
+    ("sender", "holder", "reads"), [(PLANNER, GOVERNOR, True), (PLANNER, NESDC, False), (AGENCY, PLANNER, False)]
+)
+def test_somebody_who_waits_reads_only_within_their_own_office(product, sender, holder, reads):
+    task = give_task(product, holder, sender=sender)
+    note = act(product, holder, add_comment, task.id, "Inside")
+    person = product.holder(sender).actor.id
+
+    with product.engine.reading() as read:
+        waiting = participant_in(read, task, person, [sender])
+        assert waiting.sides
+        assert waiting.may_read(read.session.get(CaseNote, note)) is reads
+        told = read.session.scalars(select(Notification.person_id).where(Notification.kind == "task_note")).all()
+        assert (person in told) is reads
+
+
+def test_a_question_stays_in_the_province_and_closes_with_its_task(product):
+    task = give_task(product)
+    with pytest.raises(errors.NotAColleague):
+        act(product, AGENCY, ask_colleague, task.id, product.holder(NESDC).actor.id, "Why?")
+    question = act(product, AGENCY, ask_colleague, task.id, product.holder(HEAD).actor.id, "Why?")
+    assert asked(product, HEAD) == [question]
+
+    product.engine.complete(task.id, {}, product.holder(AGENCY).actor)
+
+    assert asked(product, HEAD) == []
+    with pytest.raises(errors.ConversationClosed):
+        act(product, HEAD, answer_question, question, "Too late")
+
+
+@pytest.mark.parametrize(("holder", "granter"), [(AGENCY, PLANNER), (PLANNER, HEAD), (GOVERNOR, HEAD)])
+def test_time_is_granted_locally_and_its_texts_stay_out_of_the_audit_log_and_messages(product, holder, granter):
+    task = give_task(product, holder)
+    request = act(product, holder, request_time, task.id, LATER, Cause.DISASTER, "Private words")
+    assert asked(product, granter) == [request]
+    for other in (holder, "governor@TH-51", NESDC):
+        with pytest.raises(NotAuthorized):
+            act(product, other, grant_time, task.id, LATER)
+
+    act(product, granter, grant_time, task.id, LATER, "Private words", request_id=request)
+
+    assert asked(product, granter) == []
+    with product.engine.reading() as read:
+        deadline = find_deadline(read.session, task.id)
+        assert (day_of(deadline.due), deadline.original_due) == (LATER, task.due_at)
+        facts = read.session.scalars(select(Notification.facts)).all()
+        assert "Private" not in repr([deadline, read.history.of_instance(task.instance_id), facts])
+
+
+def test_only_the_governor_passes_the_latest_safe_date(product, monkeypatch):
+    monkeypatch.setattr(time_requests, "find_safe_date", lambda *_: SimpleNamespace(latest=dt.date(2026, 3, 19)))
+    task = give_task(product)
+
+    with pytest.raises(errors.PastSafeDate):
+        act(product, HEAD, grant_time, task.id, LATER)
+    assert act(product, GOVERNOR, grant_time, task.id, LATER)
+
+
+def test_a_cycle_date_needs_an_order_which_answers_the_request(product):
+    task = product.task(f"{product.open_cycle(['TH-52'])}/TH-52", "work_plan")
+    request = act(product, PLANNER, request_time, task.id, LATER, Cause.CIRCULAR)
+    assert asked(product, NESDC) == [request]
+    assert reading_roles(product, task, request) == SUPERIORS | {"province_strategy", "nesdc", "system_admin"}
+    with pytest.raises(errors.DeadlineIsFixed):
+        act(product, GOVERNOR, grant_time, task.id, LATER)
+
+    order = Order(number="1/2569", dated=product.day(), authority="NESDC", reason="Flood")
+    act(product, NESDC, extend_by_order, task.id, order, dt.date(2026, 3, 18))
+
+    assert asked(product, NESDC) == []
+
+
+def test_a_period_with_a_legal_basis_takes_a_cause_but_no_more_time(product):
+    task = give_task(product)
+    with product.engine.unit_of_work() as uow:
+        uow.session.execute(update(TaskDeadline).values(basis="Section 12"))
+
+    with pytest.raises(errors.DeadlineIsFixed):
+        act(product, AGENCY, request_time, task.id, LATER, Cause.STAFF)
+    with pytest.raises(errors.DeadlineIsFixed):
+        act(product, GOVERNOR, grant_time, task.id, LATER)
+    assert act(product, AGENCY, request_time, task.id, None, Cause.STAFF)
+
+
+def test_a_repeated_note_counts_once_and_a_full_conversation_can_be_settled(product, monkeypatch):
+    monkeypatch.setattr(commands, "MAX_NOTES", 1)
+    task = give_task(product)
+
+    assert act(product, AGENCY, add_comment, task.id, "First") == act(product, AGENCY, add_comment, task.id, "First")
+    with pytest.raises(errors.TooManyNotes):
+        act(product, AGENCY, add_comment, task.id, "Second")
+    assert act(product, HEAD, grant_time, task.id, LATER)
+
+
+@pytest.mark.both_databases
+def test_two_simultaneous_answers_give_one_result(database_url, tmp_path):
+    with closing(Product(database_url, tmp_path)) as product:
+        task = give_task(product)
+        request = act(product, AGENCY, request_time, task.id, LATER, Cause.DISASTER)
+        assert asked(product, HEAD) == [request]
+
+        granted, declined = at_once(
+            lambda: act(product, GOVERNOR, grant_time, task.id, LATER, request_id=request),
+            lambda: act(product, HEAD, decline_time, task.id, request),
+        )
+
+        assert {type(granted), type(declined)} == {int, errors.NoteAlreadyAnswered}
+        with product.engine.reading() as read:
+            assert len(queries.task_notes(read.session, task.id)) == 2
+            assert (day_of(read.tasks.get(task.id).due_at) == LATER) is isinstance(granted, int)

@@ -1,0 +1,74 @@
+"""Formats the notes of a conversation for display."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading, directory
+from web.core.permissions.partner_masking import partner_mask_for
+from web.core.text import labels
+from web.core.text.formatting import long_date
+from workflows.deadlines.conversation.models import CaseFile, CaseNote, NoteKind
+from workflows.deadlines.conversation.queries import files_of
+
+
+@dataclass(slots=True)
+class NoteEntry:
+    """A note as the user reads it. A question holds its answer in `replies`."""
+
+    note: CaseNote
+    at: dt.datetime
+    author: str
+    action: str
+    text: str
+    files: Sequence[CaseFile]
+    replies: list[NoteEntry] = field(default_factory=list)
+    alike: str = ""  # Empty, because notes are never collapsed as repeats.
+
+
+def describe_notes(read: Reading, task: Task, notes: Sequence[CaseNote]) -> list[NoteEntry]:
+    """Describe readable notes of a task's case. Partners read them masked, unless they wrote them or are named."""
+    if not notes:
+        return []
+    people = {person for note in notes for person in (note.author, note.addressee) if person}
+    names = directory().names_then(read.session, people)
+    files = files_of(read.session, notes)
+    mask = partner_mask_for(read, task.business_key)
+    entries: dict[int | None, NoteEntry] = {}
+    for note in notes:
+        is_own = current_user.person_id in {note.author, note.addressee}
+        entry = NoteEntry(
+            note=note,
+            at=note.at,
+            author=names.at(note.author, note.at),
+            action=_describe_action(note, names.at(note.addressee, note.at)),
+            text=mask.mask_text(note.text) if mask and not is_own else note.text,
+            files=files[note.id],
+        )
+        if note.kind == NoteKind.ANSWER and note.answers_id in entries:
+            question = entries.pop(note.answers_id)
+            question.replies.append(entry)
+            question.at = note.at  # A new answer brings its question to the end of the thread.
+            entry = question
+        entries[note.id] = entry
+    return list(entries.values())
+
+
+def _describe_action(note: CaseNote, addressee: str) -> str:
+    date = long_date(note.until) if note.until else ""
+    if note.kind == NoteKind.QUESTION:
+        return str(_("asked %(name)s", name=addressee))
+    if note.kind == NoteKind.REQUEST:
+        action = _("asked for time until %(date)s", date=date) if date else _("gave a cause of delay")
+        return f"{action} · {labels.label(labels.DELAY_CAUSES, note.cause)}"
+    if note.kind == NoteKind.GRANT:
+        return str(_("gave time until %(date)s", date=date))
+    if note.kind == NoteKind.REFUSAL:
+        return str(_("declined the request for time"))
+    return str(_("wrote to both offices")) if note.shared_with else ""

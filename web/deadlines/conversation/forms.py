@@ -1,0 +1,152 @@
+"""The forms of the conversation on a task."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from typing_extensions import override
+
+from engine import Task, UnitOfWork
+from web.core.composition import Reading
+from web.core.forms.people_picker import People, people_in
+from web.core.inputs import RecordId
+from web.core.permissions.partner_masking import partner_mask_for
+from web.core.record_forms import Choice, Day, Form, LongText, Search, Upload
+from web.core.text import labels
+from web.processes.tasks.forms import MAX_REASON_LENGTH
+from workflows.deadlines.conversation.commands import MAX_TEXT_LENGTH, add_comment, ask_colleague
+from workflows.deadlines.conversation.permissions import colleagues_of
+from workflows.deadlines.conversation.time_requests import request_time
+from workflows.deadlines.overview import Cause
+from workflows.organization.approvals.commands import Attachment
+from workflows.organization.roles import group
+from workflows.organization.supervision import is_outside_office
+
+
+class TaskActionForm(Form):
+    """A form that acts on one task."""
+
+    def __init__(self, task: Task, initial: Mapping[str, object] | None = None) -> None:
+        super().__init__(initial, instance=f"note-{task.id}")
+        self.task = task
+
+
+class CommentForm(TaskActionForm):
+    """Adds a comment. `readers` describes the writer's own side first, and then each side that can be addressed."""
+
+    text = LongText(_l("Write a comment"), limit=MAX_TEXT_LENGTH, height=2)
+    attachment = Upload(_l("File"), required=False)
+    readers: Choice[str] = Choice(_l("Who will read it"), radio=True)
+
+    def __init__(self, task: Task, readers: Mapping[str, str]) -> None:
+        self.own_side = next(iter(readers))
+        super().__init__(task, {"readers": self.own_side})
+        if len(readers) > 1:
+            self.change("readers", choices=readers)
+        else:
+            self.omit("readers")
+
+    @property
+    def shared_with(self) -> str:
+        """The other side that the writer chose, if any."""
+        return self.readers if self.readers and self.readers != self.own_side else ""
+
+    def write(self, uow: UnitOfWork) -> None:
+        """Add the comment."""
+        add_comment(uow, self.task.id, self.text, files=attached(self.attachment), shared_with=self.shared_with)
+
+    @override
+    def questions(self, read: Reading, /) -> list[str]:
+        for position in filter(is_outside_office, (*self.task.candidate_groups, group("agency", self.shared_with))):
+            mask = partner_mask_for(read, self.task.business_key, position)
+            if mask and (found := mask.find_personal_data(self.text)):
+                warning = _(
+                    "Partners will read this text without “%(found)s”. If the rest could still identify the person, "
+                    "reword it.",
+                    found="”, “".join(found),
+                )
+                return [warning]
+        return []
+
+
+class QuestionForm(TaskActionForm):
+    """Asks one colleague a question."""
+
+    colleague = Search(_l("Colleague"))
+    text = LongText(_l("Question"), limit=MAX_TEXT_LENGTH)
+    attachment = Upload(_l("File"), required=False)
+
+    def write(self, uow: UnitOfWork) -> None:
+        """Send the question."""
+        ask_colleague(uow, self.task.id, self.colleague, self.text, files=attached(self.attachment))
+
+    @override
+    def people(self, read: Reading, /) -> People:
+        return People(read, colleagues_of(current_user.person_id, min(current_user.actor.groups)))
+
+
+class ColleagueAnswerForm(Form):
+    """Answers a colleague's question."""
+
+    text = LongText(_l("Your answer to the question"), limit=MAX_TEXT_LENGTH)
+    attachment = Upload(_l("File"), required=False)
+
+
+class TimeRequestForm(TaskActionForm):
+    """Gives the cause of a delay, and may ask for a later due date."""
+
+    until = Day(_l("New due date"), required=False, hint=_l("Leave it empty to give only the cause."))
+    cause = Choice(_l("Cause"), labels.DELAY_CAUSES)
+    text = LongText(_l("In your own words"), limit=MAX_TEXT_LENGTH, required=False, height=3)
+
+    def write(self, uow: UnitOfWork) -> None:
+        """Send the request."""
+        request_time(uow, self.task.id, self.until, Cause(self.cause), self.text)
+
+    @override
+    def check(self, _read: Reading, /) -> None:
+        if self.cause == Cause.OTHER and not self.text:
+            self.add_error("text", _("Describe the other cause."))
+
+
+class TimeAnswerForm(TaskActionForm):
+    """Gives more time or, without its date, declines. `request_id` is the request that the page showed."""
+
+    request_id = RecordId()
+    until = Day(_l("New due date"))
+    text = LongText(_l("Note"), limit=MAX_TEXT_LENGTH, required=False, height=2)
+
+    @property
+    @override
+    def hidden_inputs(self) -> list[tuple[str, object]]:
+        request_id = self.request_id if self.is_submitted else self.initial.get("request_id")
+        return [("request_id", request_id)] if request_id else []
+
+
+class SuperiorReassignForm(TaskActionForm):
+    """Gives a subordinate's task to another person who may do it."""
+
+    colleague = Search(_l("Colleague"))
+    reason = LongText(_l("Reason (others read it)"), limit=MAX_REASON_LENGTH, height=2)
+
+    def write(self, uow: UnitOfWork) -> None:
+        """Reassign the task, unless the person already has it."""
+        if uow.tasks.hold(self.task.id).assignee != self.colleague:
+            uow.tasks.assign(self.task.id, self.colleague, reason=self.reason)
+
+    @override
+    def people(self, read: Reading, /) -> People:
+        return people_in(read, self.task.candidate_groups, persons=self.task.candidate_users)
+
+    @override
+    def check(self, read: Reading, /) -> None:
+        if read.tasks.refusal("assign", self.task, current_user.actor, assignee=self.colleague):
+            self.add_error("colleague", _("This person may not do this task. Choose another."))
+
+
+def attached(file: Attachment | None) -> list[Attachment]:
+    """Return the value of an optional upload as a list."""
+    return [file] if file else []

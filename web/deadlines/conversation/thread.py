@@ -1,0 +1,260 @@
+"""Assembles a task's thread for the signed-in user: the notes, the history and the available actions."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final, NamedTuple
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from engine import Task, TaskNotFound
+from web.core.composition import Reading, composition, directory
+from web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, is_partner_by_key
+from web.core.permissions.visibility import may_open_task, sight
+from web.core.task_panels.registry import Panels, TaskSubject
+from web.core.task_panels.slots import Contribution
+from web.deadlines.conversation.entries import NoteEntry, describe_notes
+from web.deadlines.conversation.forms import CommentForm
+from web.deadlines.conversation.history import describe_deadline_history
+from web.processes.tasks.assignees import describe_task_holders
+from web.processes.tasks.page_sections.history_and_diagram import HistoryLine, RecentHistory, task_history
+from workflows.core.calendar import end_of
+from workflows.core.lazy_property import lazy_property
+from workflows.deadlines.conversation import queries, time_rules
+from workflows.deadlines.conversation.models import CaseNote, NoteKind
+from workflows.deadlines.conversation.permissions import TASK_SIDE, Participant, participant_in
+from workflows.deadlines.conversation.time_rules import Extension, TimeRule
+from workflows.deadlines.due_dates import DeadlineEventKind, DeadlineView, find_deadline
+from workflows.deadlines.impact.results import SafeDate
+from workflows.deadlines.overview import find_visible_units
+from workflows.deadlines.overview.worklist import task_of_deadline
+from workflows.organization.authority import Authority
+from workflows.organization.positions.capacities import Directory, filter_filled_positions, split_capacity
+from workflows.organization.roles import unit_of
+
+RECENT_ENTRIES: Final = 4
+RECENT_ENTRIES_WITH_CASE: Final = 15
+_POLICY: Final = Authority(Directory())
+_EVENT_OF_NOTE: Final[dict[str, DeadlineEventKind]] = {
+    NoteKind.REQUEST: DeadlineEventKind.EXPLAINED,
+    NoteKind.GRANT: DeadlineEventKind.MOVED,
+}
+_IN_CASE_HISTORY: Final = frozenset(
+    {DeadlineEventKind.OPENED, DeadlineEventKind.MET, DeadlineEventKind.MISSED, DeadlineEventKind.CANCELLED}
+)
+
+
+class ThreadEntries(NamedTuple):
+    """The folded and the visible entries of a thread, each oldest first."""
+
+    earlier: list[NoteEntry | HistoryLine]
+    recent: list[NoteEntry | HistoryLine]
+
+
+class Thread:
+    """Everything that the thread's templates show. Parts load lazily, so the read transaction must stay open."""
+
+    def __init__(self, read: Reading, task: Task) -> None:
+        self._read = read
+        self.task = task
+        self.now = read.now
+        self.is_open = task.ended_at is None
+
+    @lazy_property
+    def reader(self) -> Participant:
+        """The user's place in the conversation."""
+        return participant_in(self._read, self.task, current_user.person_id, current_user.actor.groups)
+
+    @lazy_property
+    def notes(self) -> list[CaseNote]:
+        """The notes that the user may read."""
+        return [note for note in queries.task_notes(self._read.session, self.task.id) if self.reader.may_read(note)]
+
+    @lazy_property
+    def deadline(self) -> DeadlineView | None:
+        """The task's deadline."""
+        return find_deadline(self._read.session, self.task.id)
+
+    @lazy_property
+    def case_history(self) -> RecentHistory:
+        """The history of the task's case, which only the task's own page shows."""
+        return task_history(self._read, self.task)
+
+    def entries(self, *, with_deadline: bool, with_case: bool) -> ThreadEntries:
+        """Merge the notes with the chosen histories. An open request is never folded."""
+        entries: list[NoteEntry | HistoryLine] = list(reversed(self.case_history.lines)) if with_case else []
+        if with_deadline and self.deadline:
+            told = {(_EVENT_OF_NOTE.get(note.kind), note.at, note.author) for note in self.notes}
+            events = tuple(
+                event
+                for event in self.deadline.history
+                if (event.kind, event.at, event.actor) not in told
+                and not (with_case and event.kind in _IN_CASE_HISTORY)
+            )
+            entries += describe_deadline_history(self._read, replace(self.deadline, history=events))
+        entries += describe_notes(self._read, self.task, self.notes)
+        entries.sort(key=lambda entry: entry.at)
+        count = RECENT_ENTRIES_WITH_CASE if with_case else RECENT_ENTRIES
+        earlier = entries[:-count]
+        pinned = [entry for entry in earlier if isinstance(entry, NoteEntry) and entry.note is self.open_request]
+        return ThreadEntries([entry for entry in earlier if entry not in pinned], [*pinned, *entries[-count:]])
+
+    @lazy_property
+    def earlier_tasks(self) -> list[tuple[Task, list[NoteEntry]]]:
+        """The case's earlier tasks, with the notes that the user may read there."""
+        found = queries.earlier_notes(self._read, self.task, self.reader)
+        entries = describe_notes(self._read, self.task, [note for _task, note in found])
+        tasks = {note.task_id: task for task, note in found}
+        return [(task, [entry for entry in entries if entry.note.task_id == key]) for key, task in tasks.items()]
+
+    @lazy_property
+    def open_request(self) -> CaseNote | None:
+        """The request for time that has no answer yet."""
+        requests = (note for note in reversed(self.notes) if self.is_open and note.kind == NoteKind.REQUEST)
+        return next((note for note in requests if queries.is_unanswered(note, self.task.due_at)), None)
+
+    @lazy_property
+    def rule(self) -> TimeRule:
+        """How the deadline can be extended."""
+        if self.deadline is None:
+            return TimeRule(Extension.FIXED)
+        return time_rules.time_rule_for(self._read, self.task, self.deadline)
+
+    @lazy_property
+    def may_decide(self) -> bool:
+        """Whether the user decides about more time."""
+        return not self.reader.is_holder and time_rules.may_decide(self._read, self.task, self.rule, self.reader)
+
+    @lazy_property
+    def safe_date(self) -> SafeDate | None:
+        """The last day on which the task can end without making its plan late."""
+        return time_rules.find_safe_date(self._read, self.task)
+
+    def may_grant(self, request: CaseNote) -> bool:
+        """Return whether the user can give a request exactly the date that it asks for."""
+        return (
+            request.until is not None
+            and end_of(request.until) >= self.now
+            and time_rules.may_grant_until(self.reader.positions, request.until, self.safe_date)
+        )
+
+    def added_days(self, request: CaseNote) -> int:
+        """Return the working days that a request adds."""
+        if request.until is None or self.task.due_at is None:
+            return 0
+        unit = unit_of(self.task.candidate_groups)
+        return directory().working_days(self._read.session, self.task.due_at, end_of(request.until), unit)
+
+    @lazy_property
+    def deciders(self) -> str:
+        """The titles of the positions that answer a request for time, without vacant ones unless all are."""
+        positions = filter_filled_positions(self._read.session, self.rule.deciders, self.now) or self.rule.deciders
+        return ", ".join(sorted(directory().group_titles(self._read.session, positions).values()))
+
+    @lazy_property
+    def readers(self) -> dict[str, str]:
+        """Who reads a comment, for the user's own side and then for each side that they can address."""
+        if not self.reader.is_on_task_side:
+            return {
+                self.reader.sides[0]: _("Only your own office reads this."),
+                TASK_SIDE: _("Also the office that has the task, its superiors and the staff there who wait for it"),
+            }
+        own = _(
+            "Read by the office that has the task, its superiors and the planning staff who wait for it, within the "
+            "same province, cluster or organisation."
+        )
+        sides = queries.addressable_sides(self.reader, self.notes)
+        positions = {note.side: split_capacity(note.capacity)[0] for note in self.notes if note.side in sides}
+        titles = directory().group_titles(self._read.session, set(positions.values())) if positions else {}
+        others = {side: _("Also the office of: %(position)s", position=titles[positions[side]]) for side in sides}
+        return {TASK_SIDE: own, **others}
+
+    @lazy_property
+    def comment_form(self) -> CommentForm:
+        """The form for a comment."""
+        return CommentForm(self.task, self.readers)
+
+    @lazy_property
+    def is_vacant(self) -> bool:
+        """Whether nobody holds any of the positions for which the open task waits."""
+        groups = self.task.candidate_groups
+        waits_for_position = self.is_open and bool(groups) and not self.task.candidate_users
+        return waits_for_position and not filter_filled_positions(self._read.session, groups, self.now)
+
+    @lazy_property
+    def position_to_fill(self) -> str | None:
+        """The task's vacant position, if the user may appoint somebody to it."""
+        if not self.is_vacant:
+            return None
+        may_fill = _POLICY.staffing_predicate(self._read.session, current_user.actor, self.now)
+        return next(filter(may_fill, self.task.candidate_groups), None)
+
+    @lazy_property
+    def holder(self) -> str:
+        """Who has the task."""
+        return describe_task_holders(self._read, [self.task], reader=current_user)[self.task.id]
+
+    @lazy_property
+    def completed_by(self) -> str:
+        """The name of the person who completed the task."""
+        task = self.task
+        if is_anothers_opinion(task) and is_partner_by_key(task.business_key or ""):
+            return hidden_office_label()
+        return (
+            directory().names_then(self._read.session, [task.completed_by or ""]).at(task.completed_by, task.ended_at)
+        )
+
+    @lazy_property
+    def subject(self) -> TaskSubject | None:
+        """The plan or case that the task is about."""
+        key = self.task.business_key
+        return composition().panels.subjects(self._read, [key]).get(key) if key else None
+
+    @lazy_property
+    def opens_task(self) -> bool:
+        """Whether the user may open the task's own page."""
+        return may_open_task(self._read, current_user, self.task.id)
+
+    @lazy_property
+    def opens_deadline(self) -> bool:
+        """Whether the user may open the deadline's page."""
+        session = self._read.session
+        units = find_visible_units(session, sight(), self.now)
+        return self.deadline is not None and task_of_deadline(session, units, self.deadline.id) is not None
+
+    @property
+    def is_visible(self) -> bool:
+        """Whether the user may know of the task. Having been asked a question is not enough."""
+        return self.reader.is_on_task_side or self.opens_task or self.opens_deadline
+
+    @property
+    def url(self) -> str:
+        """The page on which the user follows this thread."""
+        if self.opens_task and (self.reader.is_holder or not self.reader.is_superior):
+            return url_for("tasks.show", task_id=self.task.id, _anchor="detail-history")
+        if self.deadline and self.opens_deadline:
+            return url_for("deadlines.show", clock_id=self.deadline.id)
+        return url_for("conversation.show", task_id=self.task.id)
+
+
+def visible_thread(read: Reading, task_id: int) -> Thread:
+    """Return a task's thread.
+
+    Raises:
+        TaskNotFound: The task does not exist, or the user may not know of it.
+    """
+    thread = Thread(read, read.tasks.get(str(task_id)))
+    if not thread.is_visible:
+        raise TaskNotFound
+    return thread
+
+
+def install_thread_panel(panels: Panels) -> None:
+    """Show the thread on the task page."""
+    panels.contribute(_thread_slots, order=900, details=["history"])
+
+
+def _thread_slots(read: Reading, task: Task) -> Contribution:
+    return Contribution("conversation/slots.html", {"thread": Thread(read, task)})

@@ -1,0 +1,193 @@
+"""The views that show a task's conversation and add to it."""
+
+from __future__ import annotations
+
+from flask import Blueprint, abort, flash, redirect, render_template, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+
+from web.core.composition import Reading, reading
+from web.core.http.request_limits import takes_files
+from web.core.permissions import expect
+from web.core.permissions.access_expectations import describe_route, set_access_heading
+from web.core.permissions.route_guards import signed_in
+from web.core.record_forms import Form
+from web.core.stored_files import damaged_file_response, open_stored, send_bytes
+from web.core.text.formatting import long_date
+from web.deadlines.conversation import forms
+from web.deadlines.conversation.entries import describe_notes
+from web.deadlines.conversation.thread import Thread, visible_thread
+from workflows.deadlines.conversation.commands import answer_question
+from workflows.deadlines.conversation.models import NoteKind
+from workflows.deadlines.conversation.queries import files_of, find_answer, readable_note
+from workflows.deadlines.conversation.time_requests import decline_time, grant_time
+from workflows.deadlines.conversation.time_rules import Extension
+
+blueprint = Blueprint("conversation", __name__)
+set_access_heading(blueprint, "tasks")
+
+
+@blueprint.get("/conversations/<int:task_id>")
+@signed_in
+@describe_route(_l("The conversation on a task"), expect.RUNNING_PLAN_VIEWERS)
+def show(task_id: int) -> str:
+    """Show a task's thread without its form."""
+    with reading() as read:
+        return render_template("conversation/show.html", thread=visible_thread(read, task_id))
+
+
+@blueprint.post("/conversations/<int:task_id>/comment")
+@signed_in
+@takes_files
+@describe_route(_l("Write a comment"), expect.RUNNING_PLAN_STAFF_AND_SUPERIORS.checked)
+def comment(task_id: int) -> ResponseReturnValue:
+    """Add a comment."""
+    with reading() as read:
+        form = _writable_thread(read, task_id).comment_form
+    if form.submit(form.write):
+        return _back_to_thread(task_id, _("Your comment has been sent."))
+    return render_thread_form(task_id, form, "conversation/comment.html")
+
+
+@blueprint.route("/conversations/<int:task_id>/question", methods=["GET", "POST"])
+@signed_in
+@takes_files
+@describe_route(
+    _l("Ask a colleague"), expect.RUNNING_PLAN_STAFF_AND_SUPERIORS, post=expect.RUNNING_PLAN_STAFF_AND_SUPERIORS.checked
+)
+def ask(task_id: int) -> ResponseReturnValue:
+    """Ask one colleague a question."""
+    with reading() as read:
+        form = forms.QuestionForm(_writable_thread(read, task_id).task)
+    if form.submit(form.write):
+        return _back_to_thread(task_id, _("Your question has been sent."))
+    return render_thread_form(task_id, form, "conversation/ask.html")
+
+
+@blueprint.route("/conversations/<int:task_id>/time-request", methods=["GET", "POST"])
+@signed_in
+@describe_route(_l("Ask for more time"), expect.RUNNING_PLAN_DRAFTERS, post=expect.RUNNING_PLAN_DRAFTERS.checked)
+def request_more_time(task_id: int) -> ResponseReturnValue:
+    """Give the cause of a delay, and ask for a later due date unless the deadline is fixed."""
+    with reading() as read:
+        thread = visible_thread(read, task_id)
+        if not thread.reader.is_holder:
+            abort(403)
+        form = forms.TimeRequestForm(thread.task)
+        if thread.rule.extension is Extension.FIXED:
+            form.omit("until")
+    if form.submit(form.write):
+        message = _("Your request for more time has been sent.") if form.until else _("The cause is recorded.")
+        return _back_to_thread(task_id, message)
+    return render_thread_form(task_id, form, "conversation/request_time.html")
+
+
+@blueprint.route("/conversations/<int:task_id>/time", methods=["GET", "POST"])
+@signed_in
+@describe_route(_l("Give more time"), expect.CYCLE_DATE_DECIDERS)
+def give_time(task_id: int) -> ResponseReturnValue:
+    """Extend the deadline, or lead to the page for orders if it needs one."""
+    with reading() as read:
+        thread = visible_thread(read, task_id)
+        form = _time_answer_form(thread)
+        if thread.rule.extension is Extension.BY_ORDER:
+            return redirect(url_for("clocks.show", task_id=task_id), code=303)
+    if form.submit(lambda uow: grant_time(uow, form.task.id, form.until, form.text, request_id=form.request_id)):
+        return _back_to_thread(task_id, _("The task is now due on %(date)s.", date=long_date(form.until)))
+    return render_thread_form(task_id, form, "conversation/give_time.html")
+
+
+@blueprint.post("/conversations/<int:task_id>/decline")
+@signed_in
+@describe_route(_l("Decline a request for time"), expect.CYCLE_DATE_DECIDERS.conflict)
+def decline(task_id: int) -> ResponseReturnValue:
+    """Decline the request that the page showed."""
+    with reading() as read:
+        form = _time_answer_form(visible_thread(read, task_id))
+    form.omit("until")
+    if form.submit(lambda uow: decline_time(uow, form.task.id, form.request_id or 0, form.text)):
+        return _back_to_thread(task_id, _("You have declined the request. The due date stays the same."))
+    return render_thread_form(task_id, form, "conversation/show.html")
+
+
+@blueprint.route("/conversations/<int:task_id>/reassign", methods=["GET", "POST"])
+@signed_in
+@describe_route(_l("Reassign a subordinate's task"), expect.PLANNERS_SUPERIORS, post=expect.PLANNERS_SUPERIORS.checked)
+def reassign(task_id: int) -> ResponseReturnValue:
+    """Give a subordinate's task to another person who may do it."""
+    with reading() as read:
+        thread = visible_thread(read, task_id)
+        if not thread.reader.is_superior:
+            abort(403)
+    form = forms.SuperiorReassignForm(thread.task)
+    if form.submit(form.write):
+        return _back_to_thread(task_id, _("The task has been reassigned."))
+    return render_thread_form(task_id, form, "conversation/reassign.html")
+
+
+@blueprint.route("/notes/<int:note_id>", methods=["GET", "POST"])
+@signed_in
+@takes_files
+@describe_route(_l("Read a note, or answer a question"), expect.PLANNERS_NOTE_READERS)
+def note(note_id: int) -> ResponseReturnValue:
+    """Show a question to the colleague who is asked, and take their answer. Other readers go to the thread."""
+    with reading() as read:
+        task, shown = readable_note(read, note_id, current_user.person_id, current_user.actor.groups)
+        is_asked = shown.kind == NoteKind.QUESTION and shown.addressee == current_user.person_id
+        thread = Thread(read, task)
+        if not is_asked and thread.is_visible:
+            return redirect(thread.url, code=303)
+    form = forms.ColleagueAnswerForm()
+    if form.submit(lambda uow: answer_question(uow, note_id, form.text, files=forms.attached(form.attachment))):
+        flash(_("Your answer has been sent."), "done")
+        return redirect(url_for("conversation.note", note_id=note_id), code=303)
+    with reading() as read:
+        answer = find_answer(read.session, shown)
+        return form.render(
+            "conversation/question.html",
+            thread=Thread(read, task),
+            entries=describe_notes(read, task, [shown, answer] if answer else [shown]),
+            may_answer=is_asked and answer is None,
+        )
+
+
+@blueprint.get("/notes/<int:note_id>/files/<int:attachment_id>")
+@signed_in
+@describe_route(_l("Download a note's file"), expect.PLANNERS_NOTE_READERS)
+def download(note_id: int, attachment_id: int) -> ResponseReturnValue:
+    """Send a file to a reader of its note."""
+    with reading() as read:
+        _task, shown = readable_note(read, note_id, current_user.person_id, current_user.actor.groups)
+        files = files_of(read.session, [shown])[note_id]
+    file = next((file for file in files if file.id == attachment_id), None) or abort(404)
+    opened = open_stored(file)
+    return send_bytes(file, *opened, name=file.name, inline=False) if opened else damaged_file_response(file.sha256)
+
+
+def render_thread_form(task_id: int, form: Form, template: str) -> tuple[str, int]:
+    """Render a form about a task on its own page."""
+    with reading() as read:
+        return form.render(template, thread=visible_thread(read, task_id))
+
+
+def _writable_thread(read: Reading, task_id: int) -> Thread:
+    thread = visible_thread(read, task_id)
+    if not thread.reader.sides:
+        abort(403)
+    return thread
+
+
+def _time_answer_form(thread: Thread) -> forms.TimeAnswerForm:
+    # An ended task has no deciders. Its command explains that to somebody who answers too late.
+    if thread.is_open and not thread.may_decide:
+        abort(403)
+    request = thread.open_request
+    return forms.TimeAnswerForm(thread.task, {"request_id": request.id, "until": request.until} if request else {})
+
+
+def _back_to_thread(task_id: int, message: str) -> ResponseReturnValue:
+    flash(message, "done")
+    with reading() as read:
+        return redirect(visible_thread(read, task_id).url, code=303)
