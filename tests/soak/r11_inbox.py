@@ -28,7 +28,6 @@ from web.benchmarks.workloads.country_people import PASSWORD
 from web.benchmarks.workloads.country_scale import RecordCounts
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
-from web.processes.tasks.inbox_page.lists import due_bounds
 from workflows.install import open_engine
 
 WHAT = "inbox at size"
@@ -190,7 +189,7 @@ def _takeable(tasks: list[Task], position: str) -> Iterable[Task]:
 
 
 def _overdue(tasks: list[Task], _person: str, position: str, now: dt.datetime) -> list[int]:
-    passed = (task for task in _takeable(tasks, position) if task.due and task.due < due_bounds(now)[0])
+    passed = (task for task in _takeable(tasks, position) if task.due and task.due < now)
     return _pressing(task for task in passed if not task.came_late)
 
 

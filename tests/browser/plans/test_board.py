@@ -152,7 +152,7 @@ def test_a_screener_reads_of_which_plan_each_task_is_and_finds_it(product: Produ
     is_cut = "link => link.scrollWidth > link.clientWidth + 1 || link.scrollHeight > link.clientHeight + 4"
     assert [link.inner_text() for link in names.all() if link.evaluate(is_cut)] == []
     assert flaws(phone) == []
-    number = phone.locator("[data-task-row] [data-task-number]").nth(1).inner_text()
+    number = "เลขที่ " + phone.locator("[data-task-row]").nth(1).get_attribute("data-task-row")
     for typed, found in ((number, "ลำพูน"), ("ลำปาง กลั่นกรอง", "ลำปาง")):
         search.fill(typed)
         search.press("Enter")

@@ -21,8 +21,7 @@ def inbox_row_texts(browser: Browser, query: str) -> list[str]:
     while address:
         page = browser.get(address).text
         for row in re.findall(r"<li[^>]*data-task-row.*?</li>", page, re.DOTALL):
-            holder = re.findall(r"<span>(อยู่ที่[^<]*)</span>", row)
-            lines.append(" ".join([strip_markup(row.partition('<span class="row-foot">')[0]), *holder]))
+            lines.append(strip_markup(row.partition('<div class="row-when')[0]))
         following = re.search(r'<a(?=[^>]*rel="next")[^>]*href="([^"]+)"', page)
         address = unescape(following[1]) if following else ""
     return lines

@@ -12,6 +12,8 @@ from flask_babel import Babel
 
 from web.core.text import formatting
 from web.core.text.formatting import Urgency
+from web.processes.tasks.inbox_page.ordering import due_bounds
+from workflows.core.calendar import shipped_calendar
 
 NOW = dt.datetime(2026, 11, 24, 2, 30, tzinfo=dt.UTC)  # Tuesday 09:30 in Bangkok
 HOUR, DAY = dt.timedelta(hours=1), dt.timedelta(days=1)
@@ -47,16 +49,14 @@ def test_a_moment_belongs_to_bangkoks_day() -> None:
     [
         (NOW - HOUR, Urgency.OVERDUE),
         (NOW, Urgency.OVERDUE),
-        (NOW + HOUR, Urgency.TODAY),
-        (NOW + 14 * HOUR, Urgency.TODAY),
-        (NOW + 15 * HOUR, Urgency.THIS_WEEK),
-        (NOW + 5 * DAY, Urgency.THIS_WEEK),
-        (NOW + 6 * DAY, Urgency.LATER),
+        (NOW + HOUR, Urgency.SOON),
+        (NOW + 7 * DAY + 14 * HOUR, Urgency.SOON),
+        (NOW + 7 * DAY + 15 * HOUR, Urgency.LATER),
         (None, Urgency.LATER),
     ],
 )
-def test_urgency_changes_at_bangkoks_midnight_and_on_sunday_night(due: dt.datetime | None, group: Urgency) -> None:
-    assert formatting.urgency(due, NOW) is group
+def test_urgency_changes_at_bangkoks_midnight_after_five_working_days(due: dt.datetime | None, group: Urgency) -> None:
+    assert due_bounds(NOW, shipped_calendar(("TH",)).non_working_days).group_of(due, NOW - DAY) is group
 
 
 @pytest.mark.parametrize(

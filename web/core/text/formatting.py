@@ -36,12 +36,13 @@ THAI_DIGITS = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
 
 
 class Urgency(StrEnum):
-    """The groups of the inbox, most pressing first."""
+    """The groups of the inbox, most pressing first. `TODAY` and `THIS_WEEK` are only filters in its URL."""
 
     OVERDUE = "overdue"
     CAME_LATE = "came_late"  # The task was already overdue when it arrived.
     TODAY = "today"
     THIS_WEEK = "this_week"
+    SOON = "soon"  # within five working days
     LATER = "later"
 
 
@@ -80,6 +81,17 @@ def short_date(value: dt.datetime | dt.date | None) -> str:
         return "–"
     day = bangkok_date(value)
     return f"{_format_date(day, 'd MMM', language())} {_short_year(day)}"
+
+
+def near_date(value: dt.datetime | dt.date, now: dt.datetime) -> str:
+    """Return "today", "tomorrow" or "22 Nov". Only a date in another year includes the year."""
+    day = bangkok_date(value)
+    today = bangkok_date(now)
+    if day == today:
+        return str(_("today"))
+    if (day - today).days == 1:
+        return str(_("tomorrow"))
+    return _format_date(day, "d MMM", language()) if day.year == today.year else short_date(day)
 
 
 def long_date(value: dt.datetime | dt.date | None) -> str:
@@ -161,18 +173,6 @@ def thai_digits(value: object) -> str:
 def fiscal_year(value: dt.datetime | dt.date) -> int:
     """Return the fiscal year in the Buddhist era; it begins on 1 October."""
     return fiscal_years.fiscal_year(bangkok_date(value))
-
-
-def urgency(due: dt.datetime | None, now: dt.datetime, arrived_at: dt.datetime | None = None) -> Urgency:
-    """Return the inbox group of a due moment."""
-    if due is None:
-        return Urgency.LATER
-    if due <= now:
-        return Urgency.CAME_LATE if was_overdue_on_arrival(due, arrived_at) else Urgency.OVERDUE
-    days = (bangkok_date(due) - bangkok_date(now)).days
-    if days == 0:
-        return Urgency.TODAY
-    return Urgency.THIS_WEEK if bangkok_date(due) <= end_of_week(now) else Urgency.LATER
 
 
 def end_of_week(now: dt.datetime) -> dt.date:

@@ -1,4 +1,4 @@
-"""The forms that edit an escalation policy and assign it to a process, step or role.
+"""The forms that edit an escalation policy and assign it to a process, step, role or unit.
 
 A policy is a list of levels, each of which notifies people or acts on a task some days before or after its due date.
 The inputs use the stored names: `ladder` is the policy, `rungs` are its levels and `tells` are a level's recipients.
@@ -16,6 +16,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.record_forms import (
     Checkbox,
     Checklist,
@@ -49,17 +50,9 @@ from workflows.deadlines.due_dates.escalation_policy import (
 from workflows.deadlines.due_dates.escalation_policy_changes import HIGHEST_PRIORITY
 from workflows.deadlines.due_dates.escalation_policy_lookup import EscalationPolicies, PolicyTarget
 from workflows.notifications.kinds import Audience
+from workflows.organization.geography import NATION
+from workflows.organization.roles import READ_ONLY_ROLES
 from workflows.organization.safeguards.last_administrator import lock_administration
-
-LISTED_RECIPIENT_ROLES: Final = (
-    "province_office_head",
-    "governor",
-    "cluster_office",
-    "cluster_head",
-    "nesdc",
-    "policy_committee",
-)
-"""The roles that a level offers as recipients. Any other position has to be typed."""
 
 
 class LevelRow(FieldSet):
@@ -135,10 +128,11 @@ class PolicyFields(Form):
 
     def set_recipient_choices(self) -> None:
         """Fill the choices of recipients with the general audiences and the roles' current names."""
-        roles = {f"{ROLE}{role}": role_display_name(role) for role in LISTED_RECIPIENT_ROLES}
+        roles = {f"{ROLE}{role}": role_display_name(role) for role in current_role_names().roles}
         superiors = {str(code): AUDIENCES[code] for code in (Audience.SUPERIOR, Audience.SECOND_SUPERIOR)}
         self.change("rungs.tells", choices={**AUDIENCES, **roles})
-        self.change("rungs.offer", choices={**superiors, **roles})
+        workers = {code: name for code, name in roles.items() if code.removeprefix(ROLE) not in READ_ONLY_ROLES}
+        self.change("rungs.offer", choices={**superiors, **workers})
 
     def command(self, name: str) -> SavePolicy:
         """Return the command that saves the entries as the policy of this name."""
@@ -193,6 +187,9 @@ class AssignmentForm(EditForm[EscalationPolicies]):
     ladder = Choice[str](_l("Escalation policy"), stored=False)
     step = Choice(_l("Process or step"), required=False, empty="", stored=False)
     role = Choice(_l("Role"), required=False, empty="", stored=False)
+    unit = Choice(
+        _l("Unit"), required=False, empty="", hint=_l("It includes the provinces and offices within it."), stored=False
+    )
     reason = LongText(_l("Reason for the change"), limit=2000, stored=False)
 
     def __init__(self, read: Reading) -> None:
@@ -200,13 +197,16 @@ class AssignmentForm(EditForm[EscalationPolicies]):
         policies = {policy.name: translated(policy.title) for policy in self.record.policies_by_name.values()}
         self.change("ladder", choices={**policies, NEW: _("no specific policy")})
         self.change("step", choices=step_titles(read))
+        self.change(
+            "unit", choices={code: name for code, name in served_area_choices(clusters_too=True) if code != NATION}
+        )
         self.change("role", choices={code: role_display_name(code) for code in current_role_names().roles})
 
     def command(self) -> AssignPolicy:
         """Return the command for a valid form."""
         process, _slash, element = self.step.partition("/")
         return AssignPolicy(
-            PolicyTarget(process, element, self.role), "" if self.ladder == NEW else self.ladder, self.reason
+            PolicyTarget(process, element, self.role, self.unit), "" if self.ladder == NEW else self.ladder, self.reason
         )
 
     @override
@@ -233,7 +233,7 @@ def _lock_and_read_policies(uow: UnitOfWork) -> EscalationPolicies:
 def _level_to_row(level: EscalationLevel) -> Mapping[str, object]:
     # `acts` are the level's actions, and `deed` is the kind of an action.
     actions = {action.deed: action.value for action in level.acts}
-    listed = {*AUDIENCES, *(f"{ROLE}{role}" for role in LISTED_RECIPIENT_ROLES)}
+    listed = {*AUDIENCES, *(f"{ROLE}{role}" for role in current_role_names().roles)}
     position = next((recipient for recipient in level.tells if recipient not in listed), "")
     return {
         "days": level.days,
@@ -299,6 +299,7 @@ _FIELD_BY_ERROR_REASON: Final = {
     "ladder": "ladder",
     "use": "step",
     "role": "role",
+    "unit": "unit",
 }
 
 
@@ -312,7 +313,7 @@ def _refusal_message(error: LadderRefused) -> str:
         "name": _("Use lower-case letters, digits and hyphens, beginning with a letter."),
         "title": _("Enter a title."),
         "reason": _("Say why, so that others understand the change later."),
-        "use": _("Choose a process, a step or a role."),
+        "use": _("Choose a process, a step, a role or a unit."),
         "many": _("There are too many levels."),
         "days": _("Level %(number)s must be within 250 working days of the due date.", number=number),
         "times": _(

@@ -19,6 +19,7 @@ from web.core.composition import Reading
 from web.core.display.change_authors import describe_authors
 from web.core.display.diagrams import steps_of
 from web.core.record_forms import Form
+from web.core.text.areas import area_name
 from web.core.text.escalation import LevelDescription, describe_levels, role_display_name
 from web.core.text.translated_names import translated
 from web.processes.text.choices import MAX_CHOICES
@@ -35,12 +36,13 @@ MAX_VERSIONS: Final = 50
 
 @dataclass(frozen=True, slots=True)
 class PolicyAssignmentView:
-    """The assignment of a policy to a process, step or role, with display names."""
+    """The assignment of a policy to a process, step, role or unit, with display names."""
 
     target: PolicyTarget
     process: str
     element: str
     role: str
+    unit: str
     title: str
 
 
@@ -110,10 +112,11 @@ def _assignments(read: Reading, policies: EscalationPolicies) -> list[PolicyAssi
             titles.get(target.process_id, target.process_id),
             titles.get(f"{target.process_id}/{target.element_id}", target.element_id) if target.element_id else "",
             role_display_name(target.role) if target.role else "",
+            area_name(target.unit) if target.unit else "",
             translated(policies.policies_by_name[name].title) if name in policies.policies_by_name else name,
         )
         for target, name in sorted(
-            policies.uses.items(), key=lambda pair: (pair[0].process_id, pair[0].element_id, pair[0].role)
+            policies.uses.items(), key=lambda pair: (pair[0].process_id, pair[0].element_id, pair[0].role, pair[0].unit)
         )
     ]
 

@@ -44,7 +44,7 @@ def index() -> str:
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Assign an escalation policy"), expect.ADMINS)
 def assign() -> str | tuple[str, int] | Response:
-    """Assign a policy to a process, step or role, or remove such an assignment."""
+    """Assign a policy to a process, step, role or unit, or remove such an assignment."""
     with reading() as read:
         form = AssignmentForm(read)
     if not form.submit_change(form.command):

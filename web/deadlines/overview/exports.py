@@ -166,11 +166,13 @@ def _provinces_sheet(read: Reading, extent: VisibleUnits, _filters: DeadlineFilt
 def _rates_sheet(read: Reading, extent: VisibleUnits, _filters: DeadlineFilters) -> ExportSheet:
     months = months_until(read.now)
     rows = [
-        (place_title(unit.place), month, rate.due, rate.met, rate.percent)
+        (place_title(unit.place), month, rate.due, rate.met, rate.percent, rate.extended)
         for unit in on_time_rates(read.session, extent, months, now=read.now)
         for month, rate in sorted(unit.months.items())
     ]
-    return ExportSheet(_("On-time rate"), (_("Unit"), _("Month"), _("Due"), _("Met"), _("Percent")), rows)
+    return ExportSheet(
+        _("On-time rate"), (_("Unit"), _("Month"), _("Due"), _("Met"), _("Percent"), _("Met after an extension")), rows
+    )
 
 
 def _causes_sheet(read: Reading, extent: VisibleUnits, _filters: DeadlineFilters) -> ExportSheet:

@@ -55,8 +55,7 @@ set_access_heading(blueprint, "tasks")
 URGENCY_NAMES = {
     Urgency.OVERDUE: _l("Overdue"),
     Urgency.CAME_LATE: _l("overdue on arrival"),
-    Urgency.TODAY: _l("Today"),
-    Urgency.THIS_WEEK: _l("This week"),
+    Urgency.SOON: _l("Within five working days"),
     Urgency.LATER: _l("Later"),
 }
 

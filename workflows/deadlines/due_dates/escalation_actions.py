@@ -20,6 +20,7 @@ from sqlalchemy.orm import Session
 from engine import SYSTEM, ConcurrentUpdate, InstanceNotActive, Prepared, StateConflict, TaskNotFound
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.deadlines.due_dates.escalation_policy import EscalationActionKind
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.deadlines.due_dates.escalation_recipients import Ownership, positions_of_audience
 from workflows.deadlines.due_dates.listener import deadline_event_row
 from workflows.deadlines.due_dates.models import HAS_NEXT_ATTEMPT, DeadlineAction, DeadlineEvent, TaskDeadline
@@ -114,7 +115,8 @@ class EscalationActionJob(TimedDuty):
                 # The task of a deciding body, such as a committee, must never be offered to others.
                 if any(group.partition("@")[0] in DECIDING_ROLES for group in groups):
                     raise StateConflict("Expected a task that others may do, but a body decides it; only notify them.")
-                ownership = Ownership(deadline.assignee, (), groups, deadline.unit)
+                stays_local = read_escalation_policies(uow.session).stays_local(deadline)
+                ownership = Ownership(deadline.assignee, (), groups, deadline.unit, stays_local)
                 extra_groups = positions_of_audience(
                     CachedPositions(self._positions, uow.session, uow.now), ownership, action.value
                 )

@@ -68,12 +68,12 @@ class SavePolicy(ChangeCommand[int]):
 
 @dataclass(frozen=True, slots=True)
 class AssignPolicy(ChangeCommand[None]):
-    """Assign a policy to a process, step or role. An empty `name` removes the assignment."""
+    """Assign a policy to a process, step, role or unit. An empty `name` removes the assignment."""
 
     kind: ClassVar[str] = "assign_policy"
     covers: ClassVar[tuple[str, ...]] = ("reminders",)
 
-    # The process, step or role that gets the policy.
+    # The process, step, role or unit that gets the policy.
     use: PolicyTarget
     name: str
     reason: str
@@ -91,7 +91,10 @@ class AssignPolicy(ChangeCommand[None]):
         before, after = (
             _title(policies.policies_by_name.get(name)) for name in (policies.uses.get(use, ""), self.name)
         )
-        rows = [ApprovalDifference((CodedValue("process_step", step), CodedValue("role", use.role)), before, after)]
+        area = [CodedValue("area", use.unit)] if use.unit else []
+        rows = [
+            ApprovalDifference((CodedValue("process_step", step), CodedValue("role", use.role), *area), before, after)
+        ]
         for old, new in policies_replaced_by(uow.session, use, self.name):
             rows += _level_rows(_title(old), old.levels, new.levels)
         return rows

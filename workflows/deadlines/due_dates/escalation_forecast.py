@@ -84,7 +84,8 @@ def forecast_reminders(
             continue
         total += 1
         if len(reminders) < limit:
-            recipients = tuple(person for person, _channels in recipients_of_step(people, ownership_of(deadline), step))
+            ownership = ownership_of(deadline, stays_local=policies.stays_local(deadline))
+            recipients = tuple(person for person, _channels in recipients_of_step(people, ownership, step))
             reminders.append(
                 ExpectedReminder(
                     task_id=str(deadline.task_id),
@@ -110,7 +111,9 @@ class _StepFinder:
         self._cache: dict[tuple[str, dt.datetime, str], tuple[tuple[EscalationStep, dt.datetime], ...]] = {}
 
     def step_for(self, deadline: Row[Any]) -> EscalationStep | None:
-        policy = self._policies.policy_for(deadline.process_id, deadline.element_id, deadline.role, deadline.ladder)
+        policy = self._policies.policy_for(
+            deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit
+        )
         due = late_from(deadline.due, deadline.started_at)
         key = (deadline.unit, due, policy.name)
         if key not in self._cache:

@@ -140,7 +140,8 @@ class _Batch:
         self._positions = positions
         self._now = now
         self._announces_new_tasks = announces_new_tasks
-        self._policy_for = cache(read_escalation_policies(session).policy_for)
+        self._policies = read_escalation_policies(session)
+        self._policy_for = cache(self._policies.policy_for)
         # Many deadlines share recipients.
         self._people: dict[tuple[object, ...], list[tuple[EscalationRecipient, tuple[str, ...]]]] = {}
         self._days_off: dict[str, DaysOff] = {}
@@ -176,7 +177,9 @@ class _Batch:
         _SAVE_PROGRESS.put(connection, *self._progress_rows)
 
     def _advance(self, deadline: Row[Any]) -> None:
-        policy = self._policy_for(deadline.process_id, deadline.element_id, deadline.role, deadline.ladder)
+        policy = self._policy_for(
+            deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit
+        )
         if deadline.unit not in self._days_off:
             areas = self._areas_of(self._session, deadline.unit)
             self._days_off[deadline.unit] = read_calendar(self._session, areas).non_working_days
@@ -210,8 +213,9 @@ class _Batch:
 
     def _fire(self, deadline: Row[Any], policy: EscalationPolicy, planned: PlannedStep, days_off: DaysOff) -> None:
         """Collect the notifications, the history event and the actions of an escalation step."""
-        ownership = ownership_of(deadline)
-        cache_key = (policy.name, planned.step.days, deadline.assignee, deadline.users, deadline.groups, deadline.unit)
+        ownership = ownership_of(deadline, stays_local=self._policies.stays_local(deadline))
+        candidates = (deadline.assignee, deadline.users, deadline.groups, deadline.unit)
+        cache_key = (policy.name, planned.step.days, ownership.stays_local, candidates)
         people = self._people.get(cache_key)
         if people is None:
             people = self._people[cache_key] = recipients_of_step(self._positions, ownership, planned.step)

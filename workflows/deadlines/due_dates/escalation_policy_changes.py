@@ -46,6 +46,8 @@ from workflows.deadlines.due_dates.models import (
 from workflows.deadlines.due_dates.states import DeadlineState
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import Audience
+from workflows.organization.geography import areas_or_nation
+from workflows.organization.models import Unit
 from workflows.organization.positions.role_names import role_names
 from workflows.organization.roles import find_role, split_group
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
@@ -64,6 +66,7 @@ _REPLAN: Final = (
         _DEADLINE.element_id == bindparam("of_element"),
         _DEADLINE.role == bindparam("of_role"),
         _DEADLINE.ladder == bindparam("named"),
+        _DEADLINE.unit.in_(bindparam("units", expanding=True)),
         _DEADLINE.state == DeadlineState.RUNNING,
     )
     .values(
@@ -117,7 +120,7 @@ def save_escalation_policy(
 def assign_escalation_policy(
     session: Session, target: PolicyTarget, policy_name: str, *, actor: Actor, reason: str, now: dt.datetime
 ) -> None:
-    """Assign a policy to a process, step or role. Open deadlines follow it at once.
+    """Assign a policy to a process, step, role or unit. Open deadlines follow it at once.
 
     An empty name removes the assignment.
 
@@ -127,9 +130,11 @@ def assign_escalation_policy(
     if policy_name and policy_name not in read_escalation_policies(session).policies_by_name:
         raise LadderRefused(f"Expected an existing escalation policy, but {policy_name!r} was not found.", why="ladder")
     if target == PolicyTarget() or (target.element_id and not target.process_id):
-        raise LadderRefused("Expected a process, a step of one or a role, but got none.", why="use")
+        raise LadderRefused("Expected a process, a step of one, a role or a unit, but got none.", why="use")
     if target.role and target.role not in role_names(session).roles:
         raise LadderRefused(f"Expected a role of the table of roles, but got {target.role!r}.", why="role")
+    if target.unit and target.unit not in areas_or_nation(target.unit) and session.get(Unit, target.unit) is None:
+        raise LadderRefused(f"Expected an existing unit, but got {target.unit!r}.", why="unit")
     if any(removes_reminders(*pair) for pair in policies_replaced_by(session, target, policy_name)):
         enforce_two_person_rule(session, actor, "reminders")
     before, revision = _begin_revision(session, actor, reason, now)
@@ -139,18 +144,18 @@ def assign_escalation_policy(
             process_id=target.process_id,
             element_id=target.element_id,
             role=target.role,
+            unit=target.unit,
             ladder=policy_name,
         )
     )
     _replan_affected_deadlines(session, before, now)
 
 
-def steps_with_open_deadlines(session: Session) -> list[tuple[str, str, str, str]]:
-    """Return the steps with open deadlines, as process, element, role and the policy the diagram names."""
-    kinds = select(_DEADLINE.process_id, _DEADLINE.element_id, _DEADLINE.role, _DEADLINE.ladder).where(_OPEN).distinct()
-    return [
-        (process, element, role, diagram_policy) for process, element, role, diagram_policy in session.execute(kinds)
-    ]
+def steps_with_open_deadlines(session: Session) -> list[tuple[str, str, str, str, str]]:
+    """Return the steps with open deadlines, as process, element, role, the policy the diagram names, and unit."""
+    steps = select(_DEADLINE.process_id, _DEADLINE.element_id, _DEADLINE.role, _DEADLINE.ladder, _DEADLINE.unit)
+    rows = session.execute(steps.where(_OPEN).distinct())
+    return [(row.process_id, row.element_id, row.role, row.ladder, row.unit) for row in rows]
 
 
 def removes_reminders(before: EscalationPolicy | None, after: EscalationPolicy) -> bool:
@@ -168,17 +173,21 @@ def policies_replaced_by(
 ) -> list[tuple[EscalationPolicy, EscalationPolicy]]:
     """Return each policy that an assignment replaces or hides, with the policy that applies instead.
 
-    The role of a step is known from its open tasks. Without any, every role is considered.
+    The role of a step is known from its open tasks. Without any, every role is considered. A unit counts even if
+    it has no open task.
     """
     policies = read_escalation_policies(session)
     after = EscalationPolicies(policies.policies_by_name, {**policies.uses, target: name})
-    steps = steps_with_open_deadlines(session)
+    open_steps = steps_with_open_deadlines(session)
+    steps = list({step[:4] for step in open_steps})
     if not any((process, element) == (target.process_id, target.element_id) for process, element, *_rest in steps):
         steps += [
             (target.process_id or other.process_id, target.element_id, target.role or other.role, "")
             for other in (target, *policies.uses)
         ]
-    names = {(policies.policy_for(*step).name, after.policy_for(*step).name) for step in steps}
+    units = {"", *(use.unit for use in after.uses)}
+    places = {*open_steps, *((*step, unit) for step in steps for unit in units)}
+    names = {(policies.policy_for(*place).name, after.policy_for(*place).name) for place in places}
     return [
         (policies.policies_by_name[old], policies.policies_by_name[new]) for old, new in sorted(names) if old != new
     ]
@@ -214,14 +223,13 @@ def _replan_affected_deadlines(session: Session, before: EscalationPolicies, now
     session.flush()
     forget_cached_policies(session)
     after = read_escalation_policies(session)
-    changed = [
-        {"of_process": process, "of_element": element, "of_role": role, "named": diagram_policy, "now": now}
-        for process, element, role, diagram_policy in steps_with_open_deadlines(session)
-        if before.policy_for(process, element, role, diagram_policy).levels
-        != after.policy_for(process, element, role, diagram_policy).levels
-    ]
-    if changed:
-        session.connection().execute(_REPLAN, changed)
+    changed: dict[tuple[str, str, str, str], list[str]] = {}
+    for step in steps_with_open_deadlines(session):
+        if before.policy_for(*step).levels != after.policy_for(*step).levels:
+            changed.setdefault(step[:4], []).append(step[4])
+    for (process, element, role, diagram_policy), units in changed.items():
+        parameters = {"of_process": process, "of_element": element, "of_role": role, "named": diagram_policy}
+        session.connection().execute(_REPLAN, {**parameters, "units": units, "now": now})
 
 
 def check_levels(levels: Sequence[EscalationLevel]) -> None:

@@ -3,61 +3,106 @@
 All policies are loaded together and cached. While they are unchanged, a transaction needs only one small query.
 
 The most specific policy applies: the step's own, the one that the diagram names, the role's within the process, the
-process's, the role's, and finally the default.
+process's, the role's, the unit's, and finally the default. At each of these, the nearest unit's assignment comes first.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+import re
+from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Final
+from functools import cached_property, lru_cache
+from typing import Any, Final
 
-from sqlalchemy import select
+from sqlalchemy import Row, select
 from sqlalchemy.orm import Session
 
 from engine import Cache, Prepared
-from workflows.deadlines.due_dates.escalation_defaults import DEFAULT, FOR_ROLES, FOR_STEPS, SHIPPED_POLICIES
+from workflows.core import process_ids
+from workflows.deadlines.due_dates.escalation_defaults import DEFAULT, FOR_ROLES, FOR_STEPS, LOCAL, SHIPPED_POLICIES
 from workflows.deadlines.due_dates.escalation_policy import EscalationPolicy, parse_levels
 from workflows.deadlines.due_dates.models import (
     EscalationPolicyAssignment,
     EscalationPolicyRevision,
     EscalationPolicyVersion,
 )
+from workflows.organization.custom_cases import parse_case_key
+from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 
 _CACHE_SIZE: Final = 16
+_CYCLE_KEY: Final = re.compile(r"FY\d{4}-")  # The start of the business key of a cycle or a plan.
 _SESSION_KEY: Final = "workflows.deadlines.due_dates.escalation_policy_lookup"
 
 
 @dataclass(frozen=True, slots=True)
 class PolicyTarget:
-    """The process, step and role to which a policy is assigned. An empty field matches any."""
+    """The process, step, role and unit to which a policy is assigned. An empty field matches any."""
 
     process_id: str = ""
     element_id: str = ""
     role: str = ""
+    unit: str = ""  # An area also matches the units within it.
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class EscalationPolicies:
     """All escalation policies in force by name (`policies_by_name`), and their assignments (`uses`)."""
 
     policies_by_name: Mapping[str, EscalationPolicy]
     uses: Mapping[PolicyTarget, str]
 
-    def policy_for(self, process_id: str, element_id: str, role: str, diagram_policy: str = "") -> EscalationPolicy:
-        """Return the policy of a step. `diagram_policy` is the name that its diagram gives, if any."""
-        for name in self._candidate_names(process_id, element_id, role, diagram_policy):
-            if name in self.policies_by_name:
-                return self.policies_by_name[name]
-        return self.policies_by_name[DEFAULT]
+    def policy_for(
+        self, process_id: str, element_id: str, role: str, diagram_policy: str = "", unit: str = ""
+    ) -> EscalationPolicy:
+        """Return the policy of a step at a unit. `diagram_policy` is the name that its diagram gives, if any."""
+        name = (
+            self._chosen_for_process(process_id, element_id, role, diagram_policy, unit)
+            or self._assigned("", "", role, unit)
+            or self._assigned("", "", "", unit)
+        )
+        return self.policies_by_name[name or DEFAULT]
 
-    def _candidate_names(self, process_id: str, element_id: str, role: str, diagram_policy: str) -> Iterator[str]:
-        yield self.uses.get(PolicyTarget(process_id, element_id, role), "")
-        yield self.uses.get(PolicyTarget(process_id, element_id), "")
-        yield diagram_policy
-        yield self.uses.get(PolicyTarget(process_id, "", role), "")
-        yield self.uses.get(PolicyTarget(process_id), "")
-        yield self.uses.get(PolicyTarget("", "", role), "")
+    def stays_local(self, deadline: Row[Any]) -> bool:
+        """Return whether a deadline escalates only within its province or cluster.
+
+        This holds for an office's own process, unless it runs as part of a plan, or a policy other than `local` was
+        chosen for that very process or step.
+        """
+        key = deadline.business_key or ""
+        if deadline.process_id in process_ids.SHIPPED or (_CYCLE_KEY.match(key) and not parse_case_key(key)):
+            return False
+        chosen = self._chosen_for_process(
+            deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit
+        )
+        return chosen in {"", LOCAL}
+
+    def _chosen_for_process(self, process_id: str, element_id: str, role: str, diagram_policy: str, unit: str) -> str:
+        return (
+            self._assigned(process_id, element_id, role, unit)
+            or self._assigned(process_id, element_id, "", unit)
+            or (diagram_policy if diagram_policy in self.policies_by_name else "")
+            or self._assigned(process_id, "", role, unit)
+            or self._assigned(process_id, "", "", unit)
+        )
+
+    def _assigned(self, process_id: str, element_id: str, role: str, unit: str) -> str:
+        for area in _matching_units(unit):
+            if not area or area in self._assigned_units:
+                name = self.uses.get(PolicyTarget(process_id, element_id, role, area), "")
+                if name in self.policies_by_name:
+                    return name
+        return ""
+
+    @cached_property
+    def _assigned_units(self) -> frozenset[str]:
+        return frozenset(target.unit for target in self.uses)
+
+
+@lru_cache(4_096)
+def _matching_units(unit: str) -> tuple[str, ...]:
+    """Return the values of `PolicyTarget.unit` that match a unit, the nearest first."""
+    areas = (unit, province_of(unit), cluster_of(unit), *reversed(areas_or_nation(unit)))
+    return (*dict.fromkeys(filter(None, areas)), "")
 
 
 SHIPPED: Final = EscalationPolicies(
@@ -97,7 +142,7 @@ def _load_policies(session: Session) -> EscalationPolicies:
     for row in session.execute(select(EscalationPolicyVersion.__table__).order_by(EscalationPolicyVersion.id)):
         policies[row.name] = EscalationPolicy(row.name, row.title, parse_levels(row.rungs), row.version)
     for row in session.execute(select(EscalationPolicyAssignment.__table__).order_by(EscalationPolicyAssignment.id)):
-        uses[PolicyTarget(row.process_id, row.element_id, row.role)] = row.ladder
+        uses[PolicyTarget(row.process_id, row.element_id, row.role, row.unit)] = row.ladder
     return EscalationPolicies(policies, {use: name for use, name in uses.items() if name})
 
 

@@ -15,6 +15,8 @@ from sqlalchemy import Row
 from workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE
 from workflows.notifications.kinds import Audience
 from workflows.organization.directory.position_holders import CachedPositions
+from workflows.organization.geography import cluster_of, province_of
+from workflows.organization.roles import office_manager_of, split_group
 
 _AUDIENCE_BY_HEIGHT: Final = (Audience.OWNER, Audience.SUPERIOR, Audience.SECOND_SUPERIOR)
 _HEIGHT_BY_AUDIENCE: Final = {
@@ -41,11 +43,22 @@ class Ownership:
     users: Sequence[str]
     groups: Sequence[str]
     unit: str
+    stays_local: bool = False
+
+    def may_reach(self, position: str) -> bool:
+        """Return whether the task may be escalated to a position.
+
+        A local task that names only people has no known unit, so it reaches no position.
+        """
+        if not self.stays_local:
+            return True
+        home = _home_of(self.unit)
+        return bool(self.groups) and home in {None, _home_of(split_group(position)[1])}
 
 
-def ownership_of(deadline: Row[Any]) -> Ownership:
+def ownership_of(deadline: Row[Any], *, stays_local: bool = False) -> Ownership:
     """Return the ownership of the task that a deadline row belongs to."""
-    return Ownership(deadline.assignee, _split(deadline.users), _split(deadline.groups), deadline.unit)
+    return Ownership(deadline.assignee, _split(deadline.users), _split(deadline.groups), deadline.unit, stays_local)
 
 
 def all_candidate_groups(deadlines: Iterable[Row[Any]]) -> set[str]:
@@ -67,12 +80,12 @@ def find_recipients(
 def positions_of_audience(positions: CachedPositions, ownership: Ownership, audience: str) -> list[str]:
     """Return the positions that an audience names, whether somebody holds them or not."""
     if audience.startswith(POSITION):
-        return [audience.removeprefix(POSITION)]
+        return list(filter(ownership.may_reach, [audience.removeprefix(POSITION)]))
     if audience.startswith(ROLE):
         position = positions.position_for_unit(audience.removeprefix(ROLE), ownership.unit)
-        return [position] if position is not None else []
+        return [position] if position is not None and ownership.may_reach(position) else []
     height = _HEIGHT_BY_AUDIENCE[Audience(audience)]
-    chains = (list(_chain_of_superiors(positions, group)) for group in ownership.groups)
+    chains = (list(_chain_of_superiors(positions, ownership, group)) for group in ownership.groups)
     return list(dict.fromkeys(chain[height] for chain in chains if len(chain) > height))
 
 
@@ -84,21 +97,21 @@ def _recipients_in_audience(
         return
     if audience.startswith((ROLE, POSITION)):
         for group in positions_of_audience(positions, ownership, audience):
-            yield from _nearest_holders(positions, group, 0, audience)
+            yield from _nearest_holders(positions, ownership, group, 0, audience)
         return
     if audience in {Audience.OWNER, Audience.GROUP} and ownership.users:
         yield from (EscalationRecipient(user, Audience.OWNER, "") for user in ownership.users)
         if not any(positions.holders_of(group) for group in ownership.groups):
             return
     for group in ownership.groups:
-        yield from _nearest_holders(positions, group, _HEIGHT_BY_AUDIENCE[Audience(audience)])
+        yield from _nearest_holders(positions, ownership, group, _HEIGHT_BY_AUDIENCE[Audience(audience)])
 
 
 def _nearest_holders(
-    positions: CachedPositions, group: str, min_height: int, audience: str = ""
+    positions: CachedPositions, ownership: Ownership, group: str, min_height: int, audience: str = ""
 ) -> Iterator[EscalationRecipient]:
     """Yield the holders of the first filled position that is at least `min_height` ranks above a group."""
-    for height, above in enumerate(_chain_of_superiors(positions, group)):
+    for height, above in enumerate(_chain_of_superiors(positions, ownership, group)):
         holders = positions.holders_of(above) if height >= min_height else ()
         if holders:
             recipient_audience = audience or _AUDIENCE_BY_HEIGHT[min(height, len(_AUDIENCE_BY_HEIGHT) - 1)]
@@ -106,13 +119,27 @@ def _nearest_holders(
             return
 
 
-def _chain_of_superiors(positions: CachedPositions, group: str) -> Iterator[str]:
+def _chain_of_superiors(positions: CachedPositions, ownership: Ownership, group: str) -> Iterator[str]:
+    """Yield a group and its superiors.
+
+    A local chain ends with the governor or cluster head. If it also starts there, the manager of their office follows,
+    who can give them more time.
+    """
     above: str | None = group
     for _ in range(_MAX_CHAIN_LENGTH):
         if above is None:
             return
         yield above
-        above = positions.superior_of(above)
+        superior = positions.superior_of(above)
+        if superior is not None and not ownership.may_reach(superior):
+            if above == group and (manager := office_manager_of(group)) and ownership.may_reach(manager):
+                yield manager
+            return
+        above = superior
+
+
+def _home_of(unit: str) -> str | None:
+    return province_of(unit) or cluster_of(unit)
 
 
 def _split(text: str) -> list[str]:

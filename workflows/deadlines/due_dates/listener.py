@@ -87,6 +87,7 @@ _SELECT_OPEN_STEP: Final = Prepared(
         _DEADLINE.process_id,
         _DEADLINE.element_id,
         _DEADLINE.role,
+        _DEADLINE.unit,
         _DEADLINE.ladder,
         _DEADLINE.next_at,
         _DEADLINE.laddered_since,
@@ -272,8 +273,8 @@ class DeadlineListener:
         if event.counted_from is not None:
             values |= calculation_columns(_due_rule_text(event), event.counted_from)
         policy_for = read_escalation_policies(session).policy_for
-        old = policy_for(before["process_id"], before["element_id"], before["role"], before["ladder"])
-        new = policy_for(event.process_id, event.element_id, role_of(groups), diagram_policy)
+        old = policy_for(before["process_id"], before["element_id"], before["role"], before["ladder"], before["unit"])
+        new = policy_for(event.process_id, event.element_id, role_of(groups), diagram_policy, before["unit"])
         if old.levels != new.levels and before["state"] == DeadlineState.RUNNING:
             # A level that no worker fired is kept.
             overdue = before["next_at"] is not None and before["next_at"] <= now
@@ -359,7 +360,9 @@ class DeadlineListener:
     ) -> PlannedStep | None:
         """Return the first escalation step for a due date. `step` is the process, element and candidate groups."""
         process_id, element_id, groups = step
-        policy = read_escalation_policies(session).policy_for(process_id, element_id, role_of(groups), diagram_policy)
+        policy = read_escalation_policies(session).policy_for(
+            process_id, element_id, role_of(groups), diagram_policy, unit_of(groups)
+        )
         return next_step(
             policy.steps, due, self._non_working_days(session, unit_of(groups)), last_fired_days=None, since=now
         )

@@ -192,7 +192,7 @@ class EscalationPolicyVersion(Base):
 
 
 class EscalationPolicyAssignment(Base):
-    """Assigns an escalation policy to a process, step or role. For each combination, the newest row applies."""
+    """Assigns an escalation policy to a process, step, role or unit. The newest row of a combination applies."""
 
     __tablename__ = "clock_ladder_use"
 
@@ -201,4 +201,5 @@ class EscalationPolicyAssignment(Base):
     process_id: Mapped[Txt]  # Empty matches any process.
     element_id: Mapped[Txt]  # Empty matches any step.
     role: Mapped[Txt]  # Empty matches any role.
+    unit: Mapped[Txt] = mapped_column(server_default="")  # Empty matches any unit.
     ladder: Mapped[Txt]  # Empty removes the assignment.

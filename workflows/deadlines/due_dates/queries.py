@@ -214,7 +214,7 @@ def upcoming_escalations(
     if deadline.state is not DeadlineState.RUNNING:
         return []
     policy = read_escalation_policies(session).policy_for(
-        deadline.process_id, deadline.element_id, deadline.role, deadline.policy_name
+        deadline.process_id, deadline.element_id, deadline.role, deadline.policy_name, deadline.unit
     )
     days_off = read_calendar(session, areas_of(session, deadline.unit)).non_working_days
     planned = []

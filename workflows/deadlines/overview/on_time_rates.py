@@ -11,7 +11,8 @@ from sqlalchemy import ColumnElement, Integer, bindparam, case, func, literal, o
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import BANGKOK
-from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, IS_RUNNING, TaskDeadline
+from workflows.deadlines.due_dates.extensions import OrderKind
+from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, IS_RUNNING, DeadlineOrder, TaskDeadline
 from workflows.deadlines.due_dates.states import DeadlineState
 from workflows.deadlines.overview.visibility import DeadlineBoardUnit, VisibleUnits, board_unit_of
 from workflows.plans.queries.provenance import tasks_before_adoption
@@ -19,6 +20,13 @@ from workflows.plans.queries.provenance import tasks_before_adoption
 MONTHS: Final = 12
 _DEADLINE: Final = TaskDeadline.__table__.c
 _COUNTS_FOR_RATE: Final = or_(_DEADLINE.state.in_((DeadlineState.MET, DeadlineState.MISSED)), IS_RUNNING)
+# Extensions are few. A query of their own lets the main count read nothing but its index.
+_NEEDED_EXTENSION: Final = _DEADLINE.id.in_(
+    select(DeadlineOrder.clock_id)
+    .join(TaskDeadline)
+    .where(DeadlineOrder.kind == OrderKind.EXTEND, _DEADLINE.ended_at > DeadlineOrder.old_due)
+    .correlate(None)
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,6 +35,7 @@ class Rate:
 
     due: int
     met: int
+    extended: int = 0  # Those of `met` that were met only because they had been extended.
 
     @property
     def percent(self) -> int:
@@ -34,7 +43,7 @@ class Rate:
         return self.met * 100 // self.due if self.due else 0
 
     def __add__(self, other: Rate) -> Rate:
-        return Rate(self.due + other.due, self.met + other.met)
+        return Rate(self.due + other.due, self.met + other.met, self.extended + other.extended)
 
 
 EMPTY_RATE: Final = Rate(0, 0)
@@ -68,6 +77,8 @@ def on_time_rates(
     A deadline belongs to the month of its current due date, so an extended one counts in the later month. An overdue
     open step counts as not met. Future, paused and cancelled deadlines are excluded, as are those that had passed
     before their task arrived, and work done before the office adopted this application.
+
+    Only orders and granted requests count as extensions. A new holiday or a rescheduled cycle does not.
     """
     month_starts = [_month_start(month) for month in months]
     is_counted = ~ARRIVED_OVERDUE & _COUNTS_FOR_RATE
@@ -88,6 +99,9 @@ def on_time_rates(
     for unit, month_index, due, met in session.connection().execute(query, {"now": now}):
         unit_rates = sums.setdefault(board_unit_of(unit), {})
         unit_rates[months[month_index]] = unit_rates.get(months[month_index], EMPTY_RATE) + Rate(due, met)
+    for unit, month_index, _due, met in session.connection().execute(query.where(_NEEDED_EXTENSION), {"now": now}):
+        unit_rates = sums.setdefault(board_unit_of(unit), {})
+        unit_rates[months[month_index]] = unit_rates.get(months[month_index], EMPTY_RATE) + Rate(0, 0, met)
     return tuple(UnitRates(place, sums[place.code]) for place in extent.places if place.code in sums)
 
 

@@ -39,7 +39,7 @@ def reminders(session: Session, task: engine.events.TaskCreated, until: dt.datet
     groups = task.candidate_groups
     policy_name = task.properties.get(POLICY_ATTRIBUTE, "")
     policy = read_escalation_policies(session).policy_for(
-        task.process_id, task.element_id, role_of(groups), policy_name
+        task.process_id, task.element_id, role_of(groups), policy_name, unit_of(groups)
     )
     days_off = read_calendar(session, areas_of(session, unit_of(groups))).non_working_days
     last_offset = None

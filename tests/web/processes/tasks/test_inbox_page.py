@@ -20,9 +20,9 @@ def test_tasks_are_grouped_by_urgency_with_counts(office: Office) -> None:
 
     page = office.browser("somchai").get("/tasks").text
 
-    assert page.index("group-came_late") < page.index("group-today") < page.index("group-later")
+    assert page.index("group-came_late") < page.index("group-soon") < page.index("group-later")
     assert "พ้นกำหนดก่อนงานมาถึง" in page
-    assert "group-this_week" not in page
+    assert "group-overdue" not in page
     assert "เกินกำหนด" not in page
 
 
@@ -157,8 +157,8 @@ def test_a_group_that_goes_on_beyond_the_page_says_how_many_it_has(
     first = browser.get("/tasks").text
     following = first.split('rel="next" href="')[1].split('"')[0].replace("&amp;", "&")
 
-    assert _groups(first) == {"came_late": 2, "today": 3}
-    assert _groups(browser.get(following).text) == {"today": 3, "later": 1}
+    assert _groups(first) == {"came_late": 2, "soon": 3}
+    assert _groups(browser.get(following).text) == {"soon": 3, "later": 1}
 
 
 def test_a_page_leaves_nothing_of_its_tasks_in_memory(office: Office) -> None:

@@ -61,7 +61,7 @@ TABLES: Final = (
         ),
     ),
     table("clock_ladder", Treatment.NONE, "plain:name,title,rungs", NO_PERSONAL_DATA),
-    table("clock_ladder_use", Treatment.NONE, "plain:process_id,element_id,role,ladder", NO_PERSONAL_DATA),
+    table("clock_ladder_use", Treatment.NONE, "plain:process_id,element_id,role,unit,ladder", NO_PERSONAL_DATA),
     table(
         "clock_order",
         Treatment.BY_LAW,

@@ -35,19 +35,22 @@ from web.core.composition import Reading
 from web.core.pagination import CursorPage
 from web.core.permissions.visibility import task_filter
 from web.core.task_panels.registry import Panels, TaskSubject
-from web.core.text.formatting import Urgency, bangkok_date, end_of_week, urgency
+from web.core.text.formatting import Urgency, bangkok_date, end_of_week
 from web.core.text.translated_names import translated
 from web.core.users.current_user import SignedIn
 from web.core.users.directory_port import DayCounter
 from web.processes.tasks.assignees import AssigneeLabel
+from web.processes.tasks.inbox_page.ordering import DueBounds, due_bounds, midnight_after, place_in_group
 from web.processes.tasks.page_sections.case_numbers import case_numbers_of, subject_of_cited_case
 from web.processes.tasks.page_sections.recorded_decisions import summarize_task_decisions
-from workflows.core.calendar import BANGKOK, late_from
+from workflows.core.calendar import late_from, read_calendar
 from workflows.core.search.keywords import era_variants
 from workflows.deadlines.due_dates.queries import DEADLINE_STARTS, task_arrival_times
 from workflows.organization.directory.task_search import match_people_and_positions
+from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.roles import unit_of
 from workflows.organization.structure.abbreviations import expand_abbreviations
+from workflows.participation.meeting_days import meeting_days
 from workflows.plans.rules.steps import STAGES
 from workflows.processes.definitions import stages
 
@@ -61,9 +64,9 @@ _PAST_DUE_GROUPS = {
     Urgency.CAME_LATE: CameLate(wanted=True, begun=DEADLINE_STARTS),
 }
 """The groups whose due dates have passed. Their tasks are interleaved in the order of a list."""
-_UPCOMING_GROUPS = {Urgency.TODAY: 1, Urgency.THIS_WEEK: 2, Urgency.LATER: 3}
+_UPCOMING_GROUPS = {Urgency.SOON: 1, Urgency.LATER: 2}
 """The other groups, each with the index of its interval between the `due_bounds`."""
-# Rows show this label before a task's number, and users copy it into the search.
+# A task's page shows this label before its number, and users copy it into the search.
 _NUMBER_LABEL = re.compile(r"(?:(?:งาน)?เลขที่|\bnumber)\s*(?=\d)", re.IGNORECASE)
 TABS = {TaskList.TO_DO: _l("To do"), TaskList.WAITING: _l("With others"), TaskList.DONE: _l("Done")}
 """The lists that have a tab. `MINE` and `TAKEABLE` are filters of the first, which a URL can ask for."""
@@ -180,6 +183,7 @@ class InboxRow(NamedTuple):
     is_hidden: bool = False  # The assignee is hidden from the reader.
     decision_summary: str = ""  # The decision that a body has recorded in the task.
     case_number: str = ""
+    meeting_day: dt.date | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -215,7 +219,8 @@ def read_inbox(
     describe_assignees: AssigneeLookup,
 ) -> Inbox:
     """Return one page of the inbox, which has the tasks of all of a person's positions."""
-    bounds = due_bounds(read.now)
+    areas = areas_or_nation(user.capacity.unit if user.capacity else NATION)
+    bounds = due_bounds(read.now, read_calendar(read.session, areas).non_working_days)
     searched = criteria.text if len(criteria.text) >= MIN_SEARCH_LENGTH or criteria.text.isdecimal() else ""
     search_text = (subject_of_cited_case(read, searched) or _NUMBER_LABEL.sub("", criteria.text)) if searched else ""
     limits = dict.fromkeys(TABS, PART_LIMIT) if searched else TAB_COUNT_LIMITS
@@ -238,6 +243,7 @@ def read_inbox(
     decided = summarize_task_decisions(read, page.items) if criteria.tab is TaskList.DONE else {}
     arrival_times = task_arrival_times(read.session, page.items)
     case_numbers = case_numbers_of(read, page.items)
+    meetings = {} if criteria.tab is TaskList.DONE or criteria.due else meeting_days(read.session, page.items)
     rows: list[InboxRow] = []
     for task in page.items:
         assignee = assignees.get(task.id, AssigneeLabel())
@@ -252,13 +258,14 @@ def read_inbox(
                 is_hidden=assignee.is_hidden,
                 decision_summary=decided.get(task.id, ""),
                 case_number=case_numbers.get(task.id, ""),
+                meeting_day=meetings.get(task.id),
             )
         )
     if criteria.tab is TaskList.DONE:
         groups = [UrgencyGroup(None, len(rows), rows)] if rows else []
     else:
         groups = _with_total_counts(
-            read, criteria, list_filter, _group_by_urgency(rows, read.now), has_next_page=bool(page.next)
+            read, criteria, list_filter, _group_by_urgency(rows, bounds), bounds, has_next_page=bool(page.next)
         )
     filtered = bool(searched or criteria.process or criteria.due)
     return Inbox(
@@ -293,10 +300,15 @@ def _resolve_search(
 
 
 def _with_total_counts(
-    read: Reading, criteria: InboxCriteria, list_filter: InboxFilter, groups: list[UrgencyGroup], *, has_next_page: bool
+    read: Reading,
+    criteria: InboxCriteria,
+    list_filter: InboxFilter,
+    groups: list[UrgencyGroup],
+    bounds: DueBounds,
+    *,
+    has_next_page: bool,
 ) -> list[UrgencyGroup]:
     """Count the first and last groups of a page in the whole list, because they may extend beyond it."""
-    bounds = due_bounds(read.now)
     first_group = groups[:1] if criteria.after else []
     last_group = groups[-1:] if has_next_page else []
     split_groups = {group.urgency for group in first_group + last_group}
@@ -310,6 +322,13 @@ def _with_total_counts(
     if not split_groups.isdisjoint(_PAST_DUE_GROUPS):
         for name in (group.urgency for group in groups if group.urgency in _PAST_DUE_GROUPS):
             totals[name] = read.inbox.count_part(criteria.tab, _filter_by_urgency(list_filter, name, bounds))
+    # The engine counts by due date alone.
+    brought_forward = sum(
+        bounds.group_of(row.task.due_at, row.arrived_at) is not group.urgency for group in groups for row in group.rows
+    )
+    for name, change in ((Urgency.SOON, brought_forward), (Urgency.LATER, -brought_forward)):
+        if name in totals and totals[name] <= PART_LIMIT:
+            totals[name] += change
     return [replace(group, count=totals.get(group.urgency, group.count)) for group in groups]
 
 
@@ -318,26 +337,18 @@ def format_capped_count(count: int, limit: int) -> str:
     return str(count) if count <= limit else f"{limit}+"
 
 
-def due_bounds(now: dt.datetime) -> tuple[dt.datetime, dt.datetime, dt.datetime]:
-    """Return the boundaries between the groups: now, and the ends of today and this week in Bangkok."""
-    today = bangkok_date(now)
-    return now, _end_of_day(today), _end_of_day(end_of_week(now))
-
-
-def _end_of_day(day: dt.date) -> dt.datetime:
-    return dt.datetime.combine(day + dt.timedelta(days=1), dt.time(), BANGKOK)
-
-
-def _filter_by_urgency(list_filter: InboxFilter, due: Urgency | None, bounds: tuple[dt.datetime, ...]) -> InboxFilter:
+def _filter_by_urgency(list_filter: InboxFilter, due: Urgency | None, bounds: DueBounds) -> InboxFilter:
     if due is None:
         return list_filter
-    now, today, week = bounds
+    now, soon = bounds
+    today = midnight_after(bangkok_date(now))
     windows: dict[Urgency, tuple[dt.datetime | None, dt.datetime | None]] = {
         Urgency.OVERDUE: (None, now),
         Urgency.CAME_LATE: (None, now),
         Urgency.TODAY: (now, today),
-        Urgency.THIS_WEEK: (today, week),
-        Urgency.LATER: (week, None),
+        Urgency.THIS_WEEK: (today, midnight_after(end_of_week(now))),
+        Urgency.SOON: (now, soon),
+        Urgency.LATER: (soon, None),
     }
     begin, end = windows[due]
     return replace(
@@ -349,10 +360,10 @@ def _filter_by_urgency(list_filter: InboxFilter, due: Urgency | None, bounds: tu
     )
 
 
-def _group_by_urgency(rows: list[InboxRow], now: dt.datetime) -> list[UrgencyGroup]:
+def _group_by_urgency(rows: list[InboxRow], bounds: DueBounds) -> list[UrgencyGroup]:
     rows_by_urgency: dict[Urgency, list[InboxRow]] = {}
-    for row in rows:
-        rows_by_urgency.setdefault(urgency(row.task.due_at, now, row.arrived_at), []).append(row)
+    for row in sorted(rows, key=lambda row: place_in_group(row.task, row.meeting_day)):
+        rows_by_urgency.setdefault(bounds.group_of(row.task.due_at, row.arrived_at, row.meeting_day), []).append(row)
     return [
         UrgencyGroup(name, len(rows_by_urgency[name]), _collapse_hidden_rows(rows_by_urgency[name]))
         for name in Urgency

@@ -11,11 +11,12 @@ from flask import get_template_attribute, url_for
 from flask_babel import gettext as _
 
 from engine import TaskList
-from web.core.text.formatting import DueChip, ago, due_chip, waited
+from web.core.text.formatting import DueChip, ago, due_chip, near_date
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from web.core.users.current_user import SignedIn
 from web.processes.tasks.inbox_page.lists import InboxRow
+from web.processes.tasks.inbox_page.ordering import NORMAL_PRIORITY
 from web.processes.tasks.inbox_page.other_positions import offered_position
 
 _ID_PLACEHOLDER: Final = "any-task"  # Replaced with the task's ID in URLs.
@@ -31,7 +32,7 @@ class RowContent(NamedTuple):
     # Whether the task is shown in the pane beside the list.
     is_open: bool
     when: str
-    """When the task was completed, or how long it has waited."""
+    """When the task was completed or is due, or how late it is."""
     due: DueChip | None = None
     due_explanation_url: str = ""
     """The URL of the due date's explanation, or empty if there is no due date."""
@@ -39,6 +40,8 @@ class RowContent(NamedTuple):
     # The decision that a committee has recorded in the task.
     decided: str = ""
     is_claimed: bool = False  # by the reader
+    raised_priority: int | None = None
+    meeting_day: str = ""
 
 
 def make_row_renderer(user: SignedIn, task_list: TaskList, open_id: str, now: dt.datetime) -> Callable[[InboxRow], str]:
@@ -64,17 +67,20 @@ def make_row_renderer(user: SignedIn, task_list: TaskList, open_id: str, now: dt
                 decided=row.decision_summary,
             )
             return _render_cached(language_code, content)
+        due = due_chip(task.due_at, now, row.working_days, row.arrived_at)
         content = RowContent(
             task_id=task.id,
             url=task_url,
             name=translated(task.name),
             subject_text=subject_text,
             is_open=task.id == open_id,
-            when=waited(row.arrived_at, now),
-            due=due_chip(task.due_at, now, row.working_days, row.arrived_at),
+            when=near_date(task.due_at, now) if task.due_at and due.kind != "late" else due.text,
+            due=due,
             due_explanation_url=due_url_template.replace(_ID_PLACEHOLDER, task.id, 1) if task.due_at else "",
             holder=row.holder,
             is_claimed=task_list is not TaskList.WAITING and bool(task.assignee),
+            raised_priority=task.priority if task.priority > NORMAL_PRIORITY else None,
+            meeting_day=near_date(row.meeting_day, now) if row.meeting_day else "",
         )
         position = None if task_list is TaskList.WAITING else offered_position(user, task)
         if position is None:

@@ -1,0 +1,47 @@
+"""Decides the group of a task in the inbox, and its place in that group."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final, NamedTuple
+
+from engine import Task
+from web.core.text.formatting import Urgency, bangkok_date
+from workflows.core.calendar import BANGKOK, DaysOff, was_overdue_on_arrival
+
+NORMAL_PRIORITY: Final = 50
+SOON_WORKING_DAYS: Final = 5
+_NEVER: Final = dt.datetime.max.replace(tzinfo=dt.UTC)
+
+
+class DueBounds(NamedTuple):
+    """The boundaries between the groups: the present, and the end of the fifth working day after today."""
+
+    now: dt.datetime
+    soon: dt.datetime
+
+    def group_of(self, due: dt.datetime | None, arrived_at: dt.datetime, meeting_day: dt.date | None = None) -> Urgency:
+        """Return a task's group. A meeting can bring a task forward, but only its due date makes it late."""
+        if due is not None and due <= self.now:
+            return Urgency.CAME_LATE if was_overdue_on_arrival(due, arrived_at) else Urgency.OVERDUE
+        return Urgency.SOON if _needed_at(due, meeting_day) < self.soon else Urgency.LATER
+
+
+def due_bounds(now: dt.datetime, days_off: DaysOff) -> DueBounds:
+    """Return the boundaries between the groups for a reader who has these days off."""
+    return DueBounds(now, midnight_after(days_off.shift(bangkok_date(now), SOON_WORKING_DAYS)))
+
+
+def midnight_after(day: dt.date) -> dt.datetime:
+    """Return the moment at which a day ends in Thailand."""
+    return dt.datetime.combine(day + dt.timedelta(days=1), dt.time(), BANGKOK)
+
+
+def place_in_group(task: Task, meeting_day: dt.date | None) -> tuple[int, dt.datetime, int]:
+    """Return the sort key that puts raised priorities first, and then the earliest due date or meeting."""
+    return -max(task.priority, NORMAL_PRIORITY), _needed_at(task.due_at, meeting_day), int(task.id)
+
+
+def _needed_at(due: dt.datetime | None, meeting_day: dt.date | None) -> dt.datetime:
+    meeting_start = dt.datetime.combine(meeting_day, dt.time(), BANGKOK) if meeting_day else _NEVER
+    return min(due or _NEVER, meeting_start)
