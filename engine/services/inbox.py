@@ -89,6 +89,8 @@ class InboxFilter:
     # Selects or excludes the tasks that were already overdue when they were created.
     came_late: CameLate | None = None
     withheld: Withheld | None = None  #: The business keys to hide from the `WAITING` and `DONE` lists.
+    min_priority: int = 0  #: The lowest priority to include. No index serves this filter, so it reads the whole list.
+    element_ids: frozenset[str] = frozenset()  #: If not empty, only the tasks of these steps.
 
 
 @dataclass(frozen=True, slots=True)
@@ -313,6 +315,8 @@ class Inbox:
             names=len(candidate_names),
             unclaimed=unclaimed_name_count,
             process=bool(criteria.process_id),
+            min_priority=criteria.min_priority,
+            element_ids=criteria.element_ids,
             search_filter=search,
             withheld=withheld.keys if withheld is not None else None,
             already_overdue_filter=criteria.came_late,

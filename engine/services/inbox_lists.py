@@ -119,6 +119,8 @@ class QueryShape(NamedTuple):
     undated: bool = True  # Include tasks without a due date.
     # The list is limited to one process.
     process: bool = False
+    min_priority: int = 0
+    element_ids: frozenset[str] = frozenset()
     search_filter: SearchTerms | None = None
     # Selects the business keys that are hidden from the user.
     withheld: Select[tuple[str]] | None = None
@@ -384,6 +386,11 @@ def _select_held_by(shape: QueryShape, name: Any, holder: Any) -> Select[Any]:
         query = query.where(_CANDIDATE.task_id == _TASK_ID_PARAMETER)
     if shape.process:
         query = query.where(in_precomputed_set(_CANDIDATE.definition_id, _select_process_versions()))
+    if shape.min_priority:
+        priority = select(TASK_COLUMNS.priority).where(TASK_COLUMNS.id == _CANDIDATE.task_id).scalar_subquery()
+        query = query.where(priority >= shape.min_priority)
+    if shape.element_ids:
+        query = query.where(_is_at_elements(shape, _CANDIDATE.element_id))
     if shape.search_filter is not None:
         query = query.where(shape.search_filter.condition(_CANDIDATE))
     if shape.already_overdue_filter is not None:
@@ -416,8 +423,12 @@ def _waiting_conditions(shape: QueryShape, *, scans_whole_list: bool = False) ->
 
 
 def _filter_conditions(shape: QueryShape) -> list[ColumnElement[bool]]:
-    """Return the conditions for the process, search, visibility and lateness filters."""
+    """Return the conditions for the process, step, priority, search, visibility and lateness filters."""
     conditions = _process_conditions(shape)
+    if shape.min_priority:
+        conditions.append(TASK_COLUMNS.priority >= shape.min_priority)
+    if shape.element_ids:
+        conditions.append(_is_at_elements(shape, TASK_COLUMNS.element_id))
     by_step = shape.scans_by_step
     search = (
         shape.search_filter.without_first()
@@ -434,6 +445,10 @@ def _filter_conditions(shape: QueryShape) -> list[ColumnElement[bool]]:
     if shape.already_overdue_filter is not None and shape.walk is not ScanStrategy.OPEN_AT_STEPS:
         conditions.append(shape.already_overdue_filter.condition(TASK_COLUMNS.id))
     return conditions
+
+
+def _is_at_elements(shape: QueryShape, column: Any) -> ColumnElement[bool]:
+    return or_(*(column == element_id for element_id in sorted(shape.element_ids)))
 
 
 def _process_conditions(shape: QueryShape) -> list[ColumnElement[bool]]:

@@ -20,8 +20,8 @@ def inbox_row_texts(browser: Browser, query: str) -> list[str]:
     address = f"/tasks?{query}"
     while address:
         page = browser.get(address).text
-        for row in re.findall(r"<li[^>]*data-task-row.*?</li>", page, re.DOTALL):
-            lines.append(strip_markup(row.partition('<div class="row-when')[0]))
+        rows = re.findall(r"<li[^>]*data-task-row.*?</li>", page, re.DOTALL)
+        lines.extend(strip_markup(row.partition('<div class="row-when')[0]) for row in rows)
         following = re.search(r'<a(?=[^>]*rel="next")[^>]*href="([^"]+)"', page)
         address = unescape(following[1]) if following else ""
     return lines

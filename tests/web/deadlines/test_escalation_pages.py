@@ -13,7 +13,8 @@ from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_v
 from tests.support.product import NESDC, Product
 from web.deadlines.escalation.page import step_titles
 from workflows.core.calendar import day_of
-from workflows.organization.roles import ADMIN
+from workflows.deadlines.due_dates import read_escalation_policies
+from workflows.organization.roles import ADMIN, ROLES
 
 HEAD, STRATEGY, GOVERNOR = "province_office_head@TH-52", "province_strategy@TH-52", "governor@TH-52"
 
@@ -167,3 +168,15 @@ def test_steps_are_offered_when_there_are_more_than_fifty_processes(product: Pro
     memory_driver.deploy(*(process(f"extra{number}").start().user_task("check").end() for number in range(51)))
     with product.app.test_request_context(), memory_driver.engine.reading() as read:
         assert sum(key.endswith("/check") for key in step_titles(read)) == 51
+
+
+def test_a_policy_offers_every_role_and_is_assigned_to_a_unit(drafting):
+    admin = drafting.browser(drafting.holder(ADMIN).actor.id)
+    offered = fromstring(admin.get("/ladders/default").text).xpath("//input[contains(@name, ':tells')]/@value")
+
+    saved = OpenForm(admin, "/ladders", "v:ladder").send({"v:ladder": "local", "v:unit": "TH-52", "v:reason": "ทดลอง"})
+
+    assert {f"role:{role}" for role in ROLES} <= set(offered)
+    assert saved.status_code == 303
+    with drafting.engine.reading() as read:
+        assert read_escalation_policies(read.session).policy_for("consultation", "", "", unit="TH-52").name == "local"

@@ -7,7 +7,7 @@ import datetime as dt
 import pytest
 
 from engine import Actor
-from tests.integration.deadlines.due_dates.conftest import DUE, GOVERNOR, Clockwork
+from tests.integration.deadlines.due_dates.conftest import DESK, DUE, GOVERNOR, Clockwork
 from tests.support.engine.bpmn import process
 from workflows.deadlines.due_dates import read_escalation_policies
 from workflows.deadlines.due_dates.errors import LadderRefused
@@ -209,3 +209,37 @@ def test_a_ladder_that_cannot_be_climbed_is_refused(clockwork: Clockwork, why: s
         change(clockwork, rung)
 
     assert refused.value.facts["why"] == why
+
+
+@pytest.mark.both_databases
+def test_the_nearest_units_policy_applies_to_open_tasks(clockwork):
+    clockwork.begin()
+    clockwork.at(PLUS_1)
+    change(clockwork, EscalationLevel(days=2, tells=("role:governor",)), name="lampang")
+    use(clockwork, "local", unit="NU1")
+    use(clockwork, "lampang", unit="TH-52")
+    clockwork.at(PLUS_2)
+
+    with clockwork.driver.engine.reading() as read:
+        policy_for = read_escalation_policies(read.session).policy_for
+    names = [policy_for("p", "draft", "", unit=unit).name for unit in ("TH-52-PAO", "TH-51", "TH-55")]
+    assert names == ["lampang", "local", "default"]
+    assert policy_for("p", "draft", "business", unit="TH-52").name == "invited"
+    assert clockwork.told("governor") == [("overdue_below", 2)]
+    with pytest.raises(LadderRefused):
+        use(clockwork, "local", unit="nowhere")
+
+
+@pytest.mark.parametrize("key", ["Projector · Lampang", None])
+@pytest.mark.parametrize(("policy", "stays_local"), [("", True), ("local", True), ("default", False)])
+def test_an_own_process_stays_in_its_province_unless_a_policy_is_chosen_for_it(clockwork, key, policy, stays_local):
+    clockwork.office.above[GOVERNOR] = DESK
+    clockwork.office.holders["province_office_head@TH-52"] = ["manager"]
+    change(clockwork, EscalationLevel(days=1, tells=("superior", "second_superior", "role:nesdc", f"position:{DESK}")))
+    use(clockwork, policy, process_id="own")
+    clockwork.driver.deploy(process("own").start().user_task("approve", groups=GOVERNOR, due="working-days:10").end())
+    clockwork.driver.start("own", {}, key)
+
+    clockwork.at(PLUS_1)
+
+    assert [bool(clockwork.told(person)) for person in ("manager", "desk")] == [stays_local, not stays_local]

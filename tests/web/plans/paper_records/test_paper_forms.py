@@ -107,7 +107,7 @@ def test_a_returned_request_opens_filled_in_and_is_confirmed_from_the_inbox(nan)
     assert read(planner, f"/tasks/{nan.task('record_letter').id}").xpath("//a[@data-from-paper]/@href") == [first]
     again = read(planner, f"/notifications/{told.id}").xpath("//a[contains(@href, 'again=')]/@href")[0]
     send(planner, read(planner, again), cabinet_outcome="approve")
-    (waiting,) = read(secretary, "/").xpath("//ul[@aria-labelledby='group-confirmations']//a/@href")
+    (waiting,) = read(secretary, "/").xpath("//ul[@aria-labelledby='group-asked']//a/@href")
     assert secretary.post(f"{waiting}/confirm").status_code == 303
 
     decision = nan.rows(Decision)[-1]

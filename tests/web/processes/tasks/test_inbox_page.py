@@ -51,6 +51,26 @@ def test_what_came_late_is_grouped_counted_and_filtered_apart(
     assert [re.findall(r'data-task-row="(\d+)"', page) for page in cut] == [own, came]
 
 
+@pytest.mark.both_databases
+@pytest.mark.parametrize("page_size", [1, 3, 50])
+def test_a_raised_priority_is_shown_and_leads_its_group_from_any_page(office, monkeypatch, page_size):
+    monkeypatch.setattr("web.processes.tasks.inbox_page.lists.PAGE_SIZE", page_size)
+    days = ("11-25", "12-21", "12-22", "12-23")
+    soon, first, second, raised = (office.start(due=f"2026-{day}T16:30:00+07:00").id for day in days)
+    with office.engine.unit_of_work() as uow:
+        uow.tasks.set_priority(raised, 80, reason="escalated")
+    browser = office.browser("somchai")
+
+    pages = [browser.get("/tasks").text]
+    while following := html.fromstring(pages[-1]).xpath("//a[@rel='next']/@href"):
+        pages.append(browser.get(following[0]).text)
+
+    assert [task for page in pages for task in _rows(page)] == [soon, raised, first, second]
+    assert all(map(_rows, pages))
+    assert _groups(pages[0]) == {"soon": 1, "later": 3}
+    assert html.fromstring(pages[0]).xpath("//li[.//@data-priority]/@data-task-row") == [raised]
+
+
 def test_each_tab_shows_its_tasks(office: Office) -> None:
     mine, free = office.taken(), office.start("plan:2")
     browser = office.browser("somchai")

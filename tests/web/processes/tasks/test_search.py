@@ -73,7 +73,8 @@ def test_each_word_may_name_step_plan_office_person_or_number(planner: Browser, 
     office.engine.claim(decide.id, "wichai")
     with office.engine.unit_of_work() as uow:
         uow.session.merge(Person(id="wichai", name="นายวิชัย คำแสน"))
-    (shown,) = re.findall(r"data-task-number>([^<]+)", planner.get("/tasks?tab=waiting&q=พิจารณา").text)
+    (listed,) = re.findall(r'data-task-row="(\d+)"', planner.get("/tasks?tab=waiting&q=พิจารณา").text)
+    (shown,) = re.findall(r"data-task-number>[· ]*([^<]+)", planner.get(f"/tasks/{listed}").text)
 
     for text in ("2575 พิจารณา", "พิจารณา ผู้ว่าราชการจังหวัดลำปาง", "คำแสน ลำปาง", "นายวิชัย", shown, f"{decide.id} พิจารณา"):
         assert found(planner, text, tab="waiting") == 1, text

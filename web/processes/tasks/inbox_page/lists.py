@@ -40,7 +40,13 @@ from web.core.text.translated_names import translated
 from web.core.users.current_user import SignedIn
 from web.core.users.directory_port import DayCounter
 from web.processes.tasks.assignees import AssigneeLabel
-from web.processes.tasks.inbox_page.ordering import DueBounds, due_bounds, midnight_after, place_in_group
+from web.processes.tasks.inbox_page.ordering import (
+    DueBounds,
+    bring_to_first_page,
+    due_bounds,
+    midnight_after,
+    place_in_group,
+)
 from web.processes.tasks.page_sections.case_numbers import case_numbers_of, subject_of_cited_case
 from web.processes.tasks.page_sections.recorded_decisions import summarize_task_decisions
 from workflows.core.calendar import late_from, read_calendar
@@ -237,6 +243,10 @@ def read_inbox(
         page = read.inbox.page(
             criteria.tab, page_filter, limit=PAGE_SIZE, after=criteria.after, bounds=bounds, apart=came_late
         )
+    by_due_date = page.items
+    is_divided = bool(page.next or criteria.after)
+    if is_divided and not searched and criteria.active_tab is TaskList.TO_DO and counts[TaskList.TO_DO] <= COUNT_LIMIT:
+        page = bring_to_first_page(read, criteria.tab, page_filter, page, size=PAGE_SIZE, is_first=not criteria.after)
     keys = sorted({task.business_key for task in page.items if task.business_key})
     subjects = panels.subjects(read, keys, linked=False)
     assignees = describe_assignees(page.items) if criteria.tab is TaskList.WAITING else {}
@@ -264,8 +274,13 @@ def read_inbox(
     if criteria.tab is TaskList.DONE:
         groups = [UrgencyGroup(None, len(rows), rows)] if rows else []
     else:
+        groups = _group_by_urgency(rows, bounds)
+        # In the order of due dates, only the first and the last group can extend beyond the page.
+        split = (groups[:1] if criteria.after else []) + (groups[-1:] if page.next else [])
+        if is_divided and (meetings or page.items != by_due_date):
+            split = groups
         groups = _with_total_counts(
-            read, criteria, list_filter, _group_by_urgency(rows, bounds), bounds, has_next_page=bool(page.next)
+            read, criteria, list_filter, groups, bounds, split_groups={group.urgency for group in split}
         )
     filtered = bool(searched or criteria.process or criteria.due)
     return Inbox(
@@ -306,12 +321,9 @@ def _with_total_counts(
     groups: list[UrgencyGroup],
     bounds: DueBounds,
     *,
-    has_next_page: bool,
+    split_groups: set[Urgency | None],
 ) -> list[UrgencyGroup]:
-    """Count the first and last groups of a page in the whole list, because they may extend beyond it."""
-    first_group = groups[:1] if criteria.after else []
-    last_group = groups[-1:] if has_next_page else []
-    split_groups = {group.urgency for group in first_group + last_group}
+    """Count the `split_groups`, which may extend beyond the page, in the whole list."""
     totals: dict[Urgency | None, int] = {}
     if upcoming := [name for name in _UPCOMING_GROUPS if name in split_groups]:
         page_filter = _filter_by_urgency(list_filter, criteria.due, bounds)

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import datetime as dt
+from dataclasses import replace
 from typing import Final, NamedTuple
 
-from engine import Task
+from engine import InboxFilter, Task, TaskList, TaskPage
+from web.core.composition import Reading
 from web.core.text.formatting import Urgency, bangkok_date
 from workflows.core.calendar import BANGKOK, DaysOff, was_overdue_on_arrival
+from workflows.participation.meeting_days import RECORDING_STEPS
 
 NORMAL_PRIORITY: Final = 50
 SOON_WORKING_DAYS: Final = 5
@@ -40,6 +43,25 @@ def midnight_after(day: dt.date) -> dt.datetime:
 def place_in_group(task: Task, meeting_day: dt.date | None) -> tuple[int, dt.datetime, int]:
     """Return the sort key that puts raised priorities first, and then the earliest due date or meeting."""
     return -max(task.priority, NORMAL_PRIORITY), _needed_at(task.due_at, meeting_day), int(task.id)
+
+
+def bring_to_first_page(
+    read: Reading, tab: TaskList, wanted: InboxFilter, page: TaskPage, *, size: int, is_first: bool
+) -> TaskPage:
+    """Move the tasks that have a raised priority or record a meeting, up to `size` of each, to the first page.
+
+    The engine divides a list into pages by due date, which would hide them behind less pressing tasks.
+    """
+    filters = (replace(wanted, min_priority=NORMAL_PRIORITY + 1), replace(wanted, element_ids=RECORDING_STEPS))
+    moved = {task.id: task for narrowed in filters for task in read.inbox.page(tab, narrowed, limit=size).items}
+    cursor = page.next
+    while moved and cursor:  # Skip the following pages that would be left empty.
+        following = read.inbox.page(tab, wanted, limit=size, after=cursor)
+        if any(task.id not in moved for task in following.items):
+            break
+        cursor = following.next
+    others = tuple(task for task in page.items if task.id not in moved)
+    return TaskPage((*moved.values(), *others) if is_first else others, cursor)
 
 
 def _needed_at(due: dt.datetime | None, meeting_day: dt.date | None) -> dt.datetime:
