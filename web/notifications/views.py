@@ -17,6 +17,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from flask_login import current_user
+from sqlalchemy import select
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import TaskList
@@ -26,7 +27,7 @@ from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import background, signed_in
-from web.core.permissions.visibility import may_open_task
+from web.core.permissions.visibility import may_open_task, sight
 from web.core.task_panels.registry import TaskSubject
 from web.core.text.formatting import bangkok_date
 from web.core.users.current_user import Capacity
@@ -40,6 +41,8 @@ from web.notifications.messages.sentences import (
     still_waiting,
 )
 from workflows.core.database.ids import MAX_ID
+from workflows.deadlines.due_dates.models import TaskDeadline
+from workflows.deadlines.overview.visibility import find_visible_units
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, PROCESS_MESSAGE_KINDS, MessageKind
 from workflows.notifications.messages import (
@@ -192,16 +195,35 @@ def _message_url(message: NotificationMessage, *, whole_group: bool) -> str:
         # A head who is no administrator sees their requests on their office's page.
         return _approval_url(facts) if may_see else url_for("staffing.offices")
     if not is_owner(message):
-        return _note_url(message) if message.kind is MessageKind.TASK_NOTE else _subject_url(message)
+        return _others_work_url(message)
     if whole_group and may_see:
         return url_for("tasks.inbox", tab=TaskList.TO_DO.value)
     return url_for("tasks.show", task_id=str(facts.get("task_id", ""))) if may_see else ""
+
+
+def _others_work_url(message: NotificationMessage) -> str:
+    if message.kind is MessageKind.TASK_NOTE:
+        return _note_url(message)
+    # Only reminders about a deadline have the fact "clock".
+    return _deadline_url(message) if "clock" in message.facts else _subject_url(message)
 
 
 def _note_url(message: NotificationMessage) -> str:
     """Return a note's URL. A question goes to a person, who can answer it in any capacity."""
     may_open = message.facts["how"] == "question" or _may_see_task(message)
     return url_for("conversation.note", note_id=message.facts["note_id"]) if may_open else ""
+
+
+def _deadline_url(message: NotificationMessage) -> str:
+    """Return the page on which a superior settles a delay, in the position in which they were told of it."""
+    if message.facts.get("group") not in current_user.actor.groups and _other_capacity(message) is not None:
+        return ""
+    with reading() as read:
+        is_visible = find_visible_units(read.session, sight(), read.now).unit_condition(read.session, TaskDeadline.unit)
+        deadline_id = read.session.scalar(
+            select(TaskDeadline.id).where(TaskDeadline.id == message.facts["clock"], is_visible)
+        )
+    return url_for("deadlines.show", clock_id=deadline_id) if deadline_id else _subject_url(message)
 
 
 def _content_url(message: NotificationMessage) -> str:
@@ -247,9 +269,6 @@ def _subject_url(message: NotificationMessage) -> str:
             return url_for("tasks.show", task_id=task)
         subject = _subjects(read, [message]).get(_business_key(message))
     url = subject.url if subject is not None else ""
-    # Only reminders about a deadline have the fact "clock".
-    if not url and "clock" in message.facts and _may_see_task(message):
-        url = url_for("deadlines.index")  # a superior can remind the owner there
     return f"{url}?tab={tab}" if url and (tab := _tab_of(message)) else url
 
 

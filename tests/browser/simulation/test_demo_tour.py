@@ -85,14 +85,19 @@ def change_a_diagram(page, engine):
 
 def watch_a_deadline_escalate(page):
     click(page, "Watch a deadline escalate")
+    click(page, "Read the conversation")
+    expect(page.locator("main")).to_contain_text("Which year should the baseline")
+    page.go_back()
     click(page, "Advance to the next escalation")
     email = page.locator(".demo-email[open]")
     expect(email).to_contain_text("Escalated to a superior")
-    expect(email).to_contain_text("Upper Northern Cluster 1")
+    expect(email).to_contain_text("surveying the flood damage")
     assert_accessible(page, "demo-mailbox")
     email.get_by_role("button").first.click()
-    expect(page.locator(".capacity")).to_contain_text("Upper Northern Cluster 1")
-    assert "/NU1" in page.url
+    expect(page.locator(".capacity")).to_contain_text("Governor of Mae Hong Son")
+    assert "/deadlines/" in page.url
+    click(page, "Give the time")
+    expect(page.locator("#messages .notice-done")).to_be_visible()
 
 
 def trace_a_number(page):

@@ -93,7 +93,7 @@ def set_demo_environment(monkeypatch, url, folder):
 
 
 @pytest.mark.parametrize("hours", [0, 34.5, 62], ids=["saturday-night", "monday-opening", "tuesday-noon"])
-def test_one_click_delivers_an_escalation_whose_link_opens_the_plan(app, parts, hours):
+def test_one_click_delivers_an_escalation_whose_link_opens_the_deadline(app, parts, hours):
     parts.engine.clock.advance(dt.timedelta(hours=hours))
     browser = new_browser(app)
 
@@ -107,7 +107,7 @@ def test_one_click_delivers_an_escalation_whose_link_opens_the_plan(app, parts, 
     assert browser.get("/tasks").status_code == 303, "rendering emails signs nobody in"
     for email in [email for email in shown if email.find_class("chip-late")]:
         link = {**dict(email.forms[0].fields), "next": email.xpath(".//button/@value")[0]}
-        assert browser.post("/demo/switch", link, follow_redirects=True).request.path.startswith("/plans/")
+        assert browser.post("/demo/switch", link, follow_redirects=True).request.path.startswith("/deadlines/")
 
 
 def test_an_escalation_of_work_outside_a_plan_opens_the_late_work(app, parts):
@@ -122,7 +122,7 @@ def test_an_escalation_of_work_outside_a_plan_opens_the_late_work(app, parts):
     link = {**dict(email.forms[0].fields), "next": email.xpath(".//button/@value")[0]}
     page = browser.post("/demo/switch", link, follow_redirects=True)
 
-    assert page.request.path == "/deadlines"
+    assert page.request.path.startswith("/deadlines/")
     assert "Issue the notice" in page.text
 
 

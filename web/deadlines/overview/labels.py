@@ -101,7 +101,8 @@ class RateCellFormatter:
         if cell is None:
             title = _("%(met)s of %(due)s", met=rate.met, due=rate.due)
             if rate.extended:
-                title = f"{title} · {_('Met after an extension')}: {rate.extended}"
+                label = _("Met after an extension")
+                title = f"{title} · {label}: {rate.extended}"
             template = '<td class="heat heat-{}" title="{}">{}<span class="visually-hidden">% ({})</span></td>'
             cell = Markup(template).format(heat_shade(rate), title, rate.percent, title)  # noqa: S704
             self._cache[rate] = cell

@@ -24,6 +24,7 @@ from web.core.text.translated_names import load_translations
 from web.core.text.truncation import truncate, utf16_length
 from web.core.users.current_user import SignedIn
 from web.notifications.messages.deputy_texts import DELEGATION_KINDS, with_display_names
+from web.notifications.messages.escalation_texts import escalation_facts
 from web.notifications.messages.new_task_texts import reason_of, summarize_new_tasks, with_task_count
 from web.notifications.messages.sentences import (
     KINDS_WITH_REASON,
@@ -40,6 +41,7 @@ from web.notifications.messages.template_language import (
     find_template,
     parts_of,
 )
+from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.dispatch import Parcel
 from workflows.notifications.kinds import PROCESS_MESSAGE_KINDS, MessageKind, NewTaskCause
 from workflows.notifications.messages import NotificationMessage
@@ -160,6 +162,8 @@ def render_with_template(
     # A task can have reminders from two escalation levels, of which only the newest is shown.
     newest = {deduplication_key(message): message for message in with_display_names(read, parcel.messages)}
     items = [_item(message, subjects.get(str(message.facts.get("business_key"))), today) for message in newest.values()]
+    if parcel.channel == Channel.EMAIL:  # Other channels must not carry notes.
+        items[:MAX_LIST_LINES] = [_with_escalation_facts(read, item) for item in items[:MAX_LIST_LINES]]
     layout = _template_names(parcel)[-1]
     values = _placeholder_values(read, parcel, items, subjects)
     if layout == NEW_TASKS:
@@ -275,6 +279,15 @@ def _item(message: NotificationMessage, subject: TaskSubject | None, today: dt.d
         _external_url("notifications.follow", message_id=message.id),
         [pair for pair in pairs if pair[1]],
     )
+
+
+def _with_escalation_facts(read: Reading, item: EmailItem) -> EmailItem:
+    """Add an escalation's facts to its table, and to the note that a digest shows in place of the table."""
+    facts = escalation_facts(read, item.message)
+    if not facts:
+        return item
+    note = " · ".join(f"{label}: {value}" for label, value in facts)
+    return replace(item, facts=[*item.facts, *facts], said=replace(item.said, note=note))
 
 
 def _placeholder_values(

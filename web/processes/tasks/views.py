@@ -34,6 +34,7 @@ from web.core.text.escalation import diagram_for_reader
 from web.core.text.formatting import Urgency
 from web.organization.staffing.absence_notices import absence_notice_for
 from web.processes.tasks.assignees import assignee_labels
+from web.processes.tasks.inbox_page.asked_notes import asked_rows
 from web.processes.tasks.inbox_page.awaited_inputs import add_to_tab_counts, owed_inputs
 from web.processes.tasks.inbox_page.lists import TABS, InboxCriteria, read_inbox
 from web.processes.tasks.inbox_page.open_consultations import open_consultations
@@ -119,6 +120,7 @@ def inbox() -> str:
         repairs = waiting_repairs(read)
         change_requests = waiting_change_requests(read)
         confirmations = confirmations_for(read, present_user())
+        asked = [] if listing.searched else asked_rows(read, present_user())
         approval_count = (
             0 if listing.searched else len(proposals) + len(repairs) + len(change_requests) + len(confirmations)
         )
@@ -129,10 +131,11 @@ def inbox() -> str:
             inbox=add_to_tab_counts(
                 listing,
                 {
-                    TaskList.TO_DO: approval_count + len(consultation_rounds) + len(to_send),
+                    TaskList.TO_DO: approval_count + len(asked) + len(consultation_rounds) + len(to_send),
                     TaskList.WAITING: len(awaited_inputs) + len(submitted_plans),
                 },
             ),
+            asked=asked if shows_to_do else (),
             to_send=to_send if shows_to_do else {},
             consultation_rounds=consultation_rounds if shows_to_do else (),
             awaited_inputs=awaited_inputs if shows_waiting else (),

@@ -15,6 +15,7 @@ from workflows.simulation.replay.people import people
 
 PLANNER: Final = "demo-th52-planner"
 GOVERNOR: Final = "demo-th52-governor"
+LATE_OFFICER: Final = "demo-th58-agency"
 CLUSTER_PLANNER: Final = "demo-nu1-office"
 MINISTRY: Final = "demo-th-nesdc"
 ADMINISTRATOR: Final = "demo-th-system-admin"

@@ -10,7 +10,8 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from web.core.composition import Reading, reading
-from web.simulation.demo.people import ADMINISTRATOR, CLUSTER_PLANNER, GOVERNOR, MINISTRY, PLANNER
+from web.simulation.demo.people import ADMINISTRATOR, CLUSTER_PLANNER, GOVERNOR, LATE_OFFICER, MINISTRY, PLANNER
+from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.plans.models import Document
 from workflows.simulation.demo import action_plan
 from workflows.simulation.demo.build import CYCLE
@@ -32,6 +33,13 @@ def tour() -> list[Stop]:
         return [*_planning_stops(read), *_budget_stops(read)]
 
 
+def waiting_conversation_url(read: Reading) -> str:
+    """Return the URL of the conversation in which the tour's officer still waits for more time, if there is one."""
+    waiting = select(CaseNote.task_id).filter_by(author=LATE_OFFICER, kind=NoteKind.REQUEST, awaits_answer=True)
+    task_id = read.session.scalar(waiting.limit(1))
+    return url_for("conversation.show", task_id=task_id) if task_id else ""
+
+
 def _planning_stops(read: Reading) -> Iterator[Stop]:
     yield Stop(
         _("Work an inbox"),
@@ -47,8 +55,8 @@ def _planning_stops(read: Reading) -> Iterator[Stop]:
     )
     yield Stop(
         _("Watch a deadline escalate"),
-        _("Advance the clock and read the email that a superior receives."),
-        PLANNER,
+        _("An officer asks for help and for time. Advance the clock, then settle it as the governor."),
+        LATE_OFFICER,
         url_for("demo.mailbox"),
     )
     yield Stop(

@@ -33,8 +33,8 @@ from web.core.users.current_user import Capacity
 from web.organization.accounts.authentication.sign_in import is_demo_visitor
 from web.simulation.demo.english_pages import translate_response
 from web.simulation.demo.fast_forward import FastForward
-from web.simulation.demo.people import TOUR_PEOPLE, set_language
-from web.simulation.demo.tour import tour
+from web.simulation.demo.people import LATE_OFFICER, TOUR_PEOPLE, set_language
+from web.simulation.demo.tour import tour, waiting_conversation_url
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Notification
 from workflows.organization.models import Person
@@ -189,8 +189,16 @@ def mailbox() -> str:
     page = offset_page("page", len(files), size=PAGE_SIZE)
     with reading() as read:
         emails = [read_email(read, file) for file in page.slice(files)]
+        conversation_url = waiting_conversation_url(read)
     emails.sort(key=lambda email: (bangkok_date(email.sent_at), email.is_escalation), reverse=True)
-    return render_template("demo/mailbox.html", emails=emails, pagination=page, now=composition().engine.clock.now())
+    return render_template(
+        "demo/mailbox.html",
+        emails=emails,
+        officer=LATE_OFFICER,
+        conversation_url=conversation_url,
+        pagination=page,
+        now=composition().engine.clock.now(),
+    )
 
 
 def _mailbox() -> DemoMailbox:

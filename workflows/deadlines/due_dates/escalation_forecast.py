@@ -16,11 +16,12 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar import AreasOf, day_of, end_of, late_from, moment_of, read_calendar
 from workflows.deadlines.due_dates.escalation_job import recipients_of_step
-from workflows.deadlines.due_dates.escalation_policy import EscalationStep, moment_of_level
+from workflows.deadlines.due_dates.escalation_policy import EscalationStep, moment_of_level, next_step
 from workflows.deadlines.due_dates.escalation_policy_lookup import EscalationPolicies, read_escalation_policies
 from workflows.deadlines.due_dates.escalation_recipients import EscalationRecipient, ownership_of
 from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.deadlines.due_dates.states import DeadlineState
+from workflows.notifications.kinds import Audience
 from workflows.organization.directory.position_holders import CachedPositions, PositionLookup
 from workflows.organization.geography import areas_or_nation, cluster_of
 
@@ -98,6 +99,29 @@ def forecast_reminders(
                 )
             )
     return Forecast(tuple(reminders), total)
+
+
+def next_escalation(
+    session: Session, deadline_id: int, *, positions: CachedPositions, areas_of: AreasOf, besides: str
+) -> tuple[dt.datetime, list[str]] | None:
+    """Return when a running deadline next notifies anybody but its owners and the person `besides`, and their positions."""
+    deadline = session.execute(select(TaskDeadline.__table__).where(_DEADLINE.id == deadline_id)).one()
+    policies = read_escalation_policies(session)
+    policy = policies.policy_for(
+        deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit
+    )
+    ownership = ownership_of(deadline, stays_local=policies.stays_local(deadline))
+    days_off = read_calendar(session, areas_of(session, deadline.unit)).non_working_days
+    due = late_from(deadline.due, deadline.started_at)
+    since = deadline.laddered_since or deadline.started_at
+    last_level = deadline.climbed
+    while planned := next_step(policy.steps, due, days_off, last_fired_days=last_level, since=since):
+        recipients = recipients_of_step(positions, ownership, planned.step)
+        others = (recipient for recipient, _channels in recipients if recipient.person != besides)
+        if groups := [recipient.group for recipient in others if recipient.audience != Audience.OWNER]:
+            return planned.at, list(dict.fromkeys(groups))
+        last_level = planned.step.days
+    return None
 
 
 class _StepFinder:

@@ -31,6 +31,7 @@ from workflows.processes.calendar_steps import CALENDAR
 from workflows.simulation.demo import data_catalogue, plan_book
 from workflows.simulation.demo.action_plan import add_action_plan
 from workflows.simulation.demo.budget import add_budget_year
+from workflows.simulation.demo.conversation import add_conversation
 from workflows.simulation.demo.history import last_year, with_claims
 from workflows.simulation.demo.nation import add_national_spending, add_neighbours
 from workflows.simulation.demo.paper_reply import record_reply
@@ -173,6 +174,7 @@ def load(
         add_survey(engine, "TH-52")
         add_meeting(engine, "TH-52", now)
         add_planned_meeting(engine, "TH-51", now)
+        add_conversation(engine, "TH-58", until=_workday(today, 8))
         engine.run_due()  # computes the early warnings
         with engine.unit_of_work() as uow:
             _demo_setting(uow.session).value = now.isoformat()
@@ -235,7 +237,7 @@ def _content_scenes(today: dt.date) -> Iterator[EditingScene]:
         assign,
         uid=invented_uid("TH-58", "i2"),
         position=agency_position("TH-58"),
-        due=_workday(today, 5),
+        due=_workday(today, 1),  # so that the tour's first escalation is about this task
         note="ขอให้ปรับข้อมูลฐานและค่าเป้าหมายรายปีของตัวชี้วัดด้านการเกษตรให้เป็นปัจจุบัน",
     )
     yield EditingScene(at=_moment(today, -3), key=f"{CYCLE}/TH-58", action=assign_part)

@@ -1,0 +1,57 @@
+"""Lists the questions and the requests for time that wait for the user's answer."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from web.core.composition import Reading, composition, directory
+from web.core.text.formatting import near_date
+from web.core.text.translated_names import translated
+from web.core.text.truncation import truncate
+from web.core.users.current_user import Capacity, SignedIn
+from workflows.deadlines.conversation.models import CaseNote, NoteKind
+from workflows.deadlines.conversation.queries import asked_of
+
+
+class AskedRow(NamedTuple):
+    """A row under "Asked of you". `position` is the one to which the user must switch to answer, if any."""
+
+    url: str
+    title: str
+    about: str
+    when: str
+    position: Capacity | None
+
+
+def asked_rows(read: Reading, user: SignedIn) -> list[AskedRow]:
+    """Return the rows for all of a person's positions. A question reveals neither its task nor its case."""
+    waiting = asked_of(read.session, user.person_id, user.all_groups) if user.capacities else []
+    if not waiting:
+        return []
+    names = directory().names_of(read.session, {asked.note.author for asked in waiting})
+    keys = {asked.business_key for asked in waiting if asked.business_key and asked.note.kind == NoteKind.REQUEST}
+    subjects = composition().panels.subjects(read, sorted(keys), linked=False)
+    rows = []
+    for asked in waiting:
+        note = asked.note
+        name = names.get(note.author, "")
+        if note.kind == NoteKind.QUESTION:
+            title = _("%(name)s has a question", name=name)
+            about = truncate(note.text, 120)
+        else:
+            subject = subjects.get(asked.business_key or "")
+            title = _("%(name)s asks for more time", name=name)
+            about = " · ".join(filter(None, (translated(asked.task_name), subject.title if subject else "")))
+        url = url_for("conversation.note", note_id=note.id)
+        rows.append(AskedRow(url, title, about, near_date(note.at, read.now), _deciding_position(user, note)))
+    return rows
+
+
+def _deciding_position(user: SignedIn, note: CaseNote) -> Capacity | None:
+    deciders = set(note.deciders.split(","))
+    if deciders & user.actor.groups:
+        return None
+    return next((capacity for capacity in user.capacities if deciders & capacity.groups), None)
