@@ -16,6 +16,7 @@ from web.core.permissions.partner_masking import hidden_office_label, hides_opin
 from web.core.text import labels
 from web.core.text.formatting import bangkok_date, join_with_and, long_date
 from web.core.text.translated_names import translated
+from workflows.core.calendar import was_overdue_on_arrival
 from workflows.deadlines.conversation.models import CaseNote
 from workflows.deadlines.conversation.permissions import participant_in
 from workflows.deadlines.conversation.queries import find_delay
@@ -23,7 +24,7 @@ from workflows.deadlines.conversation.time_rules import find_safe_date
 from workflows.deadlines.due_dates import DeadlineState, OrganizationPositions
 from workflows.deadlines.due_dates.escalation_forecast import next_escalation
 from workflows.deadlines.due_dates.models import TaskDeadline
-from workflows.deadlines.overview.models import DelayCause
+from workflows.deadlines.overview.models import ARRIVED_OVERDUE_CAUSE, DelayCause
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import NotificationMessage
 from workflows.organization.directory.position_holders import CachedPositions
@@ -45,7 +46,7 @@ def escalation_facts(read: Reading, message: NotificationMessage) -> list[tuple[
     facts = [
         (_("Who has it"), _describe_holder(read, task, positions)),
         (_("Waiting since"), long_date(task.claimed_at if task.assignee and task.claimed_at else task.created_at)),
-        (_("Cause"), _describe_cause(read, task, deadline.id, delay.explanation)),
+        (_("Cause"), _describe_cause(read, task, deadline, delay.explanation)),
     ]
     if delay.open_request is not None:
         facts.append(
@@ -71,8 +72,10 @@ def _describe_holder(read: Reading, task: Task, positions: CachedPositions) -> s
     return " · ".join(filter(None, (who, titles)))
 
 
-def _describe_cause(read: Reading, task: Task, deadline_id: int, explanation: CaseNote | None) -> str:
-    recorded = read.session.get(DelayCause, deadline_id)
+def _describe_cause(read: Reading, task: Task, deadline: TaskDeadline, explanation: CaseNote | None) -> str:
+    recorded = read.session.get(DelayCause, deadline.id)
+    if recorded is None and was_overdue_on_arrival(deadline.due, deadline.started_at):
+        return labels.label(labels.COUNTED_CAUSES, ARRIVED_OVERDUE_CAUSE)
     if recorded is None:
         return str(_("No cause given yet"))
     cause = labels.label(labels.DELAY_CAUSES, recorded.cause)

@@ -57,7 +57,7 @@ URGENCY_NAMES = {
     Urgency.OVERDUE: _l("Overdue"),
     Urgency.CAME_LATE: _l("overdue on arrival"),
     Urgency.SOON: _l("Within five working days"),
-    Urgency.LATER: _l("Later"),
+    Urgency.LATER: _l("Later on"),
 }
 
 

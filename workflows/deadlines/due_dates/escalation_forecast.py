@@ -104,7 +104,7 @@ def forecast_reminders(
 def next_escalation(
     session: Session, deadline_id: int, *, positions: CachedPositions, areas_of: AreasOf, besides: str
 ) -> tuple[dt.datetime, list[str]] | None:
-    """Return when a running deadline next notifies anybody but its owners and the person `besides`, and their positions."""
+    """Return when a deadline next escalates, and to which positions. The owners and `besides` do not count."""
     deadline = session.execute(select(TaskDeadline.__table__).where(_DEADLINE.id == deadline_id)).one()
     policies = read_escalation_policies(session)
     policy = policies.policy_for(
