@@ -100,6 +100,9 @@ class RateCellFormatter:
         cell = self._cache.get(rate)
         if cell is None:
             title = _("%(met)s of %(due)s", met=rate.met, due=rate.due)
+            if rate.extended:
+                label = _("Met after an extension")
+                title = f"{title} · {label}: {rate.extended}"
             template = '<td class="heat heat-{}" title="{}">{}<span class="visually-hidden">% ({})</span></td>'
             cell = Markup(template).format(heat_shade(rate), title, rate.percent, title)  # noqa: S704
             self._cache[rate] = cell

@@ -20,9 +20,9 @@ def test_tasks_are_grouped_by_urgency_with_counts(office: Office) -> None:
 
     page = office.browser("somchai").get("/tasks").text
 
-    assert page.index("group-came_late") < page.index("group-today") < page.index("group-later")
+    assert page.index("group-came_late") < page.index("group-soon") < page.index("group-later")
     assert "พ้นกำหนดก่อนงานมาถึง" in page
-    assert "group-this_week" not in page
+    assert "group-overdue" not in page
     assert "เกินกำหนด" not in page
 
 
@@ -49,6 +49,26 @@ def test_what_came_late_is_grouped_counted_and_filtered_apart(
     assert "<title>งานของฉัน (เกินกำหนด 3)" in first
     cut = (browser.get(f"/tasks?tab={tab}&due={due}").text for due in ("overdue", "came_late"))
     assert [re.findall(r'data-task-row="(\d+)"', page) for page in cut] == [own, came]
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("page_size", [1, 3, 50])
+def test_a_raised_priority_is_shown_and_leads_its_group_from_any_page(office, monkeypatch, page_size):
+    monkeypatch.setattr("web.processes.tasks.inbox_page.lists.PAGE_SIZE", page_size)
+    days = ("11-25", "12-21", "12-22", "12-23")
+    soon, first, second, raised = (office.start(due=f"2026-{day}T16:30:00+07:00").id for day in days)
+    with office.engine.unit_of_work() as uow:
+        uow.tasks.set_priority(raised, 80, reason="escalated")
+    browser = office.browser("somchai")
+
+    pages = [browser.get("/tasks").text]
+    while following := html.fromstring(pages[-1]).xpath("//a[@rel='next']/@href"):
+        pages.append(browser.get(following[0]).text)
+
+    assert [task for page in pages for task in _rows(page)] == [soon, raised, first, second]
+    assert all(map(_rows, pages))
+    assert _groups(pages[0]) == {"soon": 1, "later": 3}
+    assert html.fromstring(pages[0]).xpath("//li[.//@data-priority]/@data-task-row") == [raised]
 
 
 def test_each_tab_shows_its_tasks(office: Office) -> None:
@@ -157,8 +177,8 @@ def test_a_group_that_goes_on_beyond_the_page_says_how_many_it_has(
     first = browser.get("/tasks").text
     following = first.split('rel="next" href="')[1].split('"')[0].replace("&amp;", "&")
 
-    assert _groups(first) == {"came_late": 2, "today": 3}
-    assert _groups(browser.get(following).text) == {"today": 3, "later": 1}
+    assert _groups(first) == {"came_late": 2, "soon": 3}
+    assert _groups(browser.get(following).text) == {"soon": 3, "later": 1}
 
 
 def test_a_page_leaves_nothing_of_its_tasks_in_memory(office: Office) -> None:
