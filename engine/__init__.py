@@ -131,6 +131,7 @@ from engine.views import (
     Incident,
     Instance,
     Job,
+    KeptCompletion,
     Message,
     MigrationBatch,
     Overtaken,
@@ -164,7 +165,7 @@ if TYPE_CHECKING:
         written_decisions,
     )
     from engine.execution.calendar import IsoCalendar
-    from engine.execution.host_session import attest, before_commit, process_of
+    from engine.execution.host_session import attest, before_commit, make_final, process_of
     from engine.execution.subjects import describe_subjects
     from engine.execution.task_keywords import find_task_by
     from engine.feel import (
@@ -305,6 +306,7 @@ __all__ = [
     "JobNotFound",
     "JobNotLocked",
     "JobState",
+    "KeptCompletion",
     "LeftOut",
     "LimitExceeded",
     "Limits",
@@ -416,6 +418,7 @@ __all__ = [
     "is_variable_path",
     "knows_revision",
     "link_targets",
+    "make_final",
     "mended",
     "merge_diagrams",
     "needed_with",

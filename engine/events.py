@@ -143,6 +143,7 @@ class TaskCompleted(TaskEvent):
     variables: Mapping[str, object] = field(default_factory=dict)
     outcome: str | None = None
     comment: str | None = None
+    form_id: str | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -158,6 +159,8 @@ class TaskReopened(TaskEvent):
     """A completed task, or a task that its completion had cancelled, was reopened in its previous state."""
 
     reason: str = ""
+    completed_at: dt.datetime | None = None  #: The time of the undone completion. None if the task was cancelled.
+    following_task_ids: tuple[str, ...] = ()  #: The tasks that the undone completion had created.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -65,6 +65,7 @@ MODULES: Final = {
     "Withheld": "engine.services.inbox",
     "attest": "engine.execution.host_session",
     "before_commit": "engine.execution.host_session",
+    "make_final": "engine.execution.host_session",
     "process_of": "engine.execution.host_session",
     "find_task_by": "engine.execution.task_keywords",
     "describe_subjects": "engine.execution.subjects",

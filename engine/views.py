@@ -9,6 +9,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
+from typing import Any
 
 from engine.problems import Problem
 from engine.states import DraftState, IncidentState, InstanceState, JobKind, JobState, TaskState
@@ -358,3 +359,13 @@ class AuditReport:
     def verified(self) -> bool:
         """Whether all chains and anchors passed verification."""
         return not self.findings and not self.anchor_findings
+
+
+@dataclass(frozen=True, slots=True)
+class KeptCompletion:
+    """What `uow.reopenings.keeping` has kept of a completion. The fields are empty if it has kept nothing."""
+
+    capacity: str = ""  #: The capacity of the person who completed the task.
+    outcome: str | None = None
+    following_task_ids: tuple[str, ...] = ()  #: The tasks that the completion created.
+    memo: Any = None  #: The value that the application passed to `keeping`.

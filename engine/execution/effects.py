@@ -7,7 +7,7 @@ itself. It returns effects, such as "this element was entered" or "this wait was
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -86,6 +86,16 @@ class EffectWriter:
     def ended(self) -> bool:
         """Whether this step ends the instance."""
         return self._ended is not None
+
+    @property
+    def opened_waits(self) -> Collection[contract.Wait]:
+        """The waits that this step opens and leaves open."""
+        return self._opened_waits.values()
+
+    @property
+    def closed_waits(self) -> Collection[contract.WaitClosed]:
+        """The earlier waits that this step closes."""
+        return self._closed_waits.values()
 
     def write(self, *, submitted: Mapping[str, object], handled: frozenset[str], had_one_token: bool = False) -> None:
         """Write the rows and audit entries of all effects, and emit their events.

@@ -51,6 +51,16 @@ def attest(session: Session, kind: str, details: Mapping[str, object], *, by: Ac
         session.attested += (_PendingAuditEntry(place, kind, details, by),)
 
 
+def make_final(session: Session, reason: str) -> None:
+    """Declare, from a handler or listener, that the task being completed cannot be reopened.
+
+    Call it when writing something that no inverse removes. The first `reason` becomes the fact `kind` of the error
+    `TaskFollowed`. Outside `uow.reopenings.keeping`, it has no effect.
+    """
+    if isinstance(session, HostSession):
+        session.final_reason = session.final_reason or str(reason)
+
+
 def process_of(session: Session, event: InstanceEvent) -> Process:
     """Return the diagram of the instance whose event a listener is handling.
 
@@ -91,6 +101,7 @@ class HostSession(Session):
 
     is_lent = False  # True inside a handler, whose rollback would also undo the action that triggered it.
     place: StepLocation | Event | None = None  # The running handler's location, or the listener's event.
+    final_reason = ""  # Set by `make_final`.
     # The audit entries that `attest` has queued.
     attested: tuple[_PendingAuditEntry, ...] = ()
     follow_ups: Mapping[Hashable, Callable[[Any], None]] = MappingProxyType({})

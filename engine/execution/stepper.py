@@ -22,6 +22,7 @@ from sqlalchemy import bindparam, delete, insert, select, update
 
 from engine import codec
 from engine.execution import element_instances
+from engine.execution.completion_journal import AUTOMATIC_STEP
 from engine.execution.decisions import DecisionCalls
 from engine.execution.effects import EffectWriter
 from engine.execution.handlers import HandlerCalls
@@ -326,6 +327,10 @@ def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> N
         writer.prepare(process.variables)
         change = None if writer.ended else process.change()  # An ended instance keeps no state.
     instance.state_head = None
+    if tx.journal is not None:
+        if change is not None and (not finished or process.parked != process.parked_before):
+            tx.journal.make_final(AUTOMATIC_STEP)
+        tx.journal.note_step(instance, writer, loaded, change, had_one_token=process.had_one_token)
     writer.write(submitted=step.submitted, handled=step.handled, had_one_token=process.had_one_token)
     if change is not None:
         save_state(tx, instance.id, change, loaded)

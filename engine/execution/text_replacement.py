@@ -11,7 +11,7 @@ _IDENTIFIER_TEXT: Final = re.compile(r"[\w.:/$+-]+", re.ASCII)
 # The names of parts have a prefix in the snapshots that reopen a task.
 _VALUE_PART: Final = re.compile(r"(^|:)v:|\.i\d+$")
 _COMPENSATION_PART: Final = re.compile(r"(^|:)u:")
-_VARIABLE_FIELDS: Final = frozenset({"variables", "local", "handed", "headers"})
+_VARIABLE_FIELDS: Final = frozenset({"variables", "local", "handed", "headers", "memo"})
 _RECORD_LISTS: Final = frozenset({"told", "tasks", "dropped", "cancelled"})
 _IDENTIFIER_FIELDS: Final = frozenset(
     {"id", "instance_id", "parent_id", "process_id", "element_id", "wait_id", "task_id", "task", "child", "part"}
@@ -95,11 +95,13 @@ class TextReplacement:
             return value
         if name in _VARIABLE_FIELDS:
             return self.in_variables(value)
+        if name == "old_parts" and isinstance(value, dict):
+            return {part: self.in_state_part(part, content) for part, content in value.items()}
         if name == "worked":
             return self._in_nested_variables(value)
         if name in _RECORD_LISTS and isinstance(value, list):
             return [self.in_record(record) for record in value]
-        return self._in_value(value)
+        return self.in_record(value) if name == "called" else self._in_value(value)
 
     def _in_value(self, value: Any, /) -> Any:
         if isinstance(value, str):

@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from contextlib import contextmanager
 from functools import cache, lru_cache
 from itertools import groupby
-from typing import Any, Final, TypeGuard
+from typing import TYPE_CHECKING, Any, Final, TypeGuard
 
 from sqlalchemy import Connection, bindparam, insert, select, update
 from sqlalchemy.orm import Session
@@ -30,6 +30,9 @@ from engine.ports import SYSTEM, Actor, AsksOfTasks, FinishedTask, HandlerContex
 from engine.states import InstanceState
 from engine.store import HistoryRow, InstanceRow, OutboxRow
 from engine.store.prepared import Prepared
+
+if TYPE_CHECKING:
+    from engine.execution.completion_journal import CompletionJournal
 
 _INSTANCE: Final = InstanceRow.__table__.c
 _INSERT_OUTBOX: Final = Prepared(insert(OutboxRow))
@@ -72,6 +75,7 @@ class Transaction:
         # Each call's job type and context, including its result.
         self.handler_calls: list[tuple[str, HandlerContext]] = []
         self.finished_task: FinishedTask | None = None  # The completed task from which an instance is now advancing.
+        self.journal: CompletionJournal | None = None  # Records a completion that may be undone later.
         self._events: list[Event] = []
         self._session: HostSession | None = None
 

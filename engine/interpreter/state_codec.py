@@ -18,6 +18,8 @@ from __future__ import annotations
 import datetime as dt
 from typing import Any, Final
 
+import orjson
+
 from engine.errors import StateUnreadable
 from engine.interpreter.contract import WaitKind
 from engine.interpreter.instance import Instance
@@ -92,6 +94,13 @@ def write_parts(instance: Instance) -> None:
     if instance.error is not None:
         head["e"] = instance.error
     instance.parts.write(HEAD, head)
+
+
+def has_other_parts(stored_head: bytes) -> bool:
+    """Return whether a state may consist of more than this head."""
+    head = orjson.loads(stored_head)
+    token_fields = (row[-1] for scope in head["s"] for row in scope[1] if isinstance(row[-1], dict))
+    return bool(head["v"] != FORMAT) or any("m" in fields for fields in token_fields)
 
 
 def load_head(instance: Instance) -> None:

@@ -10,6 +10,7 @@ from typing import Final
 from sqlalchemy import bindparam, delete, insert, select, update
 
 from engine import codec
+from engine.execution.completion_journal import drop_expired_journals
 from engine.execution.transaction import Transaction
 from engine.services.pagination import bounded_page_size
 from engine.store import CommandRow, MessageRow, OutboxRow
@@ -62,7 +63,8 @@ class Outbox:
         self._tx.connection.execute(_DELETE_SENT, {"ids": list(ids)})
 
     def tidy(self) -> None:
-        """Mark expired buffered messages, and delete idempotency keys older than `EngineConfig.command_memory`."""
+        """Mark expired buffered messages, and delete old idempotency keys and the snapshots of ended instances."""
         self._tx.connection.execute(_EXPIRE, {"now": self._tx.now})
         before = self._tx.now - self._tx.config.command_memory
         self._tx.connection.execute(_DELETE_OLD_COMMANDS, {"before": before})
+        drop_expired_journals(self._tx)

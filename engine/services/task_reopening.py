@@ -7,6 +7,7 @@ from contextlib import contextmanager
 
 from engine.errors import EngineError, NotAuthorized, TaskAlreadyClaimed, TaskFollowed, TaskNotFound
 from engine.execution import task_reopening
+from engine.execution.completion_journal import AUTOMATIC_STEP, OTHER_INSTANCE, CompletionJournal, read_journal
 from engine.execution.run_locks import lock_instance
 from engine.execution.stepper import StepFailed
 from engine.execution.transaction import LockedInstance, Transaction
@@ -16,13 +17,13 @@ from engine.services.ids import parse_id
 from engine.services.jobs import Jobs
 from engine.services.task_lists import TaskLists
 from engine.states import JobKind, TaskState
-from engine.views import Job, Task
-
-_OPEN = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
+from engine.views import Job, KeptCompletion, Task
 
 
-def _is_delivery_to(job: Job, instance: LockedInstance) -> bool:
-    return job.kind in {JobKind.MESSAGE, JobKind.CHILD_DONE} and job.instance_id == str(instance.id)
+def _is_own_delivery(job: Job, instance: LockedInstance) -> bool:
+    """Return whether a job delivers something to an instance or, after its end, to its caller."""
+    receiver_id = instance.parent_id if instance.ended_at else instance.id
+    return job.kind in {JobKind.MESSAGE, JobKind.CHILD_DONE} and job.instance_id == str(receiver_id)
 
 
 class Reopenings:
@@ -33,26 +34,46 @@ class Reopenings:
         self._tasks = TaskLists(tx)
 
     @contextmanager
-    def keeping(self, task_id: str) -> Iterator[None]:
+    def keeping(self, task_id: str, *, memo: object = None) -> Iterator[CompletionJournal]:
         """Save a snapshot so that a task completed inside this `with` block can be reopened later.
 
-        No snapshot is kept if the completion sends messages, starts or cancels other instances, or runs a handler that
-        has no entry in `Ports.inverses`. `refusal` then reports that the task cannot be reopened.
+        No snapshot is kept if the completion exchanges messages with other instances, starts or cancels them, runs a
+        handler that has no entry in `Ports.inverses`, or if the application calls `make_final`. After the block,
+        `is_reversible` of the yielded object says whether one was kept. `memo` is stored and deleted with it.
 
         Raises:
             TaskNotFound: The task does not exist.
         """
-        task = self._tasks.named([task_id]).get(task_id)
-        if task is None:
-            raise TaskNotFound(task_id=task_id)
-        instance = lock_instance(self._tx, int(task.instance_id))
-        if self._tasks.named([task_id])[task_id].state not in _OPEN:
-            yield  # Someone else finished the task first. The command inside the block reports that.
-            return
-        with task_reopening.snapshot_for_reopening(
-            instance, int(task_id), run_pending_jobs=self._run_pending_deliveries
-        ):
-            yield
+        tx = self._tx
+        journal = CompletionJournal(tx, parse_id(task_id, TaskNotFound))
+        tx.journal = journal
+        tx.session.final_reason = ""
+        try:
+            yield journal
+            if journal.instance is not None:
+                if journal.new_job_ids and not journal.final_reason():
+                    self._run_own_deliveries(journal, journal.instance)
+                journal.save(journal.instance, memo)
+        finally:
+            tx.journal = None
+
+    def hold(self, task_id: str) -> KeptCompletion:
+        """Lock the instances that reopening a task would change, and return what was kept of its completion.
+
+        Raises:
+            TaskNotFound: The task does not exist.
+        """
+        task = self._tasks.get(task_id)
+        owner = task_reopening.lock_journal_owner(lock_instance(self._tx, int(task.instance_id)))
+        journal = read_journal(self._tx, owner.id)
+        if journal is None or journal["task"] != int(task.id):
+            return KeptCompletion()
+        return KeptCompletion(
+            capacity=journal.get("capacity", ""),
+            outcome=journal.get("outcome"),
+            following_task_ids=tuple(map(str, journal.get("opened_tasks", ()))),
+            memo=journal.get("memo"),
+        )
 
     def refusal(self, task_id: str, actor: Actor | None = None) -> EngineError | None:
         """Return the error that `reopen` would raise for `actor` (by default the current actor), or None.
@@ -79,45 +100,52 @@ class Reopenings:
         """
         key = parse_id(task_id, TaskNotFound)
         instance = lock_instance(self._tx, int(self._tasks.get(task_id).instance_id))
+        task_reopening.lock_journal_owner(instance)
         self._check_can_reopen(self._tasks.get(task_id))
         task_reopening.reopen(instance, key, reason=reason)
         instance.save()
         self._tx.dispatch()
         return self._tasks.get(task_id)
 
-    def _run_pending_deliveries(self, instance: LockedInstance) -> bool:
+    def _run_own_deliveries(self, journal: CompletionJournal, instance: LockedInstance) -> None:
         """Deliver the messages and child results that a step sent to its own instance or its caller.
 
-        These jobs would otherwise run after the commit. If one fails, roll them all back and return False.
+        These jobs would otherwise run after the commit. If one fails, they are all rolled back. That makes the
+        completion final, as does any other job, or a message from elsewhere, which reopening would lose.
         """
         tx = self._tx
         jobs = Jobs(self._tx)
         # A savepoint does not undo these in-memory lists, so they are cut back by hand. `tx.woken` holds the IDs of the
         # jobs to run after the commit.
         log_lengths = [(log, len(log)) for log in (tx.dispatched_events, tx.handler_calls, tx.immediate_job_ids)]
-        done_ids: set[int] = set()
+        done_count = 0
+        message_count = 0
         try:
             with tx.savepoint():
-                while pending_ids := [
-                    job_id
-                    for job_id in tx.immediate_job_ids
-                    if job_id not in done_ids and _is_delivery_to(jobs.get(job_id), instance)
-                ]:
-                    done_ids.add(pending_ids[0])
-                    jobs.run(pending_ids[0], wait=True)
+                while done_count < len(journal.new_job_ids):
+                    job_id = journal.new_job_ids[done_count]
+                    job = jobs.get(job_id)
+                    done_count += 1
+                    message_count += job.kind == JobKind.MESSAGE
+                    if _is_own_delivery(job, instance) and message_count <= journal.sent_message_count():
+                        jobs.run(job_id, wait=True)
+                    elif job.kind != JobKind.TIMER:
+                        journal.make_final(OTHER_INSTANCE)
+                        break
         except StepFailed:
             for log, length in log_lengths:
                 del log[length:]
             tx.forget_events()
-            # The cached instance is stale after the rollback and must be reloaded.
-            del tx.locked_instances[instance.id]
-            return False
-        return True
+            # The cached instances are stale after the rollback and must be reloaded.
+            for stale_id in filter(None, (instance.id, instance.parent_id)):
+                tx.locked_instances.pop(stale_id, None)
+            journal.make_final(AUTOMATIC_STEP)
 
     def _check_can_reopen(self, task: Task, actor: Actor | None = None) -> None:
         if task.state is not TaskState.COMPLETED:
             raise TaskFollowed(f"Expected a finished task, but it is {task.state}.", task_id=task.id, kind="")
         check_task(self._tx, "reopen", task, actor=actor)
-        obstacle = task_reopening.find_reopen_obstacle(self._tx, int(task.instance_id), int(task.id))
+        actor_id = (actor or self._tx.actor).id
+        obstacle = task_reopening.find_reopen_obstacle(self._tx, int(task.instance_id), int(task.id), actor_id)
         if obstacle is not None:
             raise task_reopening.make_reopen_error(int(task.id), obstacle)

@@ -346,10 +346,13 @@ class Tasks(TaskLists):
         tx = self._tx
         tx.prefetch_for_task(parse_id(task_id, TaskNotFound))
         instance, row = self._lock(task_id, may_create_tasks=True)
-        check_task(tx, "complete", self._view(instance, row), variables=variables)
+        task = self._view(instance, row)
+        check_task(tx, "complete", task, variables=variables)
         # The variables must not set another step's protected decision, nor let a restricted actor choose assignees.
         expect_no_decision(instance, row["element_id"], variables)
         expect_no_steering(instance, variables, row)
+        if tx.journal is not None:
+            tx.journal.note_task(instance, row)
         updated_row = self._update_row(row, state=TaskState.COMPLETED, ended_at=tx.now, completed_by=tx.actor.id)
         drop_candidates(tx, row)
         details: dict[str, object] = {"task": str(row["id"])}
@@ -363,7 +366,9 @@ class Tasks(TaskLists):
             details["words"] = outcome_labels
         instance.record("task_completed", row["element_id"], details, by=tx.actor)
         event_fields = {**instance_event_fields(tx, instance), **task_event_fields(updated_row)}
-        tx.emit(TaskCompleted(**event_fields, variables=variables, outcome=outcome, comment=comment))
+        tx.emit(
+            TaskCompleted(**event_fields, variables=variables, outcome=outcome, comment=comment, form_id=task.form_id)
+        )
         wait_id = row["wait_id"]
         part = row["part"]
         tx.finished_task = FinishedTask(str(row["id"]), outcome_labels, outcome)

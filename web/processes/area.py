@@ -23,6 +23,7 @@ from web.processes.start import find_case_subjects
 from web.processes.subpages import SUBPAGES
 from web.processes.tasks import blueprint as tasks_blueprint
 from web.processes.tasks.completion.error_display import attach_error_to_form
+from web.processes.tasks.completion.reopen import COMPLETED_TASK
 from workflows.core.ordering import Ordered
 
 
@@ -116,6 +117,7 @@ AREA: Final = WebArea(
         ),
     ),
     task_panels=(Ordered(240, _install_processes_panels),),
+    withdrawable=(COMPLETED_TASK,),
     provides=(MARK_REFUSAL.provided_by(attach_error_to_form),),
     search=(*SEARCH_SOURCES, *SUBPAGES),
 )

@@ -45,6 +45,7 @@ from workflows.plans.documents.annual_editions import READ_ANNUAL_EDITION, Annua
 from workflows.plans.editions.generated_files import FILE_VALIDATORS
 from workflows.plans.models import Document, Edition
 from workflows.plans.paper_records.external_decisions import SCREENING_LETTER
+from workflows.plans.process.undo_handlers import only_reads
 from workflows.plans.states import FileRole
 
 if TYPE_CHECKING:
@@ -73,6 +74,7 @@ def _read_annual_edition(session: Session, document: Document, edition: Edition,
 
 AREA: Final = PlanningArea(
     handlers=_handlers,
+    inverses={"action.ask_agencies": only_reads},
     bindings=(
         Ordered(40, OBJECTION),
         Ordered(50, YEAR),

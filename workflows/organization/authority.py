@@ -395,7 +395,7 @@ class Authority:
         assignee = task.assignee
         if (
             assignee in (None, actor.id)
-            or action == CORRECT_ACTION
+            or action in {"reopen", CORRECT_ACTION}
             or not self.may_do(session, task, assignee or "", at)
         ):
             return

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.core.ordering import Ordered
 from workflows.organization.authority import Authority
 from workflows.participation.committees.process import MEETING
-from workflows.participation.committees.task_items import guard_resolutions, meetings_on_plans
+from workflows.participation.committees.task_items import guard_agendas, guard_resolutions, meetings_on_plans
 from workflows.participation.invitations.issuing import issue_links
 from workflows.participation.opinions.answers.agency_tasks import (
     OFFICE_ANSWERS,
@@ -55,6 +55,7 @@ def _handlers(base_handlers: HandlerTable, parties: Parties) -> HandlerTable:
 def _planning_listeners(_working_days: WorkingDays) -> list[Ordered[EventListener]]:
     return [
         Ordered(5, guard_resolutions),
+        Ordered(6, guard_agendas),
         Ordered(20, guard_rounds),
         Ordered(70, mark_stopped_rounds),
     ]

@@ -49,6 +49,7 @@ from workflows.plans.paper_records.task_letters import RecordClusterLetter, Reco
 from workflows.plans.paper_records.wet_signatures import RecordSignature
 from workflows.plans.process.custom_step_returns import notify_custom_step_returns
 from workflows.plans.process.handlers import Handlers
+from workflows.plans.process.irreversible_steps import keep_signatures_final
 from workflows.plans.process.plan_endings import finalise_terminated_plan
 from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles
 from workflows.plans.process.task_validation import check_submission
@@ -83,6 +84,7 @@ def _handlers(base_handlers: HandlerTable, parties: Parties) -> HandlerTable:
 
 def _planning_listeners(working_days: WorkingDays) -> list[Ordered[EventListener]]:
     return [
+        Ordered(8, keep_signatures_final),
         Ordered(10, check_submission),
         Ordered(30, store_remark_answers),
         Ordered(40, keep_letter_number),

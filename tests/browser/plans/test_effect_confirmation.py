@@ -39,10 +39,8 @@ def test_whose_work_ends_is_told_afterwards_and_searched_before_reopening(produc
         assert product.open(key) == ["analysis"]
 
         page.locator("[data-undo]").click()
-        page.get_by_role("button", name="ดึงงานกลับ").click()
-        page.get_by_label("ค้นหาในรายชื่อนี้").fill("สมมติที่ 17")
-        page.keyboard.press("Enter")
-        expect(page.locator("[data-confirmation] tbody tr")).to_have_count(1)
+        expect(page.locator("[data-consequences]")).to_contain_text("สมมติที่ 17")
+        page.locator("textarea[name=reason]").fill("ปิดเร็วไป")
         assert product.open(key) == ["analysis"]
         assert flaws(page) == []
         page.get_by_role("button", name="ดึงงานกลับ").click()

@@ -78,7 +78,7 @@ def _rows_are_what_the_state_waits_for(read: UnitOfWork, connection: Connection)
 def _what_has_ended_has_nothing_left(_read: UnitOfWork, connection: Connection) -> None:
     ended = "SELECT id FROM bpm_process_instance WHERE state NOT IN ('active', 'suspended')"
     for table, where in (
-        ("bpm_state_part", ""),
+        ("bpm_state_part", "AND part <> 'before-step'"),  # The last task can be reopened for a few days.
         ("bpm_subscription", ""),
         ("bpm_task", "AND state IN ('created', 'assigned')"),
         ("bpm_job", "AND state IN ('waiting', 'locked', 'failed')"),

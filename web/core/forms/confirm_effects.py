@@ -307,9 +307,6 @@ def _describe_outcome(effect: Effect) -> str:
             new = f"{new} {clock_time(effect.new_due)}"
         return str(_("%(old)s → %(new)s", old=due or _("no due date"), new=new or _("no due date")))
     description = str(_OUTCOME_TEXTS[effect.fate])
-    # The affected task has a saved draft.
-    if effect.is_typed:
-        return str(_("%(what)s; what is typed in it is kept on its page", what=description))
     # The affected plan still has a step to complete, to which the due date applies.
     if effect.owed is not None:
         description = str(_PENDING_WORK_TEXTS[effect.owed]) % {"what": description}

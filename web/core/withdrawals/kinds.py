@@ -9,12 +9,20 @@ from typing import Final
 from flask import Flask, abort, current_app, url_for
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
+from engine import EngineError, UnitOfWork
 from web.core.composition import Reading
 from web.core.withdrawals.notes import shown_notes
 from workflows.core.entry_notes.commands import MAX_REASON
 
 _EXTENSION: Final = "withdrawable_kinds"
+
+
+@dataclass(frozen=True, slots=True)
+class Refusal:
+    """Why an entry cannot be taken back, with the label and URL of each thing that the user can do instead."""
+
+    reason: str
+    links: Sequence[tuple[str, str]] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -39,6 +47,7 @@ class Entry:
         submit: Submits a withdrawal that a second person may have to approve, and shows its own message. `withdraw`
             then serves only the preview.
         approval_actions: The actions of the two-person rule that the withdrawal counts as.
+        explain: Words a conflict or a missing permission that the engine reports.
     """
 
     action: str
@@ -55,6 +64,7 @@ class Entry:
     reason_limit: int = MAX_REASON
     submit: Callable[[str], None] | None = None
     approval_actions: Sequence[str] = ()
+    explain: Callable[[EngineError], Refusal] | None = None
 
 
 @dataclass(frozen=True, slots=True)

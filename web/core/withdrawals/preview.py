@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Final
 
-from engine import UnitOfWork, events
+from engine import NotAuthorized, StateConflict, UnitOfWork, events
 from web.core.composition import directory, trying
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import describe_form_refusal
@@ -25,6 +25,7 @@ class Preview:
     """The changes of a withdrawal, or the reason why it is refused."""
 
     refusal: str = ""
+    links: Sequence[tuple[str, str]] = ()  # What the user can do instead.
     figures: Sequence[tuple[str, str, str]] = ()  # The label, and the values before and after.
     returning_tasks: Sequence[str] = ()
     ending_tasks: Sequence[str] = ()
@@ -49,6 +50,11 @@ def preview_withdrawal(entry: Entry) -> Preview:
                 returning_tasks=_describe_tasks(uow, events.TaskCreated, events.TaskReopened),
                 ending_tasks=_describe_tasks(uow, events.TaskCancelled),
             )
+    except (NotAuthorized, StateConflict) as error:
+        if entry.explain is None:
+            raise
+        refusal = entry.explain(error)
+        return Preview(refusal=refusal.reason, links=refusal.links)
     except DomainError as error:
         status = http_status_for_error(error)
         if status not in {HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY}:

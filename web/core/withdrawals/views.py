@@ -7,6 +7,7 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
+from engine import StateConflict
 from web.core.composition import reading
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -68,10 +69,16 @@ def take_back(
     entry = _load(kind, entry_id)
     form = TakeBackForm(entry.reason_limit, input_name)
     form.change("reason", required=needs_reason)
-    if submit_for_approval := entry.submit:
-        saved = bool(form.attempt(lambda: submit_for_approval(form.reason)))
-    else:
-        saved = bool(form.submit(lambda uow: entry.withdraw(uow, form.reason)))
+    try:
+        if submit_for_approval := entry.submit:
+            saved = bool(form.attempt(lambda: submit_for_approval(form.reason)))
+        else:
+            saved = bool(form.submit(lambda uow: entry.withdraw(uow, form.reason)))
+    except StateConflict:
+        if entry.explain is None:
+            raise
+        page, _status = _render(entry, form, take_back_url(kind, entry_id))
+        return page, 409
     if not saved:
         return _render(entry, form, take_back_url(kind, entry_id))
     if entry.done:

@@ -90,6 +90,14 @@ def describe_plan_part(facts: Mapping[str, object], _unit: str) -> str:
         )
     if facts.get("round"):
         return str(_("%(office)s has answered the opinions that it was given.", office=office))
+    if facts.get("withdrawn"):
+        return str(
+            _(
+                "%(office)s has taken “%(part)s” back to continue working on it.",
+                office=office,
+                part=text(facts, "name"),
+            )
+        )
     if office:
         return str(_("%(office)s has handed in “%(part)s”.", office=office, part=text(facts, "name")))
     return str(

@@ -1,4 +1,4 @@
-"""The forms that reassign and reopen a task."""
+"""The form that reassigns a task."""
 
 from __future__ import annotations
 
@@ -6,8 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.forms.confirm_questions import GO_BACK
-from web.core.inputs import Button, Code
+from web.core.inputs import Code
 from web.core.record_forms import Form, LongText
 
 MAX_REASON_LENGTH: Final = 1_000
@@ -19,10 +18,3 @@ class ReassignForm(Form):
     colleague = Code()
     typed_reason = Code(name="reason")  # A search shows it again without validating it.
     reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, height=2)
-
-
-class ReopenForm(Form):
-    """Reopens a completed task."""
-
-    reason = LongText(_l("Reason (others read it)"), limit=MAX_REASON_LENGTH, required=False, height=2)
-    goes_back = Button(name=GO_BACK)

@@ -362,8 +362,8 @@ class TaskPageView:
 
     @lazy_property
     def can_reopen(self) -> bool:
-        """Whether the user can reopen the task that they completed."""
-        return _can_reopen(self._read, self._user, self.task)
+        """Whether to link to the page that reopens the completed task, or says why it is too late."""
+        return self.task.state is TaskState.COMPLETED and self._is_candidate
 
     @lazy_property
     def recorded_decisions(self) -> RecordedInTask | None:

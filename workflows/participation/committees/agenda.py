@@ -131,6 +131,8 @@ def order_pack(uow: UnitOfWork, meeting_id: int) -> None:
 def _append_item(uow: UnitOfWork, meeting: Meeting, pending_item: PendingItem) -> None:
     if len(meeting.items) >= MAX_ITEMS:
         raise InvalidAgenda
+    if pending_item.task:  # The lock keeps the step before it from being taken back at the same moment.
+        uow.tasks.hold(pending_item.task.id)
     item = AgendaItem(
         source=pending_item.key,
         title=pending_item.title,

@@ -17,6 +17,7 @@ from workflows.plans.editions.generated_minutes import CommitteeMeeting
 from workflows.plans.handover.shown_content import parse_shown_editions
 from workflows.plans.models import PlanStep
 from workflows.plans.rules.meeting_numbers import meeting_number
+from workflows.processes.final_steps import Dependent, built_on
 
 
 def undecided_item_of_task(session: Session, task_id: str) -> AgendaItem | None:
@@ -68,6 +69,15 @@ def guard_resolutions(session: Session, event: object, now: dt.datetime) -> None
     cited = select(Meeting.id).filter_by(unit=unit, number=meeting_number(number), day=held_on)
     if session.scalar(cited.where(Meeting.stage != MeetingStage.CANCELLED, ~has_resolved_task)):
         raise NotResolvedThere(field="meeting_no")
+
+
+def guard_agendas(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
+    """Refuse to take a task back while the task after it is on a meeting's agenda (an engine listener)."""
+    if isinstance(event, engine.events.TaskReopened) and event.following_task_ids:
+        sources = [TASK_ITEM_PREFIX + task_id for task_id in event.following_task_ids]
+        items = select(AgendaItem.id).join(Meeting).where(AgendaItem.source.in_(sources))
+        if session.scalar(items.where(Meeting.stage.in_(OPEN_STAGES)).limit(1)):
+            raise built_on(Dependent.AGENDA)
 
 
 def meetings_on_plans(session: Session, document_ids: Collection[int]) -> list[CommitteeMeeting]:

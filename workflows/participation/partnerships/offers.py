@@ -136,4 +136,5 @@ OFFER: Final[Binding[Offer]] = Binding(
     Offer.instance_id,
     {REVIEW: ActionEffects(opened=_await_review, undone=_undo_review), None: ActionEffects(undone=_await_review)},
     ended=_decline,
+    can_resume=True,
 )

@@ -111,6 +111,12 @@ def remove_measures_from_tasks(session: Session, measure_ids: Sequence[int], tod
     session.execute(states.values(postponed_until=today + _DELAY_WHILE_REQUESTED))
 
 
+def return_measures_to_tasks(session: Session, measure_ids: Sequence[int], removed_on: dt.date) -> None:
+    """Ask for measures again after the plan's request for them was taken back."""
+    states = update(ExpiryState).filter_by(postponed_until=removed_on + _DELAY_WHILE_REQUESTED)
+    session.execute(states.where(ExpiryState.measure_id.in_(measure_ids)).values(postponed_until=None))
+
+
 def postpone_answered(session: Session, answers: Mapping[Measure, Sequence[CellAnswer | None]], today: dt.date) -> None:
     """Do not ask again at once for measures that are still expired after an answer. None is an empty cell."""
     for measure, cells in answers.items():

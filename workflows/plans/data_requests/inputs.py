@@ -14,7 +14,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
+from engine import Actor, make_final
 from workflows.core.form_values import as_day, mapping, text
 from workflows.organization.geography import provinces
 from workflows.organization.structure.installation_scope import adopted_on, is_external, served_at
@@ -25,7 +25,12 @@ from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document, PaperRecord, PlanStep
 from workflows.plans.schedule.cycles import find_cycle_due, units_of
 from workflows.plans.states import FINAL_STATES, DocumentState, InputState
-from workflows.plans.tracking.decision_notifications import notify_input_result, notify_inputs_closed
+from workflows.plans.tracking.decision_notifications import (
+    notify_input_result,
+    notify_inputs_closed,
+    withdraw_inputs_closed,
+)
+from workflows.processes.final_steps import Dependent, FinalReason, built_on
 
 ACCEPT: Final = "accept"
 """The task outcome that accepts a late input into the current edition."""
@@ -71,6 +76,8 @@ def save_data_return(
     row = session.scalar(select(DataReturn).where(DataReturn.document_id == document.id, DataReturn.unit == unit))
     if row is None:
         raise PlanNotFound(f"Expected an agency that was asked for data, but {unit} was not.", unit=unit)
+    if row.returned_at is not None:  # The earlier reply is overwritten.
+        make_final(session, FinalReason.RECORDED)
     values = mapping(returned)
     row.summary = text(values, "summary")
     row.needs = text(values, "needs")
@@ -78,6 +85,16 @@ def save_data_return(
     row.returned_at = now
     row.returned_by = actor.id
     session.flush()
+
+
+def clear_data_return(session: Session, document: Document, unit: str) -> None:
+    """Remove an agency's reply, so that it is awaited again."""
+    row = session.scalars(select(DataReturn).filter_by(document_id=document.id, unit=unit)).one()
+    row.summary = ""
+    row.needs = ""
+    row.source = ""
+    row.returned_at = None
+    row.returned_by = None
 
 
 def list_member_provinces(session: Session, cycle: Cycle, cluster: Document) -> list[dict[str, object]]:
@@ -347,6 +364,7 @@ def close_inputs(session: Session, cycle: Cycle, cluster: Document, *, now: dt.d
     session.flush()
     for offered in _find_inputs(session, cluster, ClusterInput.state == InputState.OFFERED):
         offered.state = InputState.RECEIVED
+        make_final(session, FinalReason.RECORDED)
     names = {unit.unit: unit.name for unit in _member_units(session, cycle, cluster)}
     rows = session.scalars(
         select(ClusterInput).where(ClusterInput.document_id == cluster.id).order_by(ClusterInput.id)
@@ -357,6 +375,16 @@ def close_inputs(session: Session, cycle: Cycle, cluster: Document, *, now: dt.d
         "inputs": [{"province": names.get(row.province, row.province), "projects": row.projects} for row in rows],
         "missing": [{"unit": unit.unit, "name": unit.name} for unit in missing],
     }
+
+
+def reopen_inputs(session: Session, cluster: Document, *, now: dt.datetime) -> None:
+    """Undo the closing of a cluster's inputs, or raise `TaskFollowed` if a late input has arrived since."""
+    session.refresh(cluster, with_for_update=True)
+    if _find_inputs(session, cluster, ClusterInput.state == InputState.ADDENDUM):
+        raise built_on(Dependent.RECORD)
+    cluster.inputs_closed_at = None
+    missing = members_without_input(session, session.get_one(Cycle, cluster.cycle_id), cluster)
+    withdraw_inputs_closed(session, cluster, [member.unit for member in missing], now=now)
 
 
 def members_without_input(session: Session, cycle: Cycle, cluster: Document) -> list[CycleUnit]:

@@ -46,6 +46,7 @@ from workflows.plans.models import Document
 from workflows.plans.rules.paper_source import paper_record_of_task
 from workflows.plans.rules.process_contracts import PROVINCIAL_PLAN, REQUEST_DATA, RETURN_DATA
 from workflows.processes.bindings.binding import ActionEffects, Binding
+from workflows.processes.final_steps import FinalReason
 
 VARIABLE: Final = "figures"
 """The task variable with the answers.
@@ -58,8 +59,24 @@ def _create_plan_requests(acting: ActorContext, document: Document, event: engin
     choice = event.variables.get(selection.VARIABLE)
     if choice is not None:
         earlier = update(DataRequest).filter_by(plan_key=document.plan_key, answered_at=None)
-        acting.session.execute(earlier.values(task_id=None, closed_at=acting.now))  # the step is being repeated
+        closing = earlier.values(task_id=None, closed_at=acting.now).returning(DataRequest.id)
+        if acting.session.scalars(closing).all():  # the step is being repeated
+            engine.make_final(acting.session, FinalReason.RECORDED)
         selection.request_for_plan(acting.session, document, choice, acting.now)
+
+
+def _drop_plan_requests(acting: ActorContext, document: Document, event: engine.events.TaskReopened) -> None:
+    created = select(DataRequest).filter_by(plan_key=document.plan_key, created_at=event.completed_at, answered_at=None)
+    for request in acting.session.scalars(created).all():
+        expiry_tasks.return_measures_to_tasks(acting.session, request.measure_ids, day_of(request.created_at))
+        acting.session.delete(request)
+
+
+def _await_answers(acting: ActorContext, _document: Document, event: engine.events.TaskReopened) -> None:
+    """Undo a reply without figures. A reply with figures is final, because they are in the catalogue."""
+    if event.completed_at and (request := request_of_task(acting.session, event.task_id)) and not request.answered:
+        request.answered_at = None
+        request.late = False
 
 
 def _attach_to_plan(acting: ActorContext, document: Document, event: engine.events.TaskEvent) -> None:
@@ -127,6 +144,7 @@ def _record_answers(
     request.answered_at = now
     if not reply.answers:
         return
+    engine.make_final(session, FinalReason.RECORDED)
     origin = ObservationOrigin(
         Channel.REQUEST,
         source=text(event.variables, "source") or get_unit(session, request.office).name_th,
@@ -187,8 +205,10 @@ PLAN_REQUESTS: Final[Binding[Document]] = Binding(
     PROVINCIAL_PLAN,
     Document.process_instance_id,
     {
-        REQUEST_DATA: ActionEffects(completed=_create_plan_requests),
-        RETURN_DATA: ActionEffects(opened=_attach_to_plan, completed=_close_for_plan, cancelled=_close_for_plan),
+        REQUEST_DATA: ActionEffects(completed=_create_plan_requests, undone=_drop_plan_requests),
+        RETURN_DATA: ActionEffects(
+            opened=_attach_to_plan, completed=_close_for_plan, cancelled=_close_for_plan, undone=_await_answers
+        ),
     },
 )
 UPDATE_REQUEST: Final = replace(

@@ -44,6 +44,7 @@ from workflows.plans.models import Decision, Document, Edition, Observation, Pla
 from workflows.plans.records import EDITIONS, SENDINGS, STEPS, standing_decisions
 from workflows.plans.signing.document_evidence import EDITION_SENT, edition_evidence
 from workflows.plans.states import DecisionSubject, DocumentState, EditionState, FileRole, StepState
+from workflows.processes.final_steps import FinalReason
 
 
 def submit_edition(
@@ -189,6 +190,7 @@ def _seal_and_record(
     missing: Collection[FileRole] = (),
 ) -> None:
     """Seal an edition, store a `Sending` record, and attest the submitted documents in the audit log."""
+    engine.make_final(session, FinalReason.SEALED)
     seal_edition(session, edition, EditionState.SUBMITTED, now=now)
     last_return = next(_return_decisions(session, document), None)
     session.add(

@@ -92,8 +92,6 @@ class Effect:
     new_due: dt.datetime | None = None
     owed: OutstandingStep | None = None  # the step to which `due` applies
     key: str = ""  # distinguishes this effect from similar ones
-    # Whether the task has a saved draft. `Effects.mark` ignores this.
-    is_typed: bool = field(default=False, repr=False)
 
 
 @dataclass(frozen=True, slots=True)

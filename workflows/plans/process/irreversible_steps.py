@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from typing import Final
+
+from sqlalchemy.orm import Session
 
 import engine
 from engine import Task, UnitOfWork
 from workflows.plans.editions.required_files import SIGNING_STEP_IDS
+from workflows.processes.final_steps import FinalReason
 
 # A step is recognised by its form or by its ID, so that it stays protected when an office replaces one of them.
 _FORMS: Final = frozenset(
@@ -31,7 +35,22 @@ _POSTPONING_OUTCOME: Final = "amend"  # the outcome that postpones a publication
 
 def is_irreversible(task: Task, outcome: str | None) -> bool:
     """Return whether completing a task with this outcome decides on a signature or publishes something."""
-    return (task.form_id in _FORMS or task.element_id in _STEPS) and outcome != _POSTPONING_OUTCOME
+    return _is_protected(task.form_id, task.element_id) and outcome != _POSTPONING_OUTCOME
+
+
+def is_final(form_id: str | None, element_id: str, outcome: str | None) -> bool:
+    """Return whether a step with this outcome has signed or published something. A signer's return has not."""
+    return _is_protected(form_id, element_id) and outcome not in {_POSTPONING_OUTCOME, "return"}
+
+
+def keep_signatures_final(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
+    """Prevent a signature, publication or transfer from being reopened (an engine listener)."""
+    if isinstance(event, engine.events.TaskCompleted) and is_final(event.form_id, event.element_id, event.outcome):
+        engine.make_final(session, FinalReason.SIGNED)
+
+
+def _is_protected(form_id: str | None, element_id: str) -> bool:
+    return form_id in _FORMS or element_id in _STEPS
 
 
 def opens_work_for_others(uow: UnitOfWork) -> bool:

@@ -1,4 +1,4 @@
-"""Undoes the work of service task handlers, so that a user who closed an intake too early can reopen it.
+"""Undoes the work of service task handlers, so that the task before them can be taken back.
 
 The intake collects submitted plans into a batch for national review. The diagrams call a batch a "bundle".
 
@@ -11,8 +11,13 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
+from sqlalchemy import delete
+
 from engine import HandlerContext, Inverse
 from workflows.core.form_values import mapping, number, text
+from workflows.plans.data_requests import inputs
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.models import CycleDue
 from workflows.plans.review import batches, national_review
 from workflows.plans.schedule import cycles
 
@@ -34,7 +39,28 @@ def _reopen_intake(context: HandlerContext) -> None:
     )
 
 
+def _drop_calendar(context: HandlerContext) -> None:
+    """Delete a cycle's first calendar. A step that overwrites an earlier calendar is final."""
+    cycle = cycles.get_cycle(context.session, text(context.variables, "cycle"))
+    context.session.execute(delete(CycleDue).filter_by(cycle_id=cycle.id))
+
+
+def _clear_agency_data(context: HandlerContext) -> None:
+    if context.variables.get("returned") is not None:
+        plan = get_document(context.session, text(context.variables, "plan_key"))
+        inputs.clear_data_return(context.session, plan, text(mapping(context.variables.get("agency")), "unit"))
+
+
+def _reopen_cluster_inputs(context: HandlerContext) -> None:
+    cluster = get_document(context.session, text(context.variables, "plan_key"))
+    inputs.reopen_inputs(context.session, cluster, now=context.now)
+
+
 INVERSES: Final[Mapping[str, Inverse]] = {
+    "cycle.set_calendar": _drop_calendar,
+    "plan.ask_agencies": only_reads,  # It updates the list of offices from the register, whatever the task's answers.
+    "plan.keep_return": _clear_agency_data,
+    "cluster.close_inputs": _reopen_cluster_inputs,
     "review.form_bundle": _reopen_intake,
     "review.make_bundle": only_reads,
     "review.national_item": only_reads,

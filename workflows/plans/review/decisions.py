@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor, attest
+from engine import Actor, attest, make_final
 from workflows.core.form_values import code, day, join_points, mapping, split_into_points, text
 from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
 from workflows.plans.editions.lifecycle import files_of, hash_files, lock_edition, planner_group_of, seal_edition
@@ -36,6 +36,7 @@ from workflows.plans.states import (
 )
 from workflows.plans.tracking.carried_remarks import due_year, reopen_answered_remarks
 from workflows.plans.tracking.decision_notifications import notify_decision
+from workflows.processes.final_steps import FinalReason
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -137,6 +138,7 @@ def record_decision(
         paper_id=paper.id if (paper := _source_paper(session, target)) else None,
     )
     session.add(recorded)
+    make_final(session, FinalReason.DECIDED)
     if edition is not None:
         seal_edition(session, edition, EditionState.DECIDED, now=now)
     session.flush()

@@ -22,6 +22,7 @@ from workflows.plans.review.decisions import close_observation
 from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
 from workflows.plans.states import ObservationState
 from workflows.plans.tracking.carried_remarks import carry_remark_over
+from workflows.processes.final_steps import FinalReason
 
 
 def remarks_to_answer(session: Session, plan_key: str, *, before_meeting: bool = False) -> list[dict[str, object]]:
@@ -55,6 +56,7 @@ def store_remark_answers(session: Session, event: object, now: dt.datetime) -> N
     edition = last_submitted_number(session, document) if keeps_edition else number(event.variables, "edition")
     if edition is None:
         return
+    engine.make_final(session, FinalReason.RECORDED)
     actor = engine.Actor(event.actor, event.capacity)
     due_remarks = remarks_to_answer(session, document.plan_key)
     answering_editions = find_answering_editions(session, document)

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
-from engine import Actor, describe_subjects
+from engine import Actor, describe_subjects, make_final
 from workflows.core.calendar import DaysOff, end_of, read_calendar
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import as_day, day, mapping, rows, text
@@ -28,6 +28,7 @@ from workflows.plans.schedule.cancelled_records import cancelled_plans, reset_cy
 from workflows.plans.schedule.local_calendar import required_steps
 from workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
 from workflows.processes.calendar_steps import CALENDAR_NAMES
+from workflows.processes.final_steps import FinalReason
 
 # The outcomes that a cycle can offer as the Cabinet's default.
 CABINET_VERBS = (DecisionOutcome.APPROVE_WITH_OBSERVATIONS, DecisionOutcome.APPROVE, DecisionOutcome.NOTE)
@@ -227,6 +228,7 @@ def set_calendar(session: Session, cycle: Cycle, calendar: object) -> None:
                 follower.original_due = follower.due = moment
         if step in stored_dues:
             # Dates are not binding before the circular, so the original date changes too.
+            make_final(session, FinalReason.RECORDED)
             stored_dues[step].original_due = stored_dues[step].due = moment
         else:
             session.add(CycleDue(cycle_id=cycle.id, step=step, unit="", original_due=moment, due=moment))

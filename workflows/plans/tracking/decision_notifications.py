@@ -314,6 +314,13 @@ def notify_inputs_closed(session: Session, cluster: Document, missing: Collectio
     _notify_positions(session, cluster.plan_key, groups, facts, key=f"inputs:{cluster.id}", actor_id="", now=now)
 
 
+def withdraw_inputs_closed(session: Session, cluster: Document, missing: Collection[str], *, now: dt.datetime) -> None:
+    """Withdraw the notifications that a cluster continues without input, after the closing was undone."""
+    groups = [group("province_strategy", province) for province in missing]
+    people = {holder.person for holder in holders_of_any(session, groups, now)}
+    withdraw(session, people, f"result:inputs:{cluster.id}", now=now)
+
+
 def notify_intake_closed(session: Session, document: Document, batch_number: int, *, now: dt.datetime) -> None:
     """Notify a plan's drafters that a batch is going to the regions without their plan."""
     facts = {"outcome": MissedCutoff.INTAKE, "next": NextAction.NEXT_BUNDLE}

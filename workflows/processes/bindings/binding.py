@@ -41,6 +41,12 @@ class ActionEffects(Generic[Record]):
     completed: Callable[[ActorContext, Record, engine.events.TaskCompleted], None] | None = None
     cancelled: Callable[[ActorContext, Record, engine.events.TaskCancelled], None] | None = None
     undone: Callable[[ActorContext, Record, engine.events.TaskReopened], None] | None = None
+    """Removes what `completed` wrote. An action that has `completed` but no `undone` cannot be taken back."""
+
+    @property
+    def is_final(self) -> bool:
+        """Whether a completion writes something that nothing undoes."""
+        return self.completed is not None and self.undone is None
 
 
 @dataclass(frozen=True, eq=False)
@@ -58,6 +64,8 @@ class Binding(Generic[Record]):
     """Returns the action that the record lacks, if the given action cannot be completed without it."""
     after_task_change: Callable[[UnitOfWork, Record], None] | None = None
     """Runs before a transaction commits in which a task opened or ended. It may send messages and complete tasks."""
+    can_resume: bool = False
+    """Whether the task that ends the instance can be taken back. Its effects must then undo `ended` too."""
 
     def start(
         self,

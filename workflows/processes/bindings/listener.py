@@ -21,6 +21,7 @@ from workflows.organization.assignees import FEATURE_PROCESSES
 from workflows.processes.bindings.binding import STARTING_RECORD_KEY, ActionEffects, Binding, unit_variables
 from workflows.processes.bindings.missing_steps import report_missing_steps
 from workflows.processes.contracts import APPROVE, Action
+from workflows.processes.final_steps import Dependent, FinalReason, built_on
 
 _TASK_EVENTS: Final = (
     engine.events.TaskCreated,
@@ -54,17 +55,43 @@ def _handle(binding: Binding[Any], session: Session, event: object, now: dt.date
         if starting_binding and starting_binding.column is binding.column and event.parent_id is None:
             binding.link(session, record, event.instance_id)
     elif isinstance(event, engine.events.InstanceEnded):
-        _run_effects(binding, context, event, [binding.ended])
-        if event.process_id in FEATURE_PROCESSES:
-            _review_later(binding, session, event.instance_id)
+        _handle_end(binding, context, event)
     else:
         action = binding.contract.action_at(engine.process_of(session, event), event.element_id)
         if action and isinstance(event, engine.events.TaskCompleted):
             _expect_one_outcome(action, event)
+        _guard_reopening(binding, session, action, event)
         if effects := binding.effects.get(action):
             _run_effects(binding, context, event, _effects_of(effects, event))
         if binding.missing_prerequisite or binding.after_task_change:
             _review_later(binding, session, event.instance_id)
+
+
+def _handle_end(binding: Binding[Any], context: ActorContext, event: engine.events.InstanceEnded) -> None:
+    _run_effects(binding, context, event, [binding.ended])
+    if not binding.can_resume:
+        engine.make_final(context.session, FinalReason.RECORDED)
+    if event.process_id in FEATURE_PROCESSES:
+        _review_later(binding, context.session, event.instance_id)
+
+
+def _guard_reopening(
+    binding: Binding[Any], session: Session, action: Action | None, event: engine.events.TaskEvent
+) -> None:
+    """Make a completion final unless its effects can be undone, and refuse to reopen a task whose record is gone."""
+    if effects := binding.effects.get(action):
+        is_final = effects.is_final
+    else:
+        # Undoing an added step cancels the next action, which the record would take for the end of its case.
+        reacts = any(other.cancelled for other in binding.effects.values())
+        is_final = action is None and reacts and event.process_id in FEATURE_PROCESSES
+    if isinstance(event, engine.events.TaskCompleted) and is_final:
+        engine.make_final(session, FinalReason.RECORDED)
+    elif isinstance(event, engine.events.TaskReopened) and event.completed_at:
+        if is_final:  # An earlier release has kept a snapshot.
+            raise engine.TaskFollowed(None, kind=str(FinalReason.RECORDED))
+        if binding.can_resume and binding.find(session, event.instance_id) is None:
+            raise built_on(Dependent.RECORD)
 
 
 def _expect_one_outcome(action: Action, event: engine.events.TaskCompleted) -> None:

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import threading
 
+import orjson
 import pytest
 
-from engine import Actor, HandlerContext, NotAuthorized, StateConflict, TaskFollowed
+from engine import Actor, HandlerContext, NotAuthorized, StateConflict, TaskFollowed, make_final
+from engine.store import StatePartRow
 from tests.integration.engine.versions import seen, state_of
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
@@ -132,7 +134,8 @@ def test_work_is_taken_back_by_the_host_or_stands_in_the_way(driver: Driver) -> 
 
 
 @pytest.mark.both_databases
-def test_who_goes_on_and_who_takes_back_at_the_same_moment_exclude_each_other(driver: Driver) -> None:
+@pytest.mark.parametrize("action", ["claim", "complete"])
+def test_who_goes_on_and_who_takes_back_at_the_same_moment_exclude_each_other(driver: Driver, action) -> None:
     driver.deploy(collecting())
     for number in range(4):
         run = driver.start("collecting", {"key": str(number)})
@@ -151,7 +154,8 @@ def test_who_goes_on_and_who_takes_back_at_the_same_moment_exclude_each_other(dr
         def go_on(judge: str = judge, start: threading.Barrier = start, done: list[str] = done) -> None:
             start.wait()
             try:
-                driver.engine.complete(judge, {}, OTHER)
+                with driver.engine.unit_of_work(OTHER) as uow:
+                    getattr(uow.tasks, action)(judge)
             except StateConflict:
                 return
             done.append("on")
@@ -163,8 +167,8 @@ def test_who_goes_on_and_who_takes_back_at_the_same_moment_exclude_each_other(dr
             thread.join()
 
         assert len(done) == 1
-        assert driver.state(run) == ("active" if done == ["back"] else "completed")
-        if done == ["back"]:
+        assert driver.state(run) == ("active" if done == ["back"] or action == "claim" else "completed")
+        if driver.state(run) == "active":
             driver.engine.cancel(run.id, reason="seen")
     check_invariants(driver.engine)
 
@@ -222,3 +226,83 @@ def test_a_called_run_that_a_task_has_ended_goes_on_again_until_its_caller_has(d
     driver.complete("judge")
     assert driver.state(run) == "completed"
     assert driver.engine.verify_audit().verified
+
+
+def refusal_kind(driver, task):
+    with driver.engine.reading(DESK) as read:
+        return read.reopenings.refusal(task).facts["kind"]
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("text", ["short", "long" * 20_000], ids=["one part", "several parts"])
+def test_the_last_task_can_be_reopened_for_a_week(driver, text):
+    driver.deploy(process("single").start().user_task("close", groups="desk").end())
+    run = driver.start("single", {"text": text})
+    before = seen(driver, run), state_of(driver, run)
+    closed = finish(driver, "close")
+    driver.engine.tidy()
+    with driver.engine.unit_of_work(DESK) as uow:
+        uow.reopenings.reopen(closed)
+    assert (seen(driver, run), state_of(driver, run)) == before
+    check_invariants(driver.engine)
+
+    finish(driver, "close")
+    driver.clock.advance(days=8)
+    assert refusal_kind(driver, closed) == "instance_ended"
+    driver.engine.tidy()
+    with driver.engine.reading() as read:
+        assert read.session.query(StatePartRow).count() == 0
+    assert driver.engine.verify_audit().verified
+
+
+def test_the_application_and_an_external_job_make_a_completion_final(driver):
+    driver.plug(handlers={"pay": lambda context: make_final(context.session, "paid")}, inverses={"pay": print})
+    for job_type, kind in (("pay", "paid"), ("external", "automatic_step")):
+        driver.deploy(collecting(after=job_type))
+        driver.start("collecting", {"key": job_type})
+        assert refusal_kind(driver, finish(driver, "close")) == kind
+
+
+def test_a_task_that_the_system_has_assigned_is_not_in_work_yet(driver):
+    driver.deploy(collecting())
+    driver.start("collecting", {"key": "k"})
+    closed = finish(driver, "close")
+    following = driver.task("judge").id
+    with driver.engine.unit_of_work() as uow:
+        uow.tasks.assign(following, OTHER.id, reason="returned")
+        assert uow.reopenings.refusal(closed, DESK) is None
+
+
+def test_a_snapshot_in_the_separate_parts_of_an_earlier_release_is_restored(driver):
+    driver.deploy(collecting())
+    run = driver.start("collecting", {"key": "k"})
+    before = state_of(driver, run)
+    closed = finish(driver, "close")
+    with driver.engine.unit_of_work() as uow:
+        row = uow.session.get(StatePartRow, (int(run.id), "before-step"))
+        journal = orjson.loads(row.data)
+        for name, part in journal.pop("old_parts").items():
+            uow.session.add(
+                StatePartRow(instance_id=row.instance_id, part=f"before-step:{name}", data=orjson.dumps(part))
+            )
+        row.data = orjson.dumps(
+            {key: journal[key] for key in journal.keys() - {"capacity", "outcome", "memo", "end_reason"}}
+        )
+
+    with driver.engine.unit_of_work(DESK) as uow:
+        assert uow.reopenings.hold(closed).memo is None
+        uow.reopenings.reopen(closed)
+    assert state_of(driver, run) == before
+
+
+@pytest.mark.parametrize("name", ["somchai", "สมชาย ใจดี"])
+def test_erasure_reaches_the_snapshot_and_its_memo(driver, name):
+    driver.deploy(collecting())
+    driver.start("collecting", {"key": "k", "note": name})
+    task = driver.task("close").id
+    with driver.engine.unit_of_work(DESK) as uow, uow.reopenings.keeping(task, memo={"v:note": [name]}):
+        uow.tasks.complete(task, {"note": ""})
+
+    with driver.engine.unit_of_work() as uow:
+        uow.erasure.erase(name, "[erased]", reason="requested")
+        assert not any(name.encode() in row.data for row in uow.session.query(StatePartRow))

@@ -7,7 +7,7 @@ the transaction is rolled back. The confirmation carries a hash (`mark`) of the 
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import nullcontext, suppress
+from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from flask import render_template
@@ -17,6 +17,7 @@ from web.core.composition import Reading, transact
 from web.core.forms.confirm_effects import NotShown, confirmed_mark, sent_again, told_effects
 from web.core.forms.confirm_questions import Questions
 from web.core.task_forms.checks import SURE
+from web.processes.tasks.form_drafts.store import DraftAnswers
 from web.processes.tasks.page import TaskPageView
 from web.processes.tasks.page_sections.answers import describe_form_answers
 from web.processes.tasks.submission import TaskSubmission
@@ -34,16 +35,14 @@ class Completion:
     effects: Effects
 
 
-class _NeedsSnapshot(Exception):
-    """The completion affects other people, so it must be repeated in a way that can be undone."""
-
-
 def complete_if_confirmed(
     task: Task,
     outcome: str | None,
     questions: Questions,
-    complete_task: Callable[[UnitOfWork, bool], Task],
+    complete_task: Callable[[UnitOfWork], Task],
     key: str | None,
+    *,
+    typed: DraftAnswers,
 ) -> Completion:
     """Claim and complete a task in one transaction, which is rolled back if the user has to confirm first.
 
@@ -51,8 +50,9 @@ def complete_if_confirmed(
         task: The task as it was read.
         outcome: The chosen outcome.
         questions: The questions about the answers.
-        complete_task: Completes the task. Its second argument is true if the task may be reopened later.
+        complete_task: Completes the task.
         key: The idempotency key.
+        typed: The form's inputs, with which the task starts if it is reopened.
 
     Raises:
         NotShown: The user has not confirmed, or the consequences have changed since the confirmation page.
@@ -61,22 +61,19 @@ def complete_if_confirmed(
     from_page = TaskSubmission().is_from_page
     must_ask = confirmed is not None or (from_page and is_irreversible(task, outcome))
 
-    def attempt(uow: UnitOfWork, *, with_snapshot: bool) -> Completion:
-        """Complete the task. With a snapshot of the earlier state, it can be reopened later."""
+    def attempt(uow: UnitOfWork) -> Completion:
         uow.prepare_reads()
-        if task.assignee != uow.actor.id and (from_page or with_snapshot):
+        if task.assignee != uow.actor.id and from_page:
             with suppress(TaskNotActive):  # Completing the task distinguishes a repeat from a late submission.
                 claim_for_work(uow, task.id)
         first_entry_index = len(uow.happened)
-        with uow.reopenings.keeping(task.id) if with_snapshot else nullcontext():
-            completed_task = complete_task(uow, with_snapshot)
+        with uow.reopenings.keeping(task.id, memo=typed) as journal:
+            completed_task = complete_task(uow)
         # No audit entry was written, so this submission repeats an earlier one.
         if not uow.happened:
             return Completion(completed_task, is_new=False, effects=Effects())
         effects = collect_side_effects(uow, first_event_index=first_entry_index)
-        if effects.found and not with_snapshot:
-            raise _NeedsSnapshot
-        effects = replace(effects, can_be_taken_back=with_snapshot and uow.reopenings.refusal(task.id) is None)
+        effects = replace(effects, can_be_taken_back=journal.is_reversible)
         needs_confirmation = must_ask or (
             effects.found and (not effects.can_be_taken_back or opens_work_for_others(uow))
         )
@@ -84,9 +81,7 @@ def complete_if_confirmed(
             raise NotShown(effects)
         return Completion(completed_task, is_new=True, effects=effects)
 
-    with suppress(_NeedsSnapshot):
-        return transact(lambda uow: attempt(uow, with_snapshot=False), idempotency_key=key)
-    return transact(lambda uow: attempt(uow, with_snapshot=True), idempotency_key=key)
+    return transact(attempt, idempotency_key=key)
 
 
 def confirmation_page(read: Reading, page: TaskPageView, effects: Effects, questions: Questions) -> str:

@@ -144,7 +144,7 @@ def _complete_valid_task(
     edition_to_submit = chosen_edition(bound)
     comment, answer_labels = (bound.reason, bound.words) if bound else (None, None)
 
-    def finish(uow: UnitOfWork, can_reopen: bool) -> Task:  # noqa: FBT001 - a callback
+    def finish(uow: UnitOfWork) -> Task:
         if shown_editions or edition_to_submit is not None:
             with suppress(TaskNotActive):  # Completing the task below handles repeated and late submissions.
                 shown_token = TaskSubmission().shown
@@ -161,15 +161,13 @@ def _complete_valid_task(
                 if edition_to_submit is not None and not shown_editions:
                     ensure_newer_draft_unchanged(uow, task, edition_to_submit, shown_token)
         completed_task = uow.tasks.complete(task_id, values, outcome=outcome, comment=comment, words=answer_labels)
-        if can_reopen and bound:  # a reopened task starts with what was typed
-            draft_options = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}
-            store.save_draft(uow.session, task_id, bound.typed, **draft_options)
-        else:
-            store.drop_draft(uow.session, task_id)
+        store.drop_draft(uow.session, task_id)
         return completed_task
 
     try:
-        result = complete_if_confirmed(task, outcome, questions, finish, _idempotency_key(task_id))
+        result = complete_if_confirmed(
+            task, outcome, questions, finish, _idempotency_key(task_id), typed=bound.typed if bound else {}
+        )
     except NotShown as unconfirmed:
         version = _save_answers(task_id, bound, version)
         with reading() as read:

@@ -94,15 +94,19 @@ def append_undoable_effects(read: Reading, message: str, task: Task, effects: Ef
     """Add to a message what a reversible step has done to other people's work, and a link that undoes it."""
     if not effects.can_be_taken_back:
         return message
+    full_message = f"{message} {_describe_effects(read, effects)}" if effects.found else message
+    undo_url = url_for("tasks.ask_take_back", task_id=task.id)
+    return Markup('{} <a href="{}" data-undo>{}</a>').format(full_message, undo_url, _("Reopen the task"))
+
+
+def _describe_effects(read: Reading, effects: Effects) -> str:
     summary = told_effects(read, effects)
     # Each entry says whose work is affected and what happens to it.
     names = [f"{effect.whose}: {effect.becomes}" for effect in summary.lines[:MAX_NAMED]]
     if (remaining := summary.total - len(names)) > 0:
         names.append(ngettext("and %(num)d more", "and %(num)d more", remaining))
     undo_hint = _("You can undo this until someone acts on the result.")
-    full_message = " ".join([message, *summary.sums, f"({' / '.join(names)})", undo_hint])
-    undo_url = url_for("tasks.ask_take_back", task_id=task.id)
-    return Markup('{} <a href="{}" data-undo>{}</a>').format(full_message, undo_url, _("Reopen the task"))
+    return " ".join([*summary.sums, f"({' / '.join(names)})", undo_hint])
 
 
 def _recorded_outcome(read: Reading, task: Task) -> str:

@@ -61,9 +61,9 @@ def find_draft(session: Session, task_id: str) -> Draft | None:
     return None if row is None else _draft_from_row(row)
 
 
-def task_ids_with_drafts(session: Session, task_ids: Collection[str]) -> set[str]:
-    """Return the IDs of the given tasks that have a draft."""
-    return set(session.scalars(select(TaskDraft.task_id).where(TaskDraft.task_id.in_(task_ids))))
+def draft_authors(session: Session, task_ids: Collection[str]) -> set[str]:
+    """Return the people who have a draft for any of the given tasks."""
+    return set(session.scalars(select(TaskDraft.person_id).where(TaskDraft.task_id.in_(task_ids))))
 
 
 def save_draft(

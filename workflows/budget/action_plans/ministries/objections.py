@@ -272,6 +272,11 @@ def _withdraw_if_unanswered(acting: ActorContext, objection: Objection, _event: 
 OBJECTION: Final[Binding[Objection]] = Binding(
     single_task_contract(AGENCY_OBJECTION, REPLY, _REPLY_STEP_REASON, FixedRole(REPLY, _AGENCY_ROLE_REASON)),
     Objection.instance_id,
-    {REPLY: ActionEffects(opened=_await_reply, completed=_record_reply, cancelled=_withdraw_if_unanswered)},
+    {
+        REPLY: ActionEffects(
+            opened=_await_reply, completed=_record_reply, cancelled=_withdraw_if_unanswered, undone=_await_reply
+        )
+    },
     ended=_withdraw_if_unanswered,
+    can_resume=True,
 )

@@ -34,6 +34,7 @@ from workflows.organization.assignees import COMPLETION_CHECK, VISIT_FOLLOW_UP
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, Ground, Reason, single_task_contract
+from workflows.processes.final_steps import Dependent, built_on
 
 CHECK: Final = Action("check.record", "check_completed")
 FOLLOW_UP: Final = Action("visit.follow_up", "follow_up_visit")
@@ -172,6 +173,13 @@ def _record_result(_acting: ActorContext, visit: Visit, event: engine.events.Tas
     visit.follow_up_result = text(event.variables, "comment")
 
 
+def _ensure_visit_stands(acting: ActorContext, visit: Visit, _event: engine.events.TaskReopened) -> None:
+    lock_year(acting, visit.year_id)
+    acting.session.refresh(visit)
+    if visit.withdrawn:
+        raise built_on(Dependent.RECORD)
+
+
 CHECK_REQUEST: Final[Binding[CheckRequest]] = Binding(
     single_task_contract(COMPLETION_CHECK, CHECK, _CHECK_STEP_REASON),
     CheckRequest.process_instance_id,
@@ -181,5 +189,6 @@ CHECK_REQUEST: Final[Binding[CheckRequest]] = Binding(
 VISIT: Final[Binding[Visit]] = Binding(
     single_task_contract(VISIT_FOLLOW_UP, FOLLOW_UP, _FOLLOW_UP_STEP_REASON),
     Visit.process_instance_id,
-    {FOLLOW_UP: ActionEffects(opened=_await_result, completed=_record_result)},
+    {FOLLOW_UP: ActionEffects(opened=_await_result, completed=_record_result, undone=_ensure_visit_stands)},
+    can_resume=True,
 )

@@ -38,6 +38,7 @@ from workflows.plans.process.handlers import HandlerResult
 from workflows.plans.process.undo_handlers import only_reads
 from workflows.plans.review.decision_sources import ensure_authorised_once, has_invited
 from workflows.plans.states import EditionState, OpinionChannel, OpinionState, Sector
+from workflows.processes.final_steps import Dependent, built_on
 
 _LEGACY_ANSWERS_HANDLER: Final = "consultation.keep_answers"  # used only by diagrams that predate the register
 # Marks the idempotency key (`Opinion.once`) of an opinion that was kept from undone minutes.
@@ -202,6 +203,20 @@ def _close_round(context: HandlerContext) -> HandlerResult:
     return None
 
 
+def _undo_opinions(context: HandlerContext) -> None:
+    """Delete the opinions that an office has just given, or raise `TaskFollowed` if staff have worked on them."""
+    count = sum(bool(text(row, "text")) for row in rows(mapping(context.variables.get("given")).get("opinions")))
+    office = text(mapping(context.variables.get("participant")), "name")
+    given = select(Opinion).filter_by(
+        consultation_id=_locked_round(context).id, way=OpinionChannel.INVITED, channel=BEFORE, speaker=office
+    )
+    opinions = context.session.scalars(given).all() if count else ()
+    if len(opinions) != count or not all(map(_is_untouched, opinions)):
+        raise built_on(Dependent.RECORD)
+    for opinion in opinions:
+        context.session.delete(opinion)
+
+
 def _undo_minutes(context: HandlerContext) -> None:
     round_ = _locked_round(context)
     consultations.drop_minutes(context.session, round_.consultation)
@@ -252,6 +267,7 @@ def _as_boundary_error(context: HandlerContext) -> Iterator[None]:
 
 
 CONSULTATION_INVERSES: Final[Mapping[str, Inverse]] = {
+    "consultation.keep_opinions": _undo_opinions,
     "consultation.keep_minutes": _undo_minutes,
     "consultation.count_opinions": only_reads,
     _LEGACY_ANSWERS_HANDLER: _undo_legacy_answers,
@@ -303,10 +319,14 @@ def store_meeting_opinions(session: Session, round_: Round, opinions: object, no
 def discard_meeting_opinions(session: Session, round_: Round) -> None:
     """Delete the opinions of undone minutes. Opinions that staff have worked on are kept for the next minutes."""
     for opinion in _meeting_opinions(session, round_):
-        if opinion.group_id is None and opinion.public_text is None and opinion.state == OpinionState.IN:
+        if _is_untouched(opinion):
             session.delete(opinion)
         else:
             opinion.once = f"{_UNDONE_MINUTES_PREFIX}{opinion.id}"
+
+
+def _is_untouched(opinion: Opinion) -> bool:
+    return opinion.group_id is None and opinion.public_text is None and opinion.state == OpinionState.IN
 
 
 def _meeting_opinions(session: Session, round_: Round) -> Collection[Opinion]:

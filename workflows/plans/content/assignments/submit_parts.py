@@ -17,6 +17,7 @@ import engine
 from workflows.core.database.handler_context import ActorContext
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
+from workflows.notifications.muting import withdraw
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.plans.content.checks.alignment import load_reference_trees
 from workflows.plans.content.checks.blocking_rules import (
@@ -36,8 +37,9 @@ from workflows.plans.content.ownership.contract import CONTRACT, SUBMIT_PART
 from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.editions.lifecycle import planner_group_of
-from workflows.plans.models import Document
+from workflows.plans.models import Document, Edition
 from workflows.processes.bindings.binding import ActionEffects, Binding
+from workflows.processes.final_steps import Dependent, built_on
 
 
 @dataclass(frozen=True, slots=True)
@@ -125,13 +127,32 @@ def _submit_part(acting: ActorContext, assignment: ContentAssignment, event: eng
     )
 
 
+def _withdraw_submission(
+    acting: ActorContext, assignment: ContentAssignment, event: engine.events.TaskReopened
+) -> None:
+    """Withdraw the writers' notification, or raise `TaskFollowed` if an edition with the part has been sealed."""
+    if event.completed_at is None:
+        return
+    session = acting.session
+    sealing_times = select(Edition.sealed_at).filter_by(document_id=assignment.document_id).with_for_update()
+    if any(sealed_at and sealed_at >= event.completed_at for sealed_at in session.scalars(sealing_times).all()):
+        raise built_on(Dependent.RECORD)
+    writers = planner_group_of(session.get_one(Document, assignment.document_id))
+    people = {holder.person for holder in holders_of_any(session, [writers], acting.now)}
+    withdraw(session, people, _notice_key(assignment.run, event.completed_at), now=acting.now)
+
+
+def _notice_key(instance_id: str, at: dt.datetime) -> str:
+    return f"part:{instance_id}:{at.astimezone(dt.UTC).isoformat()}"
+
+
 def notify_about_part(
     session: Session, document: Document, position: str, facts: dict[str, str], *, instance_id: str, now: dt.datetime
 ) -> None:
     """Notify the holders of a position that a part was submitted or withdrawn."""
     notice_facts = {"business_key": document.plan_key, "group": position, "as": "concerned", **facts}
     people = sorted({holder.person for holder in holders_of_any(session, [position], now)})
-    key = f"part:{instance_id}:{now.isoformat()}"
+    key = _notice_key(instance_id, now)
     notify(
         session,
         [Notice(person_id=person_id, kind=MessageKind.PLAN_PART, key=key, facts=notice_facts) for person_id in people],
@@ -142,5 +163,6 @@ def notify_about_part(
 PART_BINDING: Final[Binding[ContentAssignment]] = Binding(
     CONTRACT,
     ContentAssignment.run,
-    {SUBMIT_PART: ActionEffects(completed=_submit_part)},
+    {SUBMIT_PART: ActionEffects(completed=_submit_part, undone=_withdraw_submission)},
+    can_resume=True,
 )

@@ -1,0 +1,82 @@
+"""Explains why a completed task cannot be reopened, and finds the people who can be asked to return the work."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+
+from engine import EngineError, Task, TaskFollowed, TaskState
+from web.core.composition import Reading, directory, reading
+from web.core.text import labels
+from web.core.text.formatting import date_time
+from web.core.text.translated_names import translated
+from web.core.withdrawals.kinds import Refusal
+from workflows.plans.rules.paper_source import is_from_paper
+from workflows.processes.final_steps import Dependent, FinalReason
+
+_MAX_TASKS_READ: Final = 100
+REASONS: Final[Mapping[str, object]] = {
+    FinalReason.SIGNED: _l("A signature, a publication or a transfer is never taken back."),
+    FinalReason.SEALED: _l("This step sealed an edition and sent it on. Changes go into a new edition."),
+    FinalReason.DECIDED: _l("This step recorded a decision. Only a correction or a new decision can change it."),
+    FinalReason.RECORDED: _l("This step saved records. Correct or withdraw them on their own page."),
+    Dependent.AGENDA: _l("The next step is on the agenda of a meeting. The secretary must remove it first."),
+    Dependent.NEXT_TASK: _l("Somebody has started to work on the next step."),
+    Dependent.RECORD: _l("What this step recorded has been used or changed since."),
+    "other_instance": _l("This step has already sent its result to another process."),
+    "automatic_step": _l("An automatic step that cannot be undone has followed this task."),
+    "instance_ended": _l("The process of this task has ended."),
+    "instance_suspended": _l("This case is paused. It must be resumed first."),
+}
+
+
+def explain_refusal(task_id: str, error: EngineError) -> Refusal:
+    """Return the reason for the page, with links that ask for the work back if it is too late."""
+    with reading() as read:
+        task = read.tasks.get(task_id)
+        if task.state is TaskState.CANCELLED:
+            return Refusal(_("This task has ended without anybody finishing it."))
+        if task.state is not TaskState.COMPLETED:
+            return Refusal(_("This task is still open. You can continue on its page."))
+        if not isinstance(error, TaskFollowed):
+            return Refusal(_describe_missing_permission(read, task))
+        return Refusal(_describe_obstacle(read, task, error))
+
+
+def later_open_tasks(read: Reading, task: Task) -> list[Task]:
+    """Return the open tasks of a task's case that were created when it ended, or afterwards."""
+    if task.business_key:
+        tasks = read.tasks.open_for(task.business_key, limit=_MAX_TASKS_READ)
+    else:
+        tasks = read.tasks.open_in(task.instance_id, limit=_MAX_TASKS_READ)
+    return [other for other in tasks if task.ended_at and other.created_at >= task.ended_at]
+
+
+def _describe_missing_permission(read: Reading, task: Task) -> str:
+    if is_from_paper(read.session, task.id):
+        return str(_("A confirmed paper record is never taken back."))
+    if task.completed_by == current_user.person_id:
+        return str(_("In your current position you may not do this task. Switch to the one in which you finished it."))
+    return str(_("Only the position that completed a task can reopen it."))
+
+
+def _describe_obstacle(read: Reading, task: Task, followed: TaskFollowed) -> str:
+    facts = followed.facts
+    kind = str(facts.get("kind") or "")
+    if kind in REASONS:
+        return str(REASONS[kind])
+    acted_at = facts.get("at")
+    if not isinstance(acted_at, dt.datetime):
+        return str(_("Only the latest step of a case can be reopened, and only if it was completed on its task page."))
+    actor_id = str(facts.get("by") or "")
+    element = read.deployments.process(task.definition_id).elements.get(str(facts.get("element_id") or ""))
+    step = translated(element.name) if element is not None else ""
+    actor_name = directory().names_of(read.session, [actor_id]).get(actor_id, "")
+    action = ": ".join(filter(None, [labels.history_entry_label(kind, actor_id), step]))
+    description = " · ".join(filter(None, [action, actor_name, date_time(acted_at)]))
+    return str(_("This can no longer be undone, because it has been acted on: %(what)s.", what=description))
