@@ -71,7 +71,7 @@ def _install_plans_panels(panels: Panels) -> None:
 
 
 AREA: Final = WebArea(
-    withdrawable=(*CANCELLABLE,),
+    withdrawable=(*CANCELLABLE, *WITHDRAWABLE),
     blueprints=(
         plans_blueprint,
         cycles_blueprint,
@@ -91,7 +91,6 @@ AREA: Final = WebArea(
         exchange_blueprint,
     ),
     set_up=(install_correction_notes,),
-    withdrawable=WITHDRAWABLE,
     navigation=(
         NavigationPage(
             endpoint="plans.index",

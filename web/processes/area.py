@@ -35,7 +35,7 @@ def _install_processes_panels(panels: Panels) -> None:
 
 
 AREA: Final = WebArea(
-    withdrawable=(OWN_CASE,),
+    withdrawable=(OWN_CASE, COMPLETED_TASK),
     blueprints=(tasks_blueprint, processes_blueprint),
     navigation=(
         NavigationPage(
@@ -117,7 +117,6 @@ AREA: Final = WebArea(
         ),
     ),
     task_panels=(Ordered(240, _install_processes_panels),),
-    withdrawable=(COMPLETED_TASK,),
     provides=(MARK_REFUSAL.provided_by(attach_error_to_form),),
     search=(*SEARCH_SOURCES, *SUBPAGES),
 )
