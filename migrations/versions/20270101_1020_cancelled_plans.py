@@ -27,6 +27,20 @@ MARK_CANCELLED = (
     WHERE document_id IN (SELECT id FROM plan_document WHERE state = 'cancelled')
       OR (document_id IS NULL AND cycle_id IN (SELECT id FROM plan_cycle WHERE state = 'cancelled'))
     """,
+    """
+    UPDATE plan_consultation
+    SET window_closes_at = (SELECT ended_at FROM bpm_process_instance WHERE id = process_instance_id)
+    WHERE answered_at IS NULL AND closed_at IS NULL
+      AND document_id IN (SELECT id FROM plan_document WHERE state = 'cancelled')
+      AND window_closes_at > (SELECT ended_at FROM bpm_process_instance WHERE id = process_instance_id)
+    """,
+    """
+    UPDATE plan_consultation
+    SET answered_at = (SELECT ended_at FROM bpm_process_instance WHERE id = process_instance_id)
+    WHERE answered_at IS NULL AND closed_at IS NULL
+      AND document_id IN (SELECT id FROM plan_document WHERE state = 'cancelled')
+      AND NOT EXISTS (SELECT 1 FROM plan_opinion WHERE consultation_id = plan_consultation.id)
+    """,
 )
 
 

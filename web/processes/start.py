@@ -187,7 +187,7 @@ def _selected_process_and_area(
 
 
 def _render_list(read: Reading, available: Sequence[StartableProcess]) -> str:
-    own_cases = running_cases_of(read, current_user.person_id) if available else []
+    own_cases = running_cases_of(read, current_user.person_id)
     return render_template("processes/matters.html", startable_processes=available, own_cases=own_cases)
 
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from workflows.budget.action_plans.ministries.answers import RecordAnswer
-from workflows.budget.action_plans.ministries.objections import OBJECTION, OBJECTION_COMMANDS
+from workflows.budget.action_plans.ministries.objections import OBJECTION, OBJECTION_COMMANDS, has_objections
 from workflows.budget.action_plans.process.contracts import ACTION_CYCLE, ACTION_PLAN
 from workflows.budget.action_plans.process.handlers import with_action_plans
 from workflows.budget.action_plans.rules.checks import build_rules_record, find_content_errors
@@ -45,6 +45,7 @@ from workflows.plans.documents.annual_editions import READ_ANNUAL_EDITION, Annua
 from workflows.plans.editions.generated_files import FILE_VALIDATORS
 from workflows.plans.models import Document, Edition
 from workflows.plans.paper_records.external_decisions import SCREENING_LETTER
+from workflows.plans.process.cancellation import HAS_OBJECTIONS
 from workflows.plans.process.undo_handlers import only_reads
 from workflows.plans.states import FileRole
 
@@ -100,6 +101,7 @@ AREA: Final = PlanningArea(
         UndoSpendingImport,
     ),
     provides=(
+        HAS_OBJECTIONS.provided_by(has_objections),
         FILE_VALIDATORS.provided_by({FileRole.CONTENT: find_content_errors}),
         ACTION_PLAN_CHECKER.provided_by(build_rules_record),
         RESULT_SOURCE.provided_by(

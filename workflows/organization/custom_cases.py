@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from engine import InstanceState, NotAuthorized
-from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.organization.assignees import (
     OFFICE_VARIABLE,
     PLANNING_PROCESSES,
@@ -32,7 +31,6 @@ if TYPE_CHECKING:
 
     from engine import Instance, Process, UnitOfWork
 
-CASE_ENTRY: Final = "case"
 MAX_SUBJECT_LENGTH: Final = 120
 MAX_OFFICES: Final = 2_000  # of one kind in one province
 _MAX_UNIT_NAME_LENGTH: Final = 120  # The subject and the unit's name form the business key.
@@ -167,7 +165,6 @@ def withdraw_case(uow: UnitOfWork, instance_id: str, reason: str) -> None:
     if not tree:
         raise CaseNotRunning
     cancel_tree(uow, tree, reason)
-    note_withdrawal(uow, CASE_ENTRY, instance_id, reason)
 
 
 def case_business_key(subject: str, unit_name: str) -> str:

@@ -96,9 +96,10 @@ def open_cycle(uow: UnitOfWork, new_cycle: NewCycle, *, calendar: object = None,
         NotAuthorized: The actor may not open cycles.
     """
     ensure_served(uow.session, new_cycle.units, uow.now)
+    earlier = cycles.find_cycle(uow.session, new_cycle.code)
+    if earlier is not None and earlier.state == CycleState.CANCELLED:
+        clear_cancelled_work(uow, earlier, RESTART_REASON)
     cycle = cycles.create_cycle(uow.session, new_cycle, actor=uow.actor, now=uow.now)
-    if cycle.process_instance_id is not None:
-        clear_cancelled_work(uow, cycle, RESTART_REASON)
     holidays = cycles.cycle_non_working_days(uow.session, cycle)
     unit = served_unit_code(uow.session)
     today = as_day(uow.now)

@@ -12,7 +12,7 @@ from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS
 from tests.support.plans.approval_steps import announce, approve, screen, stuck
 from workflows.organization.positions.capacities import Directory
 from workflows.organization.roles import CYCLE_MANAGER
-from workflows.plans.errors import CancellationTooLate, ClusterInputSent, NotCancellable
+from workflows.plans.errors import CancellationTooLate, ClusterInputSent, CycleRefused, NotCancellable
 from workflows.plans.models import Cycle, Document, PlanStep
 from workflows.plans.process.cancellation import cancel_cycle, cancel_plan
 from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
@@ -142,3 +142,26 @@ def test_the_upgrade_cancels_the_unfinished_plans_of_an_ended_cycle(story):
 
     assert (cycle_state(story), story.document("TH-50").state) == ("cancelled", "unchanged")
     assert (board_row(story, "TH-52"), expected.plan_state) == (expected, "cancelled")
+
+
+def test_a_plan_that_was_ended_after_its_submission_does_not_start_again(story):
+    story.open_cycle("TH-50", "TH-52")
+    story.to_review("TH-50")
+    end_as_administrator(story)
+
+    with pytest.raises(CycleRefused):
+        story.begin_cycle(2570, "TH-50")
+    story.begin_cycle(2570, "TH-50", "TH-52")
+    story.to_circular()
+    assert (story.open("TH-50"), story.open("TH-52")) == ([], ["decide_review"])
+    assert story.document("TH-50").submission_number == LETTER["document_number"]
+
+
+def test_a_cluster_that_starts_again_receives_the_input_sent_meanwhile(story):
+    story.open_cycle("NU1", "TH-52")
+    cancel(story, "NU1")
+    story.do("cluster_input", {"projects": "ฝาย", "summary": "สรุป"}, unit="TH-52")
+    start_again(story, "NU1")
+
+    story.do("decide_review", MEETING, "revise", unit="NU1")
+    assert [row["projects"] for row in story.task("consolidate", "NU1").variables["inputs"]] == ["ฝาย"]

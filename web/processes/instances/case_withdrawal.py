@@ -10,7 +10,7 @@ from flask_login import current_user
 
 from web.core.composition import Reading
 from web.core.withdrawals.kinds import Entry, Withdrawable
-from workflows.organization.custom_cases import CASE_ENTRY, is_own_case, withdraw_case
+from workflows.organization.custom_cases import is_own_case, withdraw_case
 
 
 def _load_case(read: Reading, instance_id: int) -> Entry:
@@ -27,4 +27,4 @@ def _load_case(read: Reading, instance_id: int) -> Entry:
     )
 
 
-OWN_CASE: Final = Withdrawable(CASE_ENTRY, _load_case)
+OWN_CASE: Final = Withdrawable("case", _load_case)

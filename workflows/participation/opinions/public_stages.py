@@ -81,6 +81,8 @@ def stage_progress_of(
         row[0]: row[1]
         for row in session.execute(steps.where(PlanStep.state != StepState.CANCELLED).group_by(PlanStep.stage))
     }
+    if last_round and 0 < (last_round.process_instance_id or 0) < (document.process_instance_id or 0):
+        last_round = None  # The round belongs to an attempt that was cancelled.
     reached = _current_stage(document, last_round, start_times, now)
     cycle = session.get_one(Cycle, document.cycle_id)
     consultation_end = (

@@ -63,7 +63,12 @@ def current_surveys(session: Session, plan: Document, now: dt.datetime) -> Seque
         return session.scalars(surveys_of(plan.unit).where(replies.exists()).limit(_MAX_CURRENT)).all()
 
     earlier = select(Document.id).where(Document.unit == plan.unit, Document.id != plan.id)
-    recorded = (PlanStep.document_id.in_(earlier), PlanStep.element_id == "survey", PlanStep.state == StepState.DONE)
+    recorded = (
+        PlanStep.document_id.in_(earlier),
+        PlanStep.element_id == "survey",
+        PlanStep.state == StepState.DONE,
+        ~PlanStep.discarded,
+    )
     last_used_at = session.scalar(select(func.max(PlanStep.done_at)).where(*recorded, PlanStep.done_at > now - _RECENT))
     return (answered_since(last_used_at) if last_used_at else ()) or answered_since(now - _RECENT)
 

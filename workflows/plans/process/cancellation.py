@@ -6,13 +6,14 @@ Open remarks keep their due year, as if the plan had never been opened. `open_cy
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from typing import Final
 
 from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session
 
 from engine import Instance, NotAuthorized, UnitOfWork
+from workflows.core.hooks import Hook
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.instance_trees import cancel_tree, lock_active_tree, lock_running_tree
 from workflows.organization.positions.capacities import Directory
@@ -25,9 +26,11 @@ from workflows.plans.process.join_open_cycle import ensure_joinable, review_inst
 from workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mark_plan_cancelled
 from workflows.plans.schedule.cycle_permissions import may_cancel
 from workflows.plans.schedule.cycles import get_cycle, participating_units
-from workflows.plans.states import ReviewStage, StepState
+from workflows.plans.states import InputState, ReviewStage, StepState
 from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
+HAS_OBJECTIONS: Final[Hook[Callable[[Session, Collection[int]], bool]]] = Hook("plans_have_objections")
+"""Returns whether a governor has objected to an agency's plan within one of these action plans."""
 # This step only copies a circular that was issued elsewhere.
 _ADOPT_CRITERIA_STEP: Final = "adopt_criteria"
 
@@ -44,10 +47,10 @@ def cancel_cycle(uow: UnitOfWork, code: str, reason: str) -> None:
     cycle = get_cycle(uow.session, code)
     _check_request(uow, participating_units(uow.session, cycle), reason)
     tree = _lock_or_refuse(uow, cycle.process_instance_id)
+    reviews = _lock_separate_reviews(uow, cycle)
     _ensure_nothing_issued(uow, Document.cycle_id == cycle.id, PlanStep.cycle_id == cycle.id)
     mark_cycle_cancelled(uow, cycle, reason)
-    cancel_tree(uow, tree, reason)
-    clear_cancelled_work(uow, cycle, reason)
+    cancel_tree(uow, [*tree, *reviews], reason)
 
 
 def cancel_plan(uow: UnitOfWork, plan_key: str, reason: str) -> None:
@@ -92,10 +95,16 @@ def is_only_plan(session: Session, plan: Document) -> bool:
 
 
 def clear_cancelled_work(uow: UnitOfWork, cycle: Cycle, reason: str) -> None:
-    """End what outlives a cancelled cycle's process: a review that was started separately, and undelivered messages."""
-    for review in uow.instances.find(process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code):
-        cancel_tree(uow, lock_running_tree(uow, review.id), reason)
+    """End the instances and undelivered messages that have outlived a cancelled cycle, before it starts again."""
+    leftovers = [*lock_running_tree(uow, str(cycle.process_instance_id)), *_lock_separate_reviews(uow, cycle)]
+    cancel_tree(uow, leftovers, reason)
     uow.messages.expire_buffered(cycle.code)
+
+
+def _lock_separate_reviews(uow: UnitOfWork, cycle: Cycle) -> list[Instance]:
+    """Lock the national reviews that were started for late plans, outside the cycle's process."""
+    reviews = uow.instances.find(process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code, roots_only=True)
+    return [instance for review in reviews for instance in lock_running_tree(uow, review.id)]
 
 
 def _check_request(uow: UnitOfWork, units: Collection[str], reason: str) -> None:
@@ -130,11 +139,12 @@ def _ensure_nothing_issued(uow: UnitOfWork, of_plans: ColumnElement[bool], of_st
     ).all()
     tasks = uow.tasks.named([task_id for task_id, _outcome in completions])
     is_signed = any(is_irreversible(tasks[task_id], outcome) for task_id, outcome in completions)
-    if is_signed or session.scalar(select(has_records)):
+    if is_signed or session.scalar(select(has_records)) or HAS_OBJECTIONS.get()(session, plan_ids):
         raise CancellationTooLate
 
 
 def _ensure_no_cluster_input(session: Session, plan: Document) -> None:
     inputs = select(ClusterInput.id).join(Document).where(Document.cycle_id == plan.cycle_id)
+    inputs = inputs.where(ClusterInput.state != InputState.CARRIED_OVER)
     if session.scalar(inputs.where((Document.id == plan.id) | (ClusterInput.province == plan.unit)).limit(1)):
         raise ClusterInputSent

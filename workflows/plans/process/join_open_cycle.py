@@ -22,7 +22,7 @@ from workflows.plans.models import Cycle, CycleDue, Document
 from workflows.plans.review.national_review import awaited_plan
 from workflows.plans.rules.steps import calendar_row, calendar_steps_for
 from workflows.plans.schedule import cycles
-from workflows.plans.schedule.cancelled_records import cancelled_plans
+from workflows.plans.schedule.cancelled_records import restartable_plans
 from workflows.plans.schedule.cycle_permissions import as_cycle_manager, ensure_served
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleState, ReviewStage
@@ -109,7 +109,7 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
         return
     # If a repair of the cycle stopped a plan, the national review was not told and still waits for it.
     awaited_units = {
-        unit for unit, plan in cancelled_plans(session, cycle).items() if plan.review_stage != ReviewStage.FINAL
+        unit for unit, plan in restartable_plans(session, cycle).items() if plan.review_stage != ReviewStage.FINAL
     }
     # `joining` numbers the additions to the cycle. The original units have 0.
     new_members = cycles.add_units(session, cycle, units, joining=max(member.joining for member in members) + 1)

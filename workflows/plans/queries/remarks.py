@@ -24,7 +24,7 @@ from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.lifecycle import find_documents
 from workflows.plans.models import IS_CURRENT_DECISION, Carrying, Cycle, Decision, Document, Observation
 from workflows.plans.rules.plan_types import families_of, remarks_in_family
-from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState
+from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, DocumentState, ObservationState
 from workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY
 
 MAX_REMARKS_PER_UNIT: Final = 500
@@ -268,7 +268,7 @@ def _read_remarks(
     if not remarks:
         return []
     plans = {
-        unit: [(plan.document.state, plan.cycle) for plan in family]
+        unit: [(plan.document.state, plan.cycle) for plan in family if plan.document.state != DocumentState.CANCELLED]
         for unit, family in families_of(session, units, kind).items()
     }
     meetings = _awaited_meetings(session, set(postponed.values())) if postponed else {}

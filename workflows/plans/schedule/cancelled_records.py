@@ -6,26 +6,51 @@ history are kept. The callers stop and start the processes.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import Final
 
-from sqlalchemy import delete, select, update
+from sqlalchemy import delete, exists, select, update
 from sqlalchemy.orm import Session
 
 from workflows.core.database.command_context import Context
 from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.plans.content.models import Offer
-from workflows.plans.models import ClusterInput, Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
+from workflows.plans.models import (
+    ClusterInput,
+    Consultation,
+    Cycle,
+    CycleDue,
+    CycleRescheduling,
+    CycleUnit,
+    DataReturn,
+    Document,
+    Opinion,
+    PlanStep,
+)
 from workflows.plans.states import FINAL_STATES, CycleState, DocumentState, InputState, ReviewStage
 
 PLAN_ENTRY: Final = "plan"
 CYCLE_ENTRY: Final = "cycle"
+IS_RESTARTABLE: Final = (Document.state == DocumentState.CANCELLED) & Document.submitted_at.is_(None)
+"""A plan that administrators ended after its submission stays cancelled, because its signed letter is final."""
 
 
 def mark_plan_cancelled(acting: Context, plan: Document, reason: str) -> None:
     """Record who cancelled a plan and why. Its steps no longer count as progress."""
     plan.state = DocumentState.CANCELLED
     acting.session.execute(update(PlanStep).filter_by(document_id=plan.id).values(discarded=True))
+    _interrupt_consultations(acting, plan)
     note_withdrawal(acting, PLAN_ENTRY, plan.id, reason)
+
+
+def _interrupt_consultations(acting: Context, plan: Document) -> None:
+    """End the comment periods of open rounds, which do not count as held. Opinions received still need answers."""
+    open_rounds = update(Consultation).filter_by(document_id=plan.id, answered_at=None, closed_at=None)
+    acting.session.execute(
+        open_rounds.where(Consultation.window_closes_at > acting.now).values(window_closes_at=acting.now)
+    )
+    has_opinions = exists().where(Opinion.consultation_id == Consultation.id)
+    acting.session.execute(open_rounds.where(~has_opinions).values(answered_at=acting.now))
 
 
 def mark_cycle_cancelled(acting: Context, cycle: Cycle, reason: str) -> list[Document]:
@@ -41,9 +66,9 @@ def mark_cycle_cancelled(acting: Context, cycle: Cycle, reason: str) -> list[Doc
     return plans
 
 
-def cancelled_plans(session: Session, cycle: Cycle) -> dict[str, Document]:
-    """Return the cancelled plans of a cycle by their units."""
-    plans = session.scalars(select(Document).filter_by(cycle_id=cycle.id, state=DocumentState.CANCELLED))
+def restartable_plans(session: Session, cycle: Cycle) -> dict[str, Document]:
+    """Return the plans of a cycle that can start again, by their units."""
+    plans = session.scalars(select(Document).where(Document.cycle_id == cycle.id, IS_RESTARTABLE))
     return {plan.unit: plan for plan in plans}
 
 
@@ -64,10 +89,11 @@ def reset_cycle(session: Session, cycle: Cycle) -> None:
     session.execute(update(Document).filter_by(cycle_id=cycle.id).values(review_stage=ReviewStage.FINAL))
 
 
-def reset_plan(session: Session, plan: Document) -> None:
+def reset_plan(session: Session, plan: Document, restarting_units: Collection[str]) -> None:
     """Return a cancelled plan to the state before its first step.
 
-    The inputs that a cluster has received become provisional, so that a province's new input replaces its old one.
+    Agencies owe their data again. A cluster keeps its inputs, but that of a province which starts again too becomes
+    provisional, so that the new input replaces it.
     """
     plan.state = DocumentState.PLANNED
     plan.review_stage = ReviewStage.AWAITED
@@ -75,8 +101,7 @@ def reset_plan(session: Session, plan: Document) -> None:
     plan.process_instance_id = None
     plan.opened_at = None
     plan.inputs_closed_at = None
-    plan.submitted_at = None
-    plan.submission_number = None
+    session.execute(update(DataReturn).filter_by(document_id=plan.id, paper_id=None).values(returned_at=None))
     for received in session.scalars(select(ClusterInput).filter_by(document_id=plan.id)).all():
-        received.state = InputState.RECEIVED if received.paper_id else InputState.OFFERED
+        received.state = InputState.OFFERED if received.province in restarting_units else InputState.RECEIVED
         session.execute(update(Offer).filter_by(input_id=received.id).values(input_id=None))

@@ -24,7 +24,7 @@ from workflows.organization.units import cluster_at, get_unit
 from workflows.plans.errors import CalendarRefused, CycleRefused, PlanNotFound, ReasonRequired
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document
 from workflows.plans.rules.steps import calendar_row, calendar_steps_for
-from workflows.plans.schedule.cancelled_records import cancelled_plans, reset_cycle, reset_plan
+from workflows.plans.schedule.cancelled_records import IS_RESTARTABLE, reset_cycle, reset_plan, restartable_plans
 from workflows.plans.schedule.local_calendar import required_steps
 from workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
 from workflows.processes.calendar_steps import CALENDAR_NAMES
@@ -159,10 +159,10 @@ def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datet
 
 
 def _can_start_again(session: Session, cycle: Cycle, new: NewCycle) -> bool:
-    """Return whether a cycle was cancelled. Plans that had finished by then fix its period, and do not start again."""
+    """Return whether a cycle was cancelled. Plans submitted before then fix its period, and do not start again."""
     if cycle.state != CycleState.CANCELLED:
         return False
-    query = select(Document.unit).where(Document.cycle_id == cycle.id, Document.state != DocumentState.CANCELLED)
+    query = select(Document.unit).where(Document.cycle_id == cycle.id, ~IS_RESTARTABLE)
     finished = set(session.scalars(query))
     keeps_period = (new.plan_from, new.plan_to) == (cycle.plan_from, cycle.plan_to)
     return not finished or (keeps_period and any(unit.unit not in finished for unit in new.units))
@@ -187,9 +187,9 @@ def add_units(session: Session, cycle: Cycle, units: Iterable[UnitOfCycle], *, j
         )
         for unit in units
     ]
-    for unit, plan in cancelled_plans(session, cycle).items():
+    for unit, plan in restartable_plans(session, cycle).items():
         if members[unit] in added:
-            reset_plan(session, plan)
+            reset_plan(session, plan, {member.unit for member in added})
     session.add_all(added)
     session.flush()
     return added
@@ -355,8 +355,8 @@ def units_of(session: Session, cycle: Cycle) -> Sequence[CycleUnit]:
 
 
 def participating_units(session: Session, cycle: Cycle) -> set[str]:
-    """Return the codes of a cycle's units, except those whose plans are cancelled."""
-    cancelled = select(Document.unit).filter_by(cycle_id=cycle.id, state=DocumentState.CANCELLED)
+    """Return the codes of a cycle's units, except those whose plans are cancelled and can start again."""
+    cancelled = select(Document.unit).where(Document.cycle_id == cycle.id, IS_RESTARTABLE)
     query = select(CycleUnit.unit).where(CycleUnit.cycle_id == cycle.id, CycleUnit.unit.not_in(cancelled))
     return set(session.scalars(query))
 

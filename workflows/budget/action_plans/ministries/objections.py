@@ -262,6 +262,12 @@ def _record_reply(acting: ActorContext, objection: Objection, event: engine.even
         objection.replied_on = day_of(acting.now)
 
 
+def has_objections(session: Session, plan_ids: Collection[int]) -> bool:
+    """Return whether an objection was sent within one of these action plans."""
+    objections = select(Objection.id).join(AgencyPlan).where(AgencyPlan.document_id.in_(plan_ids))
+    return session.scalar(objections.limit(1)) is not None
+
+
 def _withdraw_if_unanswered(acting: ActorContext, objection: Objection, _event: engine.events.InstanceEvent) -> None:
     if not objection.outcome:
         objection.outcome = WITHDRAWN

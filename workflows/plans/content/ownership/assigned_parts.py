@@ -58,7 +58,11 @@ def _asked_for_proposals(
 
     The part has the position's open task, if there is one.
     """
-    steps = select(PlanStep.groups).filter_by(document_id=document.id, element_id=PROPOSE).limit(_MAX_PROPOSAL_TASKS)
+    steps = (
+        select(PlanStep.groups)
+        .filter_by(document_id=document.id, element_id=PROPOSE, discarded=False)
+        .limit(_MAX_PROPOSAL_TASKS)
+    )
     tasks_by_position: dict[str, Task | None] = {
         position: None for groups in read.session.scalars(steps) for position in groups.split(",")
     }

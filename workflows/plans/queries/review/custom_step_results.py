@@ -79,6 +79,7 @@ def custom_step_results_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapp
 def _results_of_plan(
     steps: Sequence[PlanStep], sendings: Sequence[Sending], details_by_task: Mapping[str, Mapping[str, object]]
 ) -> list[CustomStepResult]:
+    steps = [step for step in steps if not step.discarded]
     custom_steps = [
         pair for pair in zip_longest(steps, steps[1:]) if is_custom_step(pair[0].process_id, pair[0].element_id)
     ]
