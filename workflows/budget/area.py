@@ -19,9 +19,9 @@ from workflows.budget.action_plans.screening.letters import unrecorded_letter
 from workflows.budget.action_plans.screening.undo import UndoScreeningImport
 from workflows.budget.evaluation.carried_results import funded_one_offs, latest_actuals
 from workflows.budget.evaluation.chapter import build_results_chapter
-from workflows.budget.evaluation.commands import YEAR_EVALUATION
+from workflows.budget.evaluation.commands import REPEATED_EVALUATION, YEAR_EVALUATION
 from workflows.budget.evaluation.next_plan import count_open_lessons
-from workflows.budget.ledger.follow_up import REENTRY, YEAR, StartFollowUp
+from workflows.budget.ledger.follow_up import YEAR, StartFollowUp
 from workflows.budget.ledger.owners import link_years
 from workflows.budget.ledger.undo import UndoBudgetImport
 from workflows.budget.monitoring.reports import periods
@@ -80,7 +80,7 @@ AREA: Final = PlanningArea(
         Ordered(40, OBJECTION),
         Ordered(50, YEAR),
         Ordered(60, YEAR_EVALUATION),
-        Ordered(65, REENTRY),
+        Ordered(65, REPEATED_EVALUATION),
         Ordered(70, CHANGE),
         Ordered(80, REPORT),
         Ordered(90, WARNING),

@@ -125,10 +125,10 @@ def test_the_downloaded_sheet_is_imported_and_undone(office):
 
     undo = planner.get(html.fromstring(planner.get(preview).text).xpath("//a[contains(@href, 'undo')]/@href")[0])
     send(planner, planner.get(url), {"outcome-paving": "Y2"})
-    send(planner, undo)
+    send(planner, undo, {"reason": "ผิดไฟล์"})
     assert screened(office)["paving"] == ("Y2", 6 * MILLION)
     send(planner, planner.get(url), {"outcome-paving": "Y1"})
-    send(planner, undo)
+    send(planner, undo, {"reason": "ผิดไฟล์"})
     assert screened(office) == {"weir": ("Y1", 4 * MILLION)}
 
 

@@ -14,7 +14,7 @@ from tests.support.budget.signals import stored_signal
 from workflows.budget.evaluation.commands import conclude_evaluation
 from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
 from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.budget.monitoring.reports.recording import Spending
 from workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_items, postpone_or_dismiss
@@ -116,13 +116,23 @@ def test_the_act_the_year_end_and_the_evaluation_are_requested_again(office):
         preview = withdraw(planner, f"/budget/1/{page}", f"{kind}/1")
         planner.post(f"/take-back/{kind}/1", {"reason": REASON})
 
-        (task,) = office.engine.tasks(process_id="budget-reentry")
+        task, *others = office.engine.tasks(process_id="budget-reentry")
+        assert len(others) == (kind == "statement")  # The act had made the bill needless too.
         assert task.name in preview
         assert (task.due_at is None) == (kind == "statement")
         assert f"/budget/1/{work_page}" in planner.get(f"/tasks/{task.id}").text
         run(office, record)
         assert office.engine.tasks(process_id="budget-reentry") == []
     assert len(office.rows(EntryNote)) == len(steps)
+
+
+def test_a_withdrawn_document_is_not_requested_before_its_day(office):
+    year = run(office, funded_year, office.unit, 2571)
+    run(office, withdraw_statement, year.id, year.act_id, REASON)
+
+    for day, count in (("2027-05-31", 0), ("2027-06-01", 1)):
+        office.asked(day)
+        assert len(office.engine.tasks(process_id="budget-reentry")) == count
 
 
 def test_a_visit_a_change_and_a_release_leave_their_trace(office):
@@ -171,10 +181,12 @@ def test_an_office_withdraws_its_submission_while_the_collection_is_open(office)
     def submit(person):
         tasks = office.engine.tasks(business_key=office.key)
         (task,) = (task for task in tasks if office.positions[person] in task.candidate_groups)
+        run(office, lambda uow: uow.tasks.claim(task.id), by=person)
         office.engine.complete(task.id, {}, office.actor(person))
         return task.due_at
 
-    due = submit("agency")
+    office.employ("colleague", office.positions["agency"])
+    due = submit("colleague")
     withdraw(agency, page, entry)
     assert is_refused(agency, entry)
     assert submit("agency") == due
@@ -186,6 +198,7 @@ def test_an_office_withdraws_its_submission_while_the_collection_is_open(office)
 
     assert [task.element_id for task in office.engine.tasks(business_key=office.key)] == ["rank"]
     assert is_refused(agency, entry)
+    assert entry not in agency.get(page).text
     assert office.engine.verify_audit().verified
 
 

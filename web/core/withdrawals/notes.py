@@ -18,7 +18,6 @@ class ShownNote(NamedTuple):
     value: str
     author: str
     at: dt.datetime
-    capacity: str
 
 
 def shown_notes(kind: str, keys: Iterable[EntryKey]) -> dict[EntryKey, list[ShownNote]]:
@@ -31,8 +30,7 @@ def shown_notes(kind: str, keys: Iterable[EntryKey]) -> dict[EntryKey, list[Show
         names = directory().names_of(read.session, authors) if authors else {}
         return {
             key: [
-                ShownNote(note.action, note.reason, note.value, names.get(note.author, ""), note.at, note.capacity)
-                for note in notes
+                ShownNote(note.action, note.reason, note.value, names.get(note.author, ""), note.at) for note in notes
             ]
             for key, notes in notes_by_key.items()
         }

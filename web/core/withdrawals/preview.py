@@ -64,7 +64,9 @@ def preview_withdrawal(entry: Entry) -> Preview:
 
 def _describe_tasks(uow: UnitOfWork, *event_types: type[events.TaskEvent]) -> list[str]:
     """Return the name and position of each task that has had such an event in the transaction."""
-    tasks = [event for event in uow.happened if isinstance(event, event_types)]
+    created = {event.task_id for event in uow.happened if isinstance(event, events.TaskCreated)}
+    transient = created & {event.task_id for event in uow.happened if isinstance(event, events.TaskCancelled)}
+    tasks = [event for event in uow.happened if isinstance(event, event_types) and event.task_id not in transient]
     titles = directory().group_titles(uow.session, {group for task in tasks for group in task.candidate_groups})
     return [
         " · ".join([translated(task.name), *(titles[group] for group in task.candidate_groups if group in titles)])

@@ -21,8 +21,17 @@ from workflows.budget.evaluation.queries import evaluation_figures, find_evaluat
 from workflows.budget.evaluation.scopes import EvaluationScope, budget_years_in_scope, evaluation_scopes
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetNotFound
-from workflows.budget.ledger.follow_up import EVALUATE, YEAR, ask_again, close_reentries, lock_year_process
-from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.follow_up import (
+    EVALUATE,
+    EVALUATE_AGAIN,
+    REENTRY,
+    YEAR,
+    ask_again,
+    close_reentries,
+    lock_reentries,
+    lock_year_process,
+)
+from workflows.budget.ledger.models import BudgetYear, ReentryRequest
 from workflows.budget.ledger.permissions import budget_access_of
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
@@ -92,6 +101,7 @@ def _lock_year_processes(uow: UnitOfWork, scope: EvaluationScope) -> list[Budget
     years = list(budget_years_in_scope(uow.session, scope)) if scope.is_year else []
     for year in years:
         lock_year_process(uow, year.id)
+        lock_reentries(uow, year, EVALUATE)
     return years
 
 
@@ -100,8 +110,13 @@ def _conclude_with_task(acting: ActorContext, year: BudgetYear, _event: engine.e
     _freeze_figures(acting, scope, _lock_evaluation(acting, scope))
 
 
+def _conclude_again(acting: ActorContext, request: ReentryRequest, event: engine.events.TaskCompleted) -> None:
+    _conclude_with_task(acting, acting.session.get_one(BudgetYear, request.year_id), event)
+
+
 # Completing the evaluation task of the budget year's process also concludes the evaluation.
 YEAR_EVALUATION: Final = replace(YEAR, effects={EVALUATE: ActionEffects(completed=_conclude_with_task)})
+REPEATED_EVALUATION: Final = replace(REENTRY, effects={EVALUATE_AGAIN: ActionEffects(completed=_conclude_again)})
 
 
 def save_revision(uow: Context, row: RevisedRow) -> None:

@@ -9,12 +9,13 @@ The process cannot go back to a step whose result is withdrawn, so the process `
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager
 from typing import Final
 
 from sqlalchemy import select
 
-from engine import Prepared, Task, TaskFilter, TaskState, UnitOfWork
+from engine import JobKind, Prepared, Task, TaskFilter, TaskState, UnitOfWork
 from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.lines import year_is_in_use
@@ -25,7 +26,7 @@ from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.assignees import BUDGET_REENTRY, FOLLOW_UP_YEAR
 from workflows.processes.bindings.binding import Binding
-from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required, single_task_contract
+from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
 
 DOCUMENTS: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
 # For each kind of statement, the documents that need no reminder once it is recorded.
@@ -72,15 +73,10 @@ CONTRACT: Final = Contract(
 YEAR: Final[Binding[BudgetYear]] = Binding(CONTRACT, BudgetYear.process_instance_id)
 
 _RECORD_AGAIN: Final = Action("year.record_again", "record_again")
-_REENTRY_STEP_REASON: Final = Reason(
-    Ground.RECORD,
-    "This step reminds the planners of an entry that was withdrawn.",
-    "ขั้นตอนนี้เตือนหน่วยจัดทำแผนให้บันทึกรายการที่ถอนไปแล้วอีกครั้ง",
-)
+EVALUATE_AGAIN: Final = Action("year.evaluate_again", "evaluate_again")
+_RECORDED_AGAIN: Final = "บันทึกรายการอีกครั้งแล้ว"  # "The entry has been recorded again."
 REENTRY: Final[Binding[ReentryRequest]] = Binding(
-    single_task_contract(
-        BUDGET_REENTRY, _RECORD_AGAIN, _REENTRY_STEP_REASON, FixedRole(_RECORD_AGAIN, _LEDGER_ROLE_REASON)
-    ),
+    Contract(BUDGET_REENTRY, (_RECORD_AGAIN, EVALUATE_AGAIN), (FixedRole(_RECORD_AGAIN, _LEDGER_ROLE_REASON),)),
     ReentryRequest.process_instance_id,
 )
 
@@ -143,17 +139,21 @@ def synchronize_year_process(uow: UnitOfWork, year: BudgetYear) -> None:
     close_reentries(uow, year, {f"year.record_{step}" for step in done})
 
 
-def ask_again_if_missing(uow: UnitOfWork, year: BudgetYear, step: str) -> None:
-    """Ask for a kind of document or a year-end step if the ledger lacks it after a withdrawal."""
-    action = _action_named(f"year.record_{step}")
-    if action and step not in _completed_steps(uow, year, load_year_position(uow.session, year.id)):
-        ask_again(uow, year, action)
+@contextmanager
+def asking_again(uow: UnitOfWork, year: BudgetYear) -> Iterator[None]:
+    """Ask for the documents and year-end steps that are done before the block, but missing after it."""
+    before = _completed_steps(uow, year, load_year_position(uow.session, year.id))
+    yield
+    after = _completed_steps(uow, year, load_year_position(uow.session, year.id))
+    for step in before:
+        if step not in after and (action := _action_named(f"year.record_{step}")):
+            ask_again(uow, year, action)
 
 
 def ask_again(uow: UnitOfWork, year: BudgetYear, action: Action) -> None:
-    """Give the planners a task for a step, unless they have one or their diagram has no such step.
+    """Give the planners a task for a step, unless they have one, have skipped it, or their diagram lacks the step.
 
-    The task has the due date that the step had. The caller has locked the year's process.
+    The task waits for the step's usual day, and has its earlier due date. The caller has locked the year's process.
     """
     instance_id = YEAR.instance_id(year)
     if not instance_id or YEAR.open_task(uow, year, action) or _running_reentries(uow, year, {action.name}):
@@ -162,20 +162,38 @@ def ask_again(uow: UnitOfWork, year: BudgetYear, action: Action) -> None:
     step = next((step for step in process.elements.values() if CONTRACT.action_at(process, step.id) == action), None)
     if step is None:
         return
-    due_days = [
-        day_of(task.due_at).isoformat()
+    earlier = [
+        task
         for state in (TaskState.COMPLETED, TaskState.CANCELLED)
         for task in uow.tasks.find(TaskFilter(instance_id=instance_id, element_id=step.id, state=state))
-        if task.due_at
     ]
+    if action != EVALUATE and any(task.state is TaskState.COMPLETED for task in earlier):
+        return
     request = ReentryRequest(year_id=year.id, action=action.name)
-    REENTRY.start(uow, request, year.unit, f"{step.name} พ.ศ. {year.fiscal_year}", {"due": max(due_days, default=None)})
+    variables = {
+        "is_evaluation": action == EVALUATE,
+        "opens_at": uow.now.isoformat() if earlier else f"{_usual_day(year, action)}T08:30:00+07:00",
+        "due": max((day_of(task.due_at).isoformat() for task in earlier if task.due_at), default=None),
+    }
+    REENTRY.start(uow, request, year.unit, f"{step.name} พ.ศ. {year.fiscal_year}", variables)
+    with uow.as_system():
+        for timer in uow.jobs.find(instance_id=REENTRY.instance_id(request), kind=JobKind.TIMER):
+            if timer.due_at and timer.due_at <= uow.now:
+                uow.jobs.run(timer.id)
 
 
 def close_reentries(uow: UnitOfWork, year: BudgetYear, action_names: Collection[str]) -> None:
-    """Complete the tasks that ask again for steps that are now done."""
+    """End the requests for steps that are now done. A step that an office added to the diagram stays open."""
     for request in _running_reentries(uow, year, action_names):
-        REENTRY.complete(uow, request, _RECORD_AGAIN, for_anyone=True)
+        action = EVALUATE_AGAIN if request.action == EVALUATE.name else _RECORD_AGAIN
+        if not (REENTRY.complete(uow, request, action, for_anyone=True) or REENTRY.open_tasks(uow, request)):
+            REENTRY.stop(uow, request, _RECORDED_AGAIN)
+
+
+def lock_reentries(uow: UnitOfWork, year: BudgetYear, action: Action) -> None:
+    """Lock the requests for a step, before the records that their completion locks."""
+    for request in _running_reentries(uow, year, {action.name}):
+        uow.instances.hold(REENTRY.instance_id(request))
 
 
 def requested_step(read: UnitOfWork, task: Task, among: Collection[Action]) -> tuple[BudgetYear, Action] | None:
@@ -199,6 +217,19 @@ def stop_if_unused(uow: UnitOfWork, year: BudgetYear, reason: str) -> None:
         for request in _running_reentries(uow, year, {action.name for action in CONTRACT.actions}):
             REENTRY.stop(uow, request, reason)
         year.process_instance_id = None
+
+
+def _usual_day(year: BudgetYear, action: Action) -> dt.date:
+    """Return the day on which the shipped process opens a step."""
+    start = first_day(year)
+    days = {
+        "record_bill": start.replace(month=6),
+        "record_act": start,
+        "record_allotment": start.replace(day=15),
+        "record_expiry": start.replace(year=start.year + 2, month=4),
+        "record_closing": start.replace(year=start.year + 2),
+    }
+    return days.get(action.step, start.replace(year=start.year + 1))
 
 
 def _action_named(name: str) -> Action | None:

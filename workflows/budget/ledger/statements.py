@@ -155,11 +155,10 @@ def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason:
     reason = checked_text(reason, "reason", required=True)
     if uow.session.scalar(select(Withdrawal.id).where(Withdrawal.statement_id == statement_id)):
         return
-    with protect_funds_in_use(uow, year_id):
+    with follow_up.asking_again(uow, year), protect_funds_in_use(uow, year_id):
         uow.session.add(Withdrawal(**audit_columns(uow, year_id), statement_id=statement_id, reason=reason))
     log_year_event(uow, year_id, LedgerAction.STATEMENT_WITHDRAWN, statement.kind, statement.total)
     note_withdrawal(uow, "statement", statement_id, reason)
-    follow_up.ask_again_if_missing(uow, year, statement.kind)
 
 
 def _checked_total(new: NewStatement) -> int:

@@ -94,4 +94,4 @@ class UndoProgressImport(UndoByWithdrawal):
             stop_if_unused(uow, year, UNDO_REASON)
             if not uow.session.scalar(select(BudgetYear.id).filter_by(id=year.id).where(year_is_in_use())):
                 unpublish_year_progress(uow, year.id)
-        withdraw_reports(uow, record.year_id, record.reports)
+        withdraw_reports(uow, record.year_id, record.reports, self.reason or UNDO_REASON)

@@ -18,13 +18,13 @@ from tests.support.processes.diagram_edits import APPROVAL
 from tests.upgrades.office import AGENCY_UNIT, COMMENT, PLAN
 from workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
-from workflows.budget.evaluation.commands import conclude_evaluation, save_judgement
+from workflows.budget.evaluation.commands import conclude_evaluation, reopen_evaluation, save_judgement
 from workflows.budget.evaluation.figures import OVERALL
 from workflows.budget.evaluation.models import Evaluation
 from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.follow_up import last_day
-from workflows.budget.ledger.models import BudgetYear, LedgerStatement, ReentryRequest
+from workflows.budget.ledger.models import BudgetYear, LedgerStatement
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
 from workflows.budget.ledger.years import activities_of
 from workflows.budget.monitoring.reports.models import ProgressReport
@@ -342,14 +342,22 @@ class YearCase(Case):
 
 class ReentryCase(Case):
     process_id = "budget-reentry"
+    routes = ("act", "evaluation")
 
     def start(self):
+        scope = EvaluationScope(self.office.unit, 2570, 2570)
         (act,) = self.office.rows(LedgerStatement)
+        if self.route == "evaluation":
+            self.office.go_to(dt.date(2027, 10, 5))
         with self.office.work() as uow:
-            withdraw_statement(uow, self.office.year_id, act.id, COMMENT)
+            if self.route == "act":
+                withdraw_statement(uow, self.office.year_id, act.id, COMMENT)
+            else:
+                conclude_evaluation(uow, scope)
+                reopen_evaluation(uow, scope, COMMENT)
 
     def check(self):
-        assert [request.action for request in self.office.rows(ReentryRequest)] == ["year.record_act"]
+        assert any(row.concluded_on for row in self.office.rows(Evaluation)) == bool(self.done["evaluate_again"])
 
 
 class ReportCase(Case):

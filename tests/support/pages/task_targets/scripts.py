@@ -20,7 +20,8 @@ from web.processes.editor.building_blocks import READY_BLOCKS
 from workflows.budget.action_plans.ministries.models import AgencyPlan
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
 from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.budget.ledger.statements import withdraw_statement
+from workflows.budget.ledger.follow_up import REENTRY
+from workflows.budget.ledger.models import ReentryRequest
 from workflows.budget.ledger.years import open_year
 from workflows.budget.monitoring.signals.commands import assign_signal_items as assign_signal
 from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
@@ -129,7 +130,7 @@ def every_task(run):
     _project_changes(run)
     _committee_meeting(run)
     _warning(run)
-    _withdrawn_act(run)
+    _withdrawn_entries(run)
     _partnership(run)
     _site_visit(run)
     _progress_report(run)
@@ -200,11 +201,15 @@ def _warning(run):
     run.show("act_on_warning")
 
 
-def _withdrawn_act(run):
+def _withdrawn_entries(run):
     with run.engine.unit_of_work(SYSTEM) as uow:
         year = funded_year(uow, fiscal_year=2589)
-        withdraw_statement(uow, year.id, year.act_id, REMARK)
+        for action in ("year.record_act", "year.evaluate"):
+            variables = {"is_evaluation": action == "year.evaluate", "opens_at": uow.now.isoformat(), "due": None}
+            REENTRY.start(uow, ReentryRequest(year_id=year.id, action=action), "TH-52", "งบประมาณ พ.ศ. 2589", variables)
+    run.engine.run_due()
     run.show("record_again")
+    run.show("evaluate_again")
 
 
 def _site_visit(run):

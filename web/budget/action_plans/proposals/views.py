@@ -29,7 +29,7 @@ from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.withdrawals.notes import ShownNote, shown_notes
+from web.core.withdrawals.notes import shown_notes
 from web.core.withdrawals.views import take_back_page
 from web.plans.checks.display import unresolved_findings
 from web.plans.projects.office_notices import describe_change_by_others
@@ -38,8 +38,9 @@ from workflows.budget.action_plans.proposals.initial_content import (
     find_source_edition,
     newest_source_edition,
 )
+from workflows.budget.action_plans.proposals.submissions import may_withdraw_submission
+from workflows.budget.action_plans.proposals.withdrawal_notes import NOTE_KIND, withdrawal_keys
 from workflows.budget.action_plans.rules.checks import edition_checks
-from workflows.organization.positions.capacities import split_capacity
 from workflows.plans.content.annual.requests import request_of, requested_amount
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
 from workflows.plans.content.objects.kinds import Project
@@ -88,13 +89,6 @@ def adopt_source(document_id: int) -> Response:
     return redirect(url_for(".index", document_id=document_id), code=303)
 
 
-def _withdrawals(document_id: int, *, own_only: bool) -> list[ShownNote]:
-    """Return the notes of withdrawn proposals and submissions. An office may read only its own."""
-    notes = shown_notes("proposals", [document_id]).get(document_id, [])
-    positions = present_user().actor.groups
-    return [note for note in notes if not own_only or split_capacity(note.capacity)[0] in positions]
-
-
 def _list_page(document_id: int, form: BulkChangeForm) -> str:
     query = ProposalsQuery()
     with reading() as read:
@@ -119,6 +113,9 @@ def _list_page(document_id: int, form: BulkChangeForm) -> str:
             for pending in unresolved_findings(workspace.whole, project_uids=page_uids)
             if pending.finding.other
         ]
+        withdrawn = withdrawal_keys(
+            session, document_id, workspace.whole.items, office.reads.office.unit if office else None
+        )
         others_changes = find_changes_by_others(session, document, workspace.whole, office.reads) if office else []
         return render_template(
             "action_plans/proposals/index.html",
@@ -144,7 +141,10 @@ def _list_page(document_id: int, form: BulkChangeForm) -> str:
             source=source,
             source_title=source and get_document(session, source.plan).title,
             has_newer_source=newest_source_edition(session, document) not in (None, source),
-            withdrawals=_withdrawals(document_id, own_only=office is not None),
+            withdrawals=[note for notes in shown_notes(NOTE_KIND, withdrawn).values() for note in notes],
+            may_withdraw=office
+            and not office.open
+            and may_withdraw_submission(session, document, present_user().actor.groups),
             candidates=pickable_projects(read, workspace, office),
             changes_by_others=[
                 (change, description)

@@ -15,7 +15,7 @@ from sqlalchemy import func, select
 
 from engine import NotAuthorized
 from workflows.budget.action_plans.proposals.initial_content import lock_for_proposals
-from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.budget.action_plans.proposals.withdrawal_notes import note_proposal_withdrawal
 from workflows.core.errors import N_, DomainError
 from workflows.core.files.store import StoredFile
 from workflows.plans.commands import ensure_within_quota
@@ -25,6 +25,7 @@ from workflows.plans.content.models import ContentImage
 from workflows.plans.content.objects.annual_values import Evidence, Request
 from workflows.plans.content.objects.codec import to_json
 from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.values import Part
 from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
 from workflows.plans.errors import PlanNotFound
 
@@ -120,7 +121,9 @@ def withdraw_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], re
     document = lock_for_proposals(uow, plan_key)
     with edit_working_copy_or_share(uow, plan_key) as copy:
         for uid in dict.fromkeys(uids):
-            note_withdrawal(uow, "proposals", document.id, reason, value=_require_project(copy, uid).name)
+            project = _require_project(copy, uid)
+            offices = [party.unit for party in project.parties if party.part is Part.LEADS and party.unit]
+            note_proposal_withdrawal(uow, document.id, offices, project.name, reason, uid=uid)
             copy.remove(uid)
 
 

@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from dataclasses import replace
 
-from sqlalchemy import delete
+from sqlalchemy import select, update
+from sqlalchemy.orm import Session
 
-from engine import StateConflict, Task, TaskFilter, TaskState, UnitOfWork
-from workflows.core.entry_notes.commands import note_withdrawal
+from engine import StateConflict, TaskFilter, TaskState, UnitOfWork
+from workflows.budget.action_plans.proposals.withdrawal_notes import note_proposal_withdrawal
 from workflows.core.entry_notes.errors import NothingToWithdraw
 from workflows.core.errors import N_, DomainError
+from workflows.organization.roles import split_group
 from workflows.plans.content.ownership.assigned_parts import PROPOSE
 from workflows.plans.models import Document, PlanStep
+from workflows.plans.states import StepState
 from workflows.processes.bindings.binding import MAX_TASKS
 
 
@@ -22,37 +26,37 @@ class CollectionClosed(DomainError):
     user_message = N_("The collection of proposals is no longer open. Ask a planner to make any change.")
 
 
+def may_withdraw_submission(session: Session, document: Document, positions: Collection[str]) -> bool:
+    """Return whether one of these positions has submitted proposals, while other offices are still asked."""
+    steps = session.execute(
+        select(PlanStep.state, PlanStep.groups).filter_by(document_id=document.id, element_id=PROPOSE)
+    ).all()
+    own_states = {step.state for step in steps if not set(step.groups.split(",")).isdisjoint(positions)}
+    is_collecting = any(step.state == StepState.OPEN for step in steps)
+    return is_collecting and StepState.DONE in own_states and StepState.OPEN not in own_states
+
+
 def withdraw_submission(uow: UnitOfWork, document: Document, reason: str) -> None:
-    """Give the actor's office its task back, so that it can change its proposals and submit them again."""
-    positions = uow.tasks.groups_of(uow.actor)
-    submissions = _submissions(uow, document, positions)
-    if not submissions:
+    """Ask the actor's office again, so that it can change its proposals and submit them once more."""
+    if document.process_instance_id is None:
+        raise NothingToWithdraw
+    instance_id = str(document.process_instance_id)
+    uow.instances.hold(instance_id)
+    own_task = TaskFilter(instance_id=instance_id, element_id=PROPOSE, candidate_groups=uow.tasks.groups_of(uow.actor))
+    completed = uow.tasks.find(replace(own_task, state=TaskState.COMPLETED), limit=MAX_TASKS)
+    submissions = sorted(completed, key=lambda task: int(task.id))
+    if not submissions or uow.tasks.find(own_task, limit=1):
         raise NothingToWithdraw
     last = submissions[-1]
-    uow.instances.hold(last.instance_id)
-    open_task = TaskFilter(instance_id=last.instance_id, element_id=PROPOSE, candidate_groups=last.candidate_groups)
-    if uow.tasks.find(open_task, limit=1):
-        raise NothingToWithdraw
-    if uow.reopenings.refusal(last.id) is None:
-        uow.reopenings.reopen(last.id, reason=reason)
-    else:
-        first = next(task for task in submissions if task.instance_id == last.instance_id)
-        try:
-            uow.repetitions.repeat(first.id, reason=reason)
-        except StateConflict as error:
-            raise CollectionClosed from error
-        # The plan's progress counts each office once. The audit log keeps the first submission.
-        uow.session.execute(delete(PlanStep).filter_by(task_id=last.id))
-        for task in uow.tasks.find(open_task, limit=1):
-            if task.due_at and last.due_at and task.due_at < last.due_at:
-                with uow.as_system():
-                    uow.tasks.set_due(task.id, last.due_at, reason=reason)
-    note_withdrawal(uow, "proposals", document.id, reason, value=last.name)
-
-
-def _submissions(read: UnitOfWork, document: Document, positions: Collection[str]) -> list[Task]:
-    """Return the tasks with which these positions submitted proposals, oldest first."""
-    completed = TaskFilter(
-        business_key=document.plan_key, element_id=PROPOSE, candidate_groups=positions, state=TaskState.COMPLETED
-    )
-    return sorted(read.tasks.find(completed, limit=MAX_TASKS), key=lambda task: int(task.id))
+    uow.tasks.check("reopen", last)
+    try:
+        uow.repetitions.repeat(submissions[0].id, reason=reason)
+    except StateConflict as error:
+        raise CollectionClosed from error
+    uow.session.execute(update(PlanStep).filter_by(task_id=last.id).values(state=StepState.CANCELLED))
+    for task in uow.tasks.find(own_task, limit=1):
+        if task.due_at and last.due_at and task.due_at < last.due_at:
+            with uow.as_system():
+                uow.tasks.set_due(task.id, last.due_at, reason=reason)
+    offices = [split_group(position)[1] for position in last.candidate_groups]
+    note_proposal_withdrawal(uow, document.id, offices, last.name, reason)

@@ -26,6 +26,7 @@ from workflows.budget.monitoring.reports.states import Milestone, ReportSource
 from workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, reports_in_force
 from workflows.core.calendar.local_time import day_of
 from workflows.core.database.command_context import Context
+from workflows.core.entry_notes.commands import note_withdrawal
 
 
 class Spending(NamedTuple):
@@ -133,19 +134,20 @@ def append_reports(
     return [row.id for row in added]
 
 
-def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int]) -> None:
+def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int], reason: str = "") -> None:
     """Mark reports as recorded in error, so that the others count as if these had never been made."""
     writable_year(uow, year_id)
-    append_withdrawals(uow, year_id, report_ids)
+    append_withdrawals(uow, year_id, report_ids, reason)
 
 
-def append_withdrawals(uow: Context, year_id: int, report_ids: Collection[int]) -> None:
+def append_withdrawals(uow: Context, year_id: int, report_ids: Collection[int], reason: str) -> None:
     """Withdraw reports of a locked year. This checks no permission."""
     common = {**audit_columns(uow, year_id), "as_of": day_of(uow.now), "source": ReportSource.WITHDRAWAL}
     _withdraw_spending(uow, year_id, report_ids)
     reports = select(ProgressReport).where(reports_in_force([year_id]), ProgressReport.id.in_(report_ids))
     for row in uow.session.scalars(reports).all():
         uow.session.add(ProgressReport(**common, project_id=row.project_id, withdraws_id=row.id))
+        note_withdrawal(uow, "report", row.id, reason)
     _schedule_task_update(uow, year_id)
 
 

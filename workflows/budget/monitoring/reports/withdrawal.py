@@ -6,25 +6,27 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import NotAuthorized, UnitOfWork
-from workflows.budget.ledger.command_support import log_year_event
-from workflows.budget.ledger.models import BudgetYear, Movement, YearProject
+from workflows.budget.evaluation.models import Evaluation
+from workflows.budget.ledger.command_support import checked_text, log_year_event
+from workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from workflows.budget.ledger.states import LedgerAction
 from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.recording import append_withdrawals, may_report
 from workflows.budget.monitoring.reports.status import reports_in_force
 from workflows.budget.monitoring.reports.tasks import lock_report_tasks, update_report_tasks
-from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.budget.monitoring.signals.models import Signal, SignalDecision
+from workflows.budget.monitoring.visits.models import Visit
 from workflows.core.errors import N_, DomainError
 from workflows.organization.positions.capacities import split_capacity
 
 
 class ReportInUse(DomainError):
-    """Expected a report on which nobody has built, but another position has reported or money has moved since."""
+    """Expected a report on which nobody has built, but a later report, decision or check depends on it."""
 
     code = "progress_report_in_use"
     user_message = N_(
-        "Since this report, someone else has reported on the project or its money has moved. "
+        "A later report, decision or check depends on this report. "
         "Send a new report, or ask a planner to withdraw this one."
     )
 
@@ -47,11 +49,13 @@ def withdraw_report(uow: UnitOfWork, report_id: int, reason: str) -> None:
         raise NotAuthorized(message, act="keep_budget", unit=year.unit)
     if not is_report_in_force(session, report):
         return
-    if not access.may_write(year.unit) and _is_built_on(session, report, access):
+    if not access.may_write(year.unit) and (
+        _is_built_on(session, report, access) or _is_assessed(session, year, report)
+    ):
         raise ReportInUse
-    append_withdrawals(uow, year.id, [report_id])
-    note = note_withdrawal(uow, "report", report_id, reason)
-    log_year_event(uow, year.id, LedgerAction.REPORT_WITHDRAWN, " · ".join(filter(None, [project.name, note.reason])))
+    reason = checked_text(reason, "reason")
+    append_withdrawals(uow, year.id, [report_id], reason)
+    log_year_event(uow, year.id, LedgerAction.REPORT_WITHDRAWN, " · ".join(filter(None, [project.name, reason])))
     with uow.as_system():
         update_report_tasks(uow, year)
 
@@ -70,7 +74,26 @@ def _is_built_on(session: Session, report: ProgressReport, access: BudgetAccess)
     # A movement that has been reversed adds up to zero.
     moved = select(func.sum(Movement.amount)).group_by(Movement.source_id, Movement.kind)
     moved = moved.where(
-        Movement.source_id.in_([figure.activity_id for figure in report.spending]),
+        Movement.source_id.in_(select(YearActivity.id).filter_by(project_id=report.project_id)),
         Movement.recorded_at >= report.recorded_at,
     )
     return any(session.scalars(moved))
+
+
+def _is_assessed(session: Session, year: BudgetYear, report: ProgressReport) -> bool:
+    """Return whether an evaluation, a check after completion or a warning's assignment has followed a report."""
+    evaluations = select(Evaluation.id).where(
+        Evaluation.unit == year.unit,
+        Evaluation.first_year <= year.fiscal_year,
+        Evaluation.last_year >= year.fiscal_year,
+        Evaluation.concluded_on.is_not(None),
+        Evaluation.recorded_at >= report.recorded_at,
+    )
+    checks = select(Visit.id).filter_by(project_id=report.project_id, withdrawn=False)
+    checks = checks.where(Visit.check_years.is_not(None), Visit.recorded_at >= report.recorded_at)
+    assigned = select(SignalDecision.item_keys).filter_by(cancelled=False).join(Signal)
+    assigned = assigned.where(
+        Signal.year_id == year.id, SignalDecision.position != "", SignalDecision.recorded_at >= report.recorded_at
+    )
+    is_assigned = any(str(report.project_id) in keys for keys in session.scalars(assigned))
+    return is_assigned or bool(session.scalar(select(evaluations.exists() | checks.exists())))

@@ -141,10 +141,10 @@ def reverse_year_end(uow: UnitOfWork, year_id: int, reason: str) -> None:
         if amount
     ]
     _ensure_compensations_covered(uow, year, settlement, moves)
-    append_moves(uow, year_id, moves, basis=checked_text(reason, "reason", required=True))
+    with follow_up.asking_again(uow, year):
+        append_moves(uow, year_id, moves, basis=checked_text(reason, "reason", required=True))
     if moves:
         note_withdrawal(uow, "year-end", year_id, reason)
-        follow_up.ask_again_if_missing(uow, year, "settlement")
 
 
 def _lock_settlement(uow: UnitOfWork, year_id: int) -> tuple[BudgetYear, Settlement]:
