@@ -44,7 +44,7 @@ def test_a_superior_gives_time_with_one_button_and_a_second_answer_is_refused(pr
     early = officer.post(url, {**request, "until": "2026-03-04"})
     assert early.status_code == 422
     assert "At the flood" in early.text
-    assert html.fromstring(early.text).xpath("//*[starts-with(@name, 'until')][@aria-invalid]")
+    assert html.fromstring(early.text).xpath("//*[contains(@class, 'has-error')]//*[starts-with(@name, 'until')]")
     assert officer.post(url, {**request, "until": "2026-03-20"}).status_code == 303
     above = browser_of(product, NESDC).get(deadline_url(product, task)).text
     assert 'data-cause="disaster"' in above

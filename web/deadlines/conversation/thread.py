@@ -68,9 +68,13 @@ class Thread:
         return participant_in(self._read, self.task, current_user.person_id, current_user.actor.groups)
 
     @lazy_property
+    def _stored_notes(self) -> list[CaseNote]:
+        return queries.thread_notes(self._read.session, self.task)
+
+    @lazy_property
     def notes(self) -> list[CaseNote]:
         """The notes that the user may read."""
-        return [note for note in queries.task_notes(self._read.session, self.task.id) if self.reader.may_read(note)]
+        return [note for note in self._stored_notes if note.task_id == int(self.task.id) and self.reader.may_read(note)]
 
     @lazy_property
     def deadline(self) -> DeadlineView | None:
@@ -104,7 +108,8 @@ class Thread:
     @lazy_property
     def earlier_tasks(self) -> list[tuple[Task, list[NoteEntry]]]:
         """The case's earlier tasks, with the notes that the user may read there."""
-        found = queries.earlier_notes(self._read, self.task, self.reader)
+        notes = [note for note in self._stored_notes if note.task_id != int(self.task.id)]
+        found = queries.readable_notes(self._read, notes, self.reader)
         entries = describe_notes(self._read, self.task, [note for _task, note in found])
         tasks = {note.task_id: task for task, note in found}
         return [(task, [entry for entry in entries if entry.note.task_id == key]) for key, task in tasks.items()]

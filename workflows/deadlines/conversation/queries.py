@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 MAX_ASKED: Final = 100
-MAX_EARLIER_NOTES: Final = 200
+MAX_THREAD_NOTES: Final = 1_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,21 +79,26 @@ def task_notes(session: Session, task_id: str) -> list[CaseNote]:
     return list(session.scalars(select(CaseNote).where(CaseNote.task_id == int(task_id)).order_by(CaseNote.id)))
 
 
-def earlier_notes(read: UnitOfWork, task: Task, reader: Participant) -> list[tuple[Task, CaseNote]]:
-    """Return the notes on the case's earlier tasks that a person may read there, oldest first."""
-    notes = read.session.scalars(
+def thread_notes(session: Session, task: Task) -> list[CaseNote]:
+    """Return the notes of a task and of its case's earlier tasks, oldest first, whoever may read them."""
+    is_earlier = (TASKS.c.id < int(task.id)) & (TASKS.c.ended_at <= task.created_at)
+    notes = session.scalars(
         select(CaseNote)
         .join(TASKS, TASKS.c.id == CaseNote.task_id)
-        .where(CaseNote.instance_id == int(task.instance_id), TASKS.c.id < int(task.id))
-        .where(TASKS.c.ended_at <= task.created_at)
+        .where(CaseNote.instance_id == int(task.instance_id), (TASKS.c.id == int(task.id)) | is_earlier)
         .order_by(CaseNote.id.desc())
-        .limit(MAX_EARLIER_NOTES)
-    ).all()
+        .limit(MAX_THREAD_NOTES)
+    )
+    return list(notes)[::-1]
+
+
+def readable_notes(read: UnitOfWork, notes: Collection[CaseNote], reader: Participant) -> list[tuple[Task, CaseNote]]:
+    """Return those notes of several tasks that a person may read there, each with its task."""
     if not notes:
         return []
     tasks = {int(earlier.id): earlier for earlier in read.tasks.named({str(note.task_id) for note in notes}).values()}
     readers = {key: participant_in(read, earlier, reader.person, reader.positions) for key, earlier in tasks.items()}
-    return [(tasks[note.task_id], note) for note in reversed(notes) if readers[note.task_id].may_read(note)]
+    return [(tasks[note.task_id], note) for note in notes if readers[note.task_id].may_read(note)]
 
 
 def readable_note(read: UnitOfWork, note_id: int, person: str, positions: Collection[str]) -> tuple[Task, CaseNote]:

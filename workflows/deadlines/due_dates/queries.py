@@ -118,8 +118,10 @@ def find_deadline(session: Session, task_id: str) -> DeadlineView | None:
         return None
     events = session.execute(
         select(DeadlineEvent.__table__).where(_EVENT.clock_id == row.id).order_by(_EVENT.id).limit(MAX_HISTORY_ENTRIES)
-    )
-    orders = session.execute(
+    ).all()
+    # Every order leaves an event that cites it.
+    has_orders = len(events) == MAX_HISTORY_ENTRIES or any(event.order_ref for event in events)
+    orders = (
         select(*(_ORDER[name] for name in DeadlineOrderView.__dataclass_fields__))
         .where(_ORDER.clock_id == row.id)
         .order_by(_ORDER.id)
@@ -151,7 +153,7 @@ def find_deadline(session: Session, task_id: str) -> DeadlineView | None:
         next_level=row.next_rung,
         next_at=row.next_at,
         history=tuple(_history_entry(event) for event in events),
-        orders=tuple(DeadlineOrderView(**order) for order in orders.mappings()),
+        orders=tuple(DeadlineOrderView(**order) for order in session.execute(orders).mappings()) if has_orders else (),
     )
 
 
