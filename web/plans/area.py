@@ -55,7 +55,7 @@ def _install_plans_panels(panels: Panels) -> None:
     register_task_panels(panels)
     register_agendas(panels)
     register_texts_for_partners(panels)
-    panels.contribute(dossier_slots, order=6, details=["comparison", "history", "remarks"])
+    panels.contribute(dossier_slots, order=6, details=["comparison", "remarks"])
     panels.contribute(circular_slots, order=6, details=["documents"])
     panels.contribute(notice_slots, order=2, details=["about"])
     panels.contribute(invitation_letter_panel, order=2, details=["documents"])
