@@ -39,7 +39,7 @@ from web.deadlines.overview.views import blueprint, deadline_url_prefix
 from workflows.core.errors import DomainError
 from workflows.deadlines.conversation.permissions import TASK_SIDE
 from workflows.deadlines.due_dates import find_deadline
-from workflows.deadlines.overview import Cause, WorkItem, find_work_item, record_cause, remind
+from workflows.deadlines.overview import Cause, Lateness, WorkItem, find_work_item, record_cause, remind
 from workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH, lock_cause
 from workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
 from workflows.deadlines.overview.worklist import task_of_deadline
@@ -148,6 +148,8 @@ def give_cause(clock_id: int) -> Response | tuple[str, int]:
             abort(403)
         thread = Thread(read, read.tasks.get(work_item.task_id))
         form = CauseForm(work_item) if is_own else _comment_to_holder(thread)
+    if not is_own and form.validate() and work_item.lateness is not Lateness.LATE:
+        form.problems.append(_("This step is not late, so there is no cause to record."))
     if not form.submit(form.write):
         template = "conversation/cause.html" if is_own else "conversation/comment.html"
         return render_thread_form(int(work_item.task_id), form, template)

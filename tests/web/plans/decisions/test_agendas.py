@@ -61,7 +61,7 @@ def test_a_late_plan_joins_the_agenda_of_its_region_with_what_was_typed(bodies: 
     assert typed["v:meeting_no"] == "7/2569"
     assert ("2 แผน" in united.name, united.due_at, bool(united.assignee)) == (True, first.due_at, True)
     history = html.fromstring(bodies.page(united).text)
-    lines = [line.text for line in history.xpath("//ol[@class='timeline thread']/li/div[1]")]
+    lines = [line.text for line in history.xpath("//ol[@class='timeline']/li/div[1]")]
     (uniting,) = (line for line in lines if line.startswith("รวมแผน"))
     assert [name in uniting for name in ("เชียงใหม่", "ลำปาง")] == [True, True]
     assert [line for line in lines if "ถอนผล" in line] == []

@@ -291,7 +291,7 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     assert texts_in(hers.get(f"/tasks/{task}").text, note) == [""], "nor is it joined with what she types"
     taken = hers.post(f"/tasks/{task}/complete", {"draft_keep": "take"}, follow_redirects=True).text
     assert (texts_in(taken, note), texts_in(taken, "//*[@data-others-draft]")) == (["ยังไม่แน่ใจ"], [])
-    handed = texts_in(page, "//ol[@class='timeline']/li")[0]
+    handed = texts_in(page, "//ol[@class='timeline']/li")[-1]
     assert (f"จาก {his} ให้ {deputy.name}" in handed, "“ไปราชการ”" in handed) == (True, True)
     assert texts_in(page, "//*[@class='capacity']/strong") == [instead]
     assert texts_in(page, "//*[@class='capacity']/span")[0].endswith("ตามคำสั่งที่ 12/2569")
