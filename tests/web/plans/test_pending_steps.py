@@ -36,7 +36,7 @@ def test_the_desk_reads_whose_turn_and_line_it_is_and_that_the_intake_has_closed
 
     def history(task: Task) -> list[str]:
         lines = html.fromstring(bodies.page(task).text).xpath("//ol[@class='timeline']/li/div[1]")
-        return [line.text_content() for line in lines]
+        return [line.text_content() for line in reversed(lines)]
 
     assert later().startswith("เพราะยังไม่ส่งแผน หน่วยงานต้องส่งภายใน ")
     bodies.to_review("TH-52")

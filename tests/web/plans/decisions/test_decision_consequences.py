@@ -100,7 +100,7 @@ def test_a_rejection_is_called_so_everywhere_and_its_end_is_asked_about(bodies: 
     page = bodies.page(task).text
     assert "ต้องระบุเมื่อเลือก: ขอให้ทบทวนมติ, ยุติแผนในรอบนี้" in text_of(page, "//form//label")
     history = text_of(page, "//*[@data-activity]")
-    assert history.index("คณะรัฐมนตรี · ไม่เห็นชอบ") < history.index(WHY["v:reason"]) < history.index("ก.น.บ. · เห็นชอบ")
+    assert history.index("คณะรัฐมนตรี · ไม่เห็นชอบ") > history.index(WHY["v:reason"]) > history.index("ก.น.บ. · เห็นชอบ")
 
     asked = bodies.send(task, {"v:outcome": "end", "v:comment": "จะเสนอในรอบหน้า"})
     assert (asked.status_code, bodies.task("answer_rejection", "TH-52").id) == (200, task.id)
