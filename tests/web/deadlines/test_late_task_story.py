@@ -86,7 +86,9 @@ def test_the_inbox_lists_what_is_asked_after_what_is_late_and_a_meeting_by_its_d
     consulting = read_page(app, "demo-th50-planner", "/tasks")
 
     assert late.xpath("//h2[starts-with(@id, 'group-')]/@id")[:2] == ["group-overdue", "group-asked"]
-    question, request = (row.text_content() for row in late.xpath("//ul[@aria-labelledby='group-asked']/li")[:2])
+    first_asked = "string(//ul[@aria-labelledby='group-asked']/li)"
+    question = late.xpath(first_asked)
+    request = read_page(app, GOVERNOR, "/tasks").xpath(first_asked)
     assert "has a question" in question
     assert "Mae Hong Son" not in question
     assert "asks for more time" in request
