@@ -31,7 +31,16 @@ if TYPE_CHECKING:
     from engine.execution.effects import EffectWriter
 
 JOURNAL_PART: Final = "before-step"
-RESTORED_COLUMNS: Final = ("state", "assignee", "claimed_at", "ended_at", "completed_by", "due_at", "handed_by")
+RESTORED_COLUMNS: Final = (
+    "state",
+    "assignee",
+    "claimed_at",
+    "ended_at",
+    "completed_by",
+    "due_at",
+    "handed_by",
+    "words",
+)
 KEPT_AFTER_END: Final = dt.timedelta(days=7)
 """How long the task that ended an instance can be reopened."""
 

@@ -201,7 +201,7 @@ def restore_tasks(
     """Reopen cancelled tasks as they were, replacing withdrawn ones."""
     _free_wait_ids(instance, withdrawn_task_ids)
     for row in tasks:
-        _restore_task(instance, row, reason, None, ())
+        _restore_task(instance, {"words": None, **row}, reason, None, ())
 
 
 def _free_wait_ids(instance: LockedInstance, task_ids: list[int]) -> None:

@@ -8,31 +8,58 @@ from __future__ import annotations
 import re
 from collections import Counter
 from contextlib import suppress
+from io import BytesIO
 
 import pytest
 from sqlalchemy import event
 
-from engine import TaskFollowed
-from tests.support.pages.task_targets.demo_run import demo_run, load_demo
+from engine import SYSTEM, NotAuthorized, TaskFilter, TaskFollowed, TaskState
+from tests.support.pages.task_targets.demo_run import copy_of_demo, demo_run
 from tests.support.pages.task_targets.scripts import OPINION, REMARK, every_task, name_of, shipped_tasks
 from web.processes.tasks.completion.reopen_refusals import REASONS
+from workflows.budget.monitoring.reports.form_input import CHANGED
+from workflows.budget.monitoring.reports.tasks import REPORT, projects_for_request
+from workflows.budget.monitoring.visits.tasks import CHECK_REQUEST, requested_checks
 from workflows.core.errors import DomainError
+from workflows.organization.approvals import requests
+from workflows.organization.approvals.commands import Attachment
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
+from workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
+from workflows.plans.paper_records.recording import Letter
 from workflows.plans.process.take_back import take_back_task
+from workflows.simulation.replay.player import sample_pdf
 
 pytestmark = pytest.mark.timeout(600)
 
 RESTORED = "restored"
-LEAST_RESTORED = 1
+LEAST_RESTORED = 46
+# The features' own commands complete these tasks, and keep no snapshot.
+COMPLETED_ELSEWHERE = ("call_meeting", "revise_partnership", "record_agreement", "follow_commitment")
 WRITTEN_TABLE = re.compile(r'(?:INSERT INTO|^UPDATE|DELETE FROM) "?(\w+)')
-HISTORY_TABLES = {"bpm_history", "bpm_message", "note_notification", "note_delivery", "partnership_event"}
+HISTORY_TABLES = {
+    "bpm_history",
+    "bpm_message",
+    "note_notification",
+    "note_delivery",
+    "partnership_event",
+    "clock_event",
+    "arrival_event",
+    "budget_event",
+}
 # In these tables, the rows of the withdrawn work stay as history.
 CURRENT_ROWS = {
     "bpm_task": "state <> 'cancelled'",
     "plan_step": "state <> 'cancelled'",
+    "clock_clock": "state <> 'cancelled'",
     "bpm_job": "state = 'waiting'",
     "bpm_element_instance": "state = 'active'",
 }
-COUNTERS = {"bpm_process_instance": {"lock_version", "history_count", "history_head", "anchored"}}
+COUNTERS = {
+    "bpm_process_instance": {"lock_version", "history_count", "history_head", "anchored"},
+    "partnership": {"revision"},
+    "clock_clock": {"next_at", "next_rung"},  # The escalation job looks at a reopened task again.
+}
+TOTALS = {"budget_reservation": "SELECT reference, activity_id, sum(amount) FROM budget_reservation GROUP BY 1, 2"}
 
 
 class _RollBack(Exception):
@@ -44,9 +71,21 @@ def current_rows(connection, tables):
         (table, *(cell for cell in row.items() if cell[0] not in COUNTERS.get(table, ())))
         for table in tables - HISTORY_TABLES
         for row in connection.exec_driver_sql(
-            f"SELECT * FROM {table} WHERE {CURRENT_ROWS.get(table, 'true')}"
+            TOTALS.get(table) or f"SELECT * FROM {table} WHERE {CURRENT_ROWS.get(table, 'true')}"
         ).mappings()
     }
+
+
+def usual_answers(run, task):
+    with run.engine.reading() as read:
+        if request := CHECK_REQUEST.record_of_task(read.session, task):
+            checks = requested_checks(read.session, request, run.day())
+            return {"checks": {check.key: {"verdict": "in_use"} for check in checks}}
+        if request := REPORT.record_of_task(read.session, task):
+            report = {"answer": CHANGED, "milestone": "half", "expected_end": run.day(20).isoformat()}
+            rows = projects_for_request(read.session, request, run.day())
+            return {"progress": {str(row.project.id): report for row in rows if row.waiting}}
+    return {"comment": REMARK, "summary": REMARK, "result": REMARK, "opinions": [OPINION], "gives_back": True}
 
 
 class Trials:
@@ -65,17 +104,30 @@ class Trials:
     def visit(self, task, scene):
         """Try a task that the script only shows, with answers that most forms accept."""
         if scene is None:
-            answers = {
-                "comment": REMARK,
-                "summary": REMARK,
-                "result": REMARK,
-                "opinions": [OPINION],
-                "gives_back": True,
-            }
-            try:
-                self.attempt(task, answers, self.run.actor(task.candidate_groups[0]))
-            except DomainError as error:
-                print("INVALID", name_of(task), repr(error)[:100])
+            with suppress(DomainError):  # The script has better answers, or the test reports the task as missing.
+                self.attempt(task, usual_answers(self.run, task), self.run.actor(task.candidate_groups[0]))
+
+    def attempt_completed(self, element):
+        with self.run.engine.unit_of_work(SYSTEM) as uow:
+            (task,) = uow.tasks.find(TaskFilter(element_id=element, state=TaskState.COMPLETED), limit=1)
+            with pytest.raises(TaskFollowed):
+                take_back_task(uow, task.id, REMARK)
+        self.results[name_of(task), ""] = "elsewhere"
+
+    def attempt_letter(self):
+        run = self.run
+        (task,) = run.engine.tasks(element_id="record_letter")
+        planner = run.actor(task.candidate_groups[0])
+        scan = run.app.extensions["saanphaen"].files.put(BytesIO(sample_pdf("letter")))
+        letter = Letter("นร 1112/1", run.day(), Attachment("scan.pdf", scan))
+        decision = ReportedDecision(DecisionBody.CABINET, DecisionOutcome.APPROVE, run.day())
+        with run.engine.unit_of_work(planner) as uow:
+            request_id = requests.submit(uow, RecordDecisions(task.id, letter, (decision,))).id
+        with run.engine.unit_of_work(run.actor("governor@TH-51")) as uow:
+            requests.confirm(uow, request_id)
+        with pytest.raises(NotAuthorized), run.engine.unit_of_work(planner) as uow:
+            take_back_task(uow, task.id, REMARK)
+        self.results[name_of(task), ""] = "paper"
 
     def attempt(self, task, variables, actor, **options):
         key = name_of(task), variables.get("outcome", "")
@@ -106,13 +158,15 @@ class Trials:
                     self.traces[key] = difference
 
 
-def test_every_shipped_task_is_restored_or_refused_with_a_reason(tmp_path, monkeypatch):
-    load_demo(tmp_path)
-    with demo_run(tmp_path) as run:
+def test_every_shipped_task_is_restored_or_refused_with_a_reason(tmp_path_factory, monkeypatch):
+    with demo_run(copy_of_demo(tmp_path_factory)) as run:
         trials = Trials(run)
         run.visit = trials.visit
         monkeypatch.setattr(run.engine, "complete", trials.complete)
         every_task(run)
+        trials.attempt_letter()
+        for element in COMPLETED_ELSEWHERE:
+            trials.attempt_completed(element)
 
     results = {name: result for (name, _outcome), result in trials.results.items()}
     results |= {name: result for (name, _outcome), result in trials.results.items() if result == RESTORED}
@@ -120,6 +174,6 @@ def test_every_shipped_task_is_restored_or_refused_with_a_reason(tmp_path, monke
     print(*sorted(trials.results.items()), counts, sep="\n")
     assert trials.traces == {}
     assert results.keys() == shipped_tasks()
-    assert set(trials.results.values()) <= {RESTORED, *REASONS}
+    assert set(trials.results.values()) <= {RESTORED, "elsewhere", "paper", *REASONS}
     assert results["action-plan-rank"] == RESTORED
     assert counts[RESTORED] >= LEAST_RESTORED

@@ -9,7 +9,7 @@ from lxml import html
 from sqlalchemy import delete
 
 from tests.support.pages.crawl import Visitor, traced_statements
-from tests.support.pages.task_targets.demo_run import demo_run, load_demo
+from tests.support.pages.task_targets.demo_run import copy_of_demo, demo_run
 from tests.support.pages.task_targets.scripts import MAE_HONG_SON, reach_draft
 from workflows.deadlines.conversation.models import CaseNote
 
@@ -32,8 +32,7 @@ VISITORS = [
 @pytest.fixture(scope="module")
 def demo(tmp_path_factory):
     """The demo with an invitation to sign and a draft to write, and the list of its statements."""
-    folder = tmp_path_factory.mktemp("budgets")
-    load_demo(folder)
+    folder = copy_of_demo(tmp_path_factory)
     with demo_run(folder) as run:
         run.do(LAMPANG, "plan_meeting", meeting_date=run.day(20), place="ศาลากลาง", channel="onsite")
         reach_draft(run)

@@ -33,8 +33,14 @@ set_access_heading(blueprint, "tasks")
 @signed_in
 @describe_route(_l("The conversation on a task"), expect.RUNNING_PLAN_VIEWERS)
 def show(task_id: int) -> str:
-    """Show a task's thread without its form."""
+    """Show a task's thread without its form, or a prepared comment that asks for the work back."""
     with reading() as read:
+        if forms.ThreadQuery().ask_back:
+            thread = _writable_thread(read, task_id)
+            text = _("Please return this to me, because I need to correct it.")
+            form = forms.CommentForm(thread.task, thread.readers, request_to_holder=text)
+            action = url_for(".comment", task_id=task_id)
+            return render_template("conversation/comment.html", thread=thread, form=form, action=action)
         return render_template("conversation/show.html", thread=visible_thread(read, task_id))
 
 

@@ -8,6 +8,7 @@ from dataclasses import replace
 from functools import partial
 from unittest.mock import patch
 
+from tests.support.speedups.database_cache import copy_cached_folder
 from web import create_app
 from web.core.config.settings import Settings
 from web.core.demo_clock import DemoClock
@@ -104,6 +105,13 @@ def load_demo(folder):
         build.load(url, now=START, store=DirectoryStore(folder / "files"))
     with closing(open_engine(url, clock=ScriptClock(START))) as engine:
         create_demo_accounts(engine)
+
+
+def copy_of_demo(tmp_path_factory):
+    """Return a new folder with the demo, which a worker loads only once."""
+    folder = tmp_path_factory.mktemp("demo")
+    copy_cached_folder(tmp_path_factory.getbasetemp() / "december-demo", load_demo, to=folder)
+    return folder
 
 
 @contextmanager

@@ -6,6 +6,7 @@ import datetime as dt
 from collections.abc import Mapping
 from typing import Final
 
+from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -19,6 +20,7 @@ from web.core.withdrawals.kinds import Refusal
 from workflows.plans.rules.paper_source import is_from_paper
 from workflows.processes.final_steps import Dependent, FinalReason
 
+_MAX_LINKS: Final = 5
 _MAX_TASKS_READ: Final = 100
 REASONS: Final[Mapping[str, object]] = {
     FinalReason.SIGNED: _l("A signature, a publication or a transfer is never taken back."),
@@ -45,7 +47,7 @@ def explain_refusal(task_id: str, error: EngineError) -> Refusal:
             return Refusal(_("This task is still open. You can continue on its page."))
         if not isinstance(error, TaskFollowed):
             return Refusal(_describe_missing_permission(read, task))
-        return Refusal(_describe_obstacle(read, task, error))
+        return Refusal(_describe_obstacle(read, task, error), _ask_back_links(read, task))
 
 
 def later_open_tasks(read: Reading, task: Task) -> list[Task]:
@@ -55,6 +57,23 @@ def later_open_tasks(read: Reading, task: Task) -> list[Task]:
     else:
         tasks = read.tasks.open_in(task.instance_id, limit=_MAX_TASKS_READ)
     return [other for other in tasks if task.ended_at and other.created_at >= task.ended_at]
+
+
+def _ask_back_links(read: Reading, task: Task) -> list[tuple[str, str]]:
+    """Link to the threads of other people's later tasks, in which everybody who has worked on the case can write."""
+    person = current_user.person_id
+    if task.completed_by != person:
+        return []
+    others = [
+        later
+        for later in later_open_tasks(read, task)
+        if later.assignee not in (None, person) or not later.is_offered_to(person, current_user.actor.groups)
+    ]
+    action = _("Ask to have it back")
+    return [
+        (f"{action}: {translated(later.name)}", url_for("conversation.show", task_id=later.id, ask_back=1))
+        for later in others[:_MAX_LINKS]
+    ]
 
 
 def _describe_missing_permission(read: Reading, task: Task) -> str:

@@ -1,0 +1,95 @@
+"""A completed task is taken back on the shared page, or asked back in the next task's thread."""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+import pytest
+from lxml import html
+
+from engine import SYSTEM
+from tests.support.budget.action_plans import add_project
+from tests.support.plans.reviewing_bodies import fields_of
+from tests.support.web import PLANNERS, Office
+from web.processes.tasks.form_drafts.store import find_draft
+from workflows.budget.action_plans.process.opening import open_action_plans
+from workflows.install import units_for_cycle
+from workflows.simulation.replay.participation.committees import plan_today
+
+PLANNER, SECRETARY = "province_strategy@TH-52", "province_committee@TH-52"
+
+
+def signed_in(product, position):
+    return product.browser(product.holder(position).actor.id, position)
+
+
+def submit(browser, task, answers=()):
+    fields = fields_of(browser.get(f"/tasks/{task.id}")) | dict(answers)
+    assert browser.post(f"/tasks/{task.id}/complete", fields).status_code == 303
+
+
+def take_back(browser, task, reason="ส่งเร็วไป"):
+    return browser.post(f"/take-back/task/{task.id}", {"reason": reason})
+
+
+@pytest.fixture
+def sent_list(product):
+    """The ranking task of an action plan, which the planner has sent to the committee."""
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        units = units_for_cycle(uow.session, ["TH-52"], uow.now)
+        key = open_action_plans(uow, 2571, units, envelopes={"TH-52": 3_000_000_00}) + "/TH-52"
+    product.engine.run_due()
+    product.act(key, "call", {"asks_agencies": False})
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        add_project(uow, key)
+    if "close_collection" in product.open(key):
+        product.act(key, "close_collection", {})
+    product.holder(SECRETARY)
+    task = product.task(key, "rank")
+    submit(signed_in(product, PLANNER), task)
+    product.engine.run_due()
+    return task
+
+
+def test_a_list_that_the_secretary_has_only_read_comes_back_and_she_is_told(product, sent_list):
+    planner, secretary = signed_in(product, PLANNER), signed_in(product, SECRETARY)
+    following = product.task(sent_list.business_key, "committee_resolution")
+    secretary.get(f"/tasks/{following.id}")
+
+    assert take_back(secretary, sent_list).status_code == 404
+    assert take_back(planner, sent_list, reason="").status_code == 422
+    assert take_back(planner, sent_list).status_code == 303
+
+    product.engine.run_due()
+    assert product.open(sent_list.business_key) == ["rank"]
+    assert product.engine.task(sent_list.id).due_at == sent_list.due_at
+    assert "ส่งเร็วไป" in secretary.get("/notifications").text
+
+
+def test_a_list_on_an_agenda_is_asked_back_in_the_thread(product, sent_list):
+    planner = signed_in(product, PLANNER)
+    following = product.task(sent_list.business_key, "committee_resolution")
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        plan_today(uow, "TH-52")
+
+    refused = take_back(planner, sent_list)
+    assert (refused.status_code, "ระเบียบวาระ" in refused.text) == (409, True)
+    (link,) = html.fromstring(refused.text).xpath("//a[@data-instead]/@href")
+    action = f"/conversations/{following.id}/comment"
+    assert planner.post(action, fields_of(planner.get(link), action)).status_code == 303
+
+    assert "ขอความกรุณาส่งเรื่องนี้คืน" in signed_in(product, SECRETARY).get(f"/conversations/{following.id}").text
+
+
+def test_a_task_of_an_own_process_returns_with_its_answers(database_url):
+    with closing(Office(database_url)) as office:
+        office.hire("first", "หนึ่ง ทดสอบ", PLANNERS)
+        task = office.start()
+        browser = office.browser("first")
+        submit(browser, task, {"v:title": "ถนนสายใหม่", "v:budget": "5"})
+        with office.engine.reading() as read:
+            assert find_draft(read.session, task.id) is None
+
+        assert take_back(browser, task).status_code == 303
+
+        assert fields_of(browser.get(f"/tasks/{task.id}"))["v:title"] == "ถนนสายใหม่"
