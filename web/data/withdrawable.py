@@ -15,6 +15,8 @@ from workflows.data.decisions import SERIES_ENTRY, withdraw_series
 from workflows.data.models import Series
 from workflows.data.releases.commands import RELEASE_ENTRY, withdraw
 from workflows.data.releases.description import MAX_LINE_LENGTH
+from workflows.data.releases.queries import find_release
+from workflows.data.versions import SeriesVersionHistory, current_version
 
 _MAX_SERIES_REASON: Final = 1000
 
@@ -22,11 +24,15 @@ _MAX_SERIES_REASON: Final = 1000
 def _series(read: Reading, series_id: int) -> Entry:
     series = read.session.get(Series, series_id) or abort(404)
     measure_id = series.measure_id
+    name = editable_measure(read, measure_id).name
+    periods = SeriesVersionHistory(read.session, [series_id]).series[series_id]
+    has_values = any(current_version(versions) for versions in periods.values())
     return Entry(
         action=_("Withdraw this series"),
-        name=editable_measure(read, measure_id).name,
+        name=name,
         url=url_for("data.measure", measure_id=measure_id, series=series_id),
-        done=_("The series was withdrawn."),
+        done=_("The series was withdrawn.") if has_values else _("Nothing was changed."),
+        is_in_effect=has_values,
         done_url=url_for("data.measure", measure_id=measure_id),
         withdraw=lambda uow, reason: withdraw_series(
             uow.session, measure_id, series_id, actor=uow.actor, now=uow.now, note=reason
@@ -52,6 +58,7 @@ def _release(read: Reading, measure_id: int) -> Entry:
         consequences=[
             _("The page and its files disappear within a minute. Copies that people have downloaded remain.")
         ],
+        is_in_effect=find_release(read.session, measure_id) is not None,
         reason_limit=MAX_LINE_LENGTH,
     )
 

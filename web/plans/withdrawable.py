@@ -13,6 +13,7 @@ from web.core.withdrawals.kinds import Entry, Withdrawable
 from web.plans.working_copy import plan_to_write, plan_url_arguments
 from workflows.plans.content.assignments.assign_parts import ASSIGNMENT_ENTRY, withdraw_assignment
 from workflows.plans.content.models import ContentAssignment, Offer
+from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.content.offers.sending import OFFER_ENTRY, withdraw
 from workflows.plans.content.queries import working_copy
 from workflows.plans.models import Document
@@ -32,7 +33,9 @@ def _assignment(read: Reading, instance_id: int) -> Entry:
         name=f"{item.body.name} · {office}",
         url=url_for("writing.part", uid=uid, **place),
         done=_("The office no longer has this part. What it wrote stays."),
-        withdraw=lambda uow, reason: withdraw_assignment(uow, plan_key, uid, position=position, reason=reason),
+        withdraw=lambda uow, reason: withdraw_assignment(
+            uow, plan_key, uid, instance_id=str(instance_id), reason=reason
+        ),
         consequences=[_("The office is told why, and can no longer edit this part. What it wrote stays.")],
     )
 
@@ -45,6 +48,7 @@ def _offer(read: Reading, offer_id: int) -> Entry:
     return Entry(
         action=_("Withdraw the offer"),
         name=offer.name,
+        is_in_effect=offer.state != OfferState.WITHDRAWN,
         url=url_for("projects.offers", cycle=cycle, unit=offer.province),
         done=_("The offer is withdrawn. If the cluster already has it, send a new sealed file.")
         if exchange_partners(read.session, province, read.now)

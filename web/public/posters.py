@@ -32,12 +32,12 @@ from workflows.core.thai import shortened
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.public_stages import StageProgress
 from workflows.plans.content.public_editions import find_public_content
+from workflows.plans.correction_notes.related import corrections_of_public_plan
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.posters import Notice, NoticeKind, NoticeSection, render_notice
 
 log = structlog.get_logger("web")
 MAX_RENDERS_PER_MINUTE: Final = 20
-_MAX_SOURCE_LENGTH: Final = 260  # Correction notes must not push the summary beyond one page.
 _CACHE_SIZE: Final = 300  # three for each province and cluster
 _MAX_TOPICS: Final = 8
 
@@ -118,6 +118,8 @@ def _parts(read: Reading, plan: public_queries.PublicPlan, *, in_full: bool) -> 
         rows = [(shortened(masked(topic.name), 120), topic.hint) for topic in topics[:_MAX_TOPICS]]
         if topics[_MAX_TOPICS:]:
             rows.append((_("Read the other topics on the site"), ""))
+        if corrections_of_public_plan(read.session, plan.document):
+            rows.append((_("A correction is on the website."), ""))
         stages = (
             (f"{progress.stage}. {labels.STAGES[progress.stage]}", _day_with_source(plan, progress))
             for progress in plan.stages
@@ -135,4 +137,4 @@ def _day_with_source(plan: public_queries.PublicPlan, progress: StageProgress) -
     day = labels.describe_stage_date(plan, progress)
     if progress.paper_record is None:
         return day
-    return f"{day}\n{shortened(masked(public_provenance(progress.paper_record)), _MAX_SOURCE_LENGTH)}"
+    return f"{day}\n{public_provenance(progress.paper_record, is_brief=True)}"

@@ -161,7 +161,10 @@ def test_the_notice_is_a_letter_on_the_letterhead(office):
     notice = docx_text(browser.get(url).data)
     for expected in ("ที่ นน ๐๐๑๗.๒/ว", "ถนนน่าน-พะเยา", "วันอังคารที่ ๒๔ พฤศจิกายน ๒๕๖๙", "นายวิชัย คำปัน", "งานประจำปี"):
         assert expected in notice
-    sitting.do(meetings.cancel, "เนื่องจากน้ำท่วม")
+    cancel = f"/take-back/meeting/{sitting.id}"
+    assert cancel in browser.get(f"/meetings/{sitting.id}/schedule").text
+    assert "data-consequences" in browser.get(cancel).text
+    assert browser.post(cancel, {"reason": "เนื่องจากน้ำท่วม"}).status_code == 303
     assert "ขอยกเลิกการประชุมดังกล่าว เนื่องจากน้ำท่วม" in docx_text(browser.get(url).data)
 
 

@@ -159,3 +159,17 @@ def test_an_implausible_commitment_is_confirmed_and_keeps_its_file(office):
     assert planner.post(f"{LIST}/new", fields(asked)).status_code == 303
     assert [one.amount for one in office.rows(Commitment)] == [2_000_000_000_00]
     assert len(office.rows(ProofFile)) == 1
+
+
+def test_an_agreement_is_withdrawn_only_after_its_delivery(office):
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        made = recorded(uow, "TH-55", pledge(uow))
+        deliver(uow, made, 300_00)
+    planner, url = office.browser("planner"), f"/partnerships/{made.id}"
+    agreement, delivery = html.fromstring(planner.get(url).text).xpath("//@href[contains(., '/take-back/')]")
+    assert "data-refusal" in planner.get(agreement).text
+
+    for page, reason in ((delivery, "ยังไม่ได้รับเงิน"), (agreement, "บันทึกซ้ำ")):
+        assert "data-consequences" in planner.get(page).text
+        assert planner.post(page, {"reason": reason}).location == url
+        assert reason in planner.get(url).text

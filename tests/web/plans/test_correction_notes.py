@@ -27,7 +27,7 @@ def test_a_note_follows_a_signature_and_is_masked_in_public(office):
     governor, citizen = office.browser("governor"), office.app.test_client()
     link, plan = f"/corrections/completed_task/{task.id}", f"/plans/{office.key}"
     assert governor.get(link).status_code == 404
-    office.do("governor", "sign_submission", "sign", document_number="นน 0017.2/900")
+    office.do("governor", "sign_submission", "sign", comment="ส่งแบบภายหลัง", document_number="นน 0017.2/900")
     etag = citizen.get("/p/TH-55").headers["ETag"]
 
     assert link in governor.get(f"/tasks/{task.id}").text
@@ -48,12 +48,13 @@ def test_a_note_follows_a_signature_and_is_masked_in_public(office):
 
 
 def test_a_note_on_a_paper_record_needs_the_second_person(office):
+    task = office.task("sign_submission")
     office.sign_on_paper()
     (signature,) = office.rows(Decision, Decision.body == "governor")
     (paper,) = office.rows(PaperRecord, PaperRecord.id == signature.paper_id)
     secretary, planner, citizen = office.browser("secretary"), office.browser("planner"), office.app.test_client()
     with office.engine.unit_of_work(office.actor("secretary")) as uow, pytest.raises(SecondPersonNeeded):
-        add_correction(uow, "completed_task", signature.task_id, NOTE)
+        add_correction(uow, "completed_task", task.id, NOTE)
 
     link = f"/corrections/paper_record/{paper.request_id}"
     waiting = secretary.post(link, {"correction": NOTE, "letter_number": "นน 0017.2/901"}).location

@@ -5,26 +5,30 @@ from __future__ import annotations
 from flask_babel import gettext as _
 
 from web.core.composition import Reading, current_or_new_reading, directory
+from web.core.permissions.partner_masking import is_partner
 from web.core.text.formatting import long_date
 from workflows.core.entry_notes.models import EntryNote
-from workflows.core.personal_data.masking import PLAN_TEXT
-from workflows.plans.correction_notes.queries import corrections_for
+from workflows.core.personal_data.masking import PLAN_TEXT, PUBLIC_ANSWER
+from workflows.plans.access.partner_masking import load_partner_mask
+from workflows.plans.correction_notes.queries import corrections_for, plans_of_original
 
 
-def describe_correction(note: EntryNote) -> str:
-    """Describe a note without its author. Phone and ID numbers are masked, because partners read it too."""
-    parts = [_("Correction of %(date)s: %(text)s", date=long_date(note.at), text=PLAN_TEXT.mask(note.reason))]
-    if note.value:
-        parts.append(f"{_('Correct letter number')}: {note.value}")
-    return " · ".join(parts)
+def describe_correction(read: Reading, note: EntryNote) -> str:
+    """Describe a note for any reader: without its author, personal data or the names recorded at a plan's meetings."""
+    text = PUBLIC_ANSWER.mask(note.reason)
+    for plan in plans_of_original(read.session, note.kind, note.entry_key):
+        text = load_partner_mask(read.session, plan.id).mask_text(text)
+    return _sentence(note, text)
 
 
 def describe_corrections_for_staff(read: Reading, kind: str, key: str | int | None) -> list[str]:
-    """Describe the notes of an original with their authors, oldest first."""
+    """Describe the notes of an original with their authors, oldest first. Partners read what the public reads."""
     if not (notes := corrections_for(read.session, kind, key)):
         return []
+    if any(map(is_partner, plans_of_original(read.session, kind, str(key)))):
+        return [describe_correction(read, note) for note in notes]
     names = directory().names_then(read.session, {note.author for note in notes})
-    return [f"{describe_correction(note)} ({names.shown(note.author, note.at)})" for note in notes]
+    return [f"{_sentence(note, PLAN_TEXT.mask(note.reason))} ({names.shown(note.author, note.at)})" for note in notes]
 
 
 def correction_texts(kind: str, key: str | int | None, *, is_public: bool = False) -> list[str]:
@@ -33,5 +37,12 @@ def correction_texts(kind: str, key: str | int | None, *, is_public: bool = Fals
         return []
     with current_or_new_reading() as read:
         if is_public:
-            return [describe_correction(note) for note in corrections_for(read.session, kind, key)]
+            return [describe_correction(read, note) for note in corrections_for(read.session, kind, key)]
         return describe_corrections_for_staff(read, kind, key)
+
+
+def _sentence(note: EntryNote, text: str) -> str:
+    parts = [_("Correction of %(date)s: %(text)s", date=long_date(note.at), text=text)]
+    if note.value:
+        parts.append(f"{_('Correct letter number')}: {note.value}")
+    return " · ".join(parts)

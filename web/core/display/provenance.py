@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from web.core.composition import Reading, current_or_new_reading, directory
-from web.core.display.correction_notes import correction_texts, describe_corrections_for_staff
+from web.core.display.correction_notes import correction_texts, describe_correction
 from web.core.text import labels
 from web.core.text.formatting import long_date
 from web.core.users.former_names import HistoricalNames
@@ -22,7 +22,7 @@ from workflows.organization.approvals.authors import lacks_independent_check
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.bodies import DecisionBody
-from workflows.plans.correction_notes.queries import OriginalKind
+from workflows.plans.correction_notes.queries import OriginalKind, corrections_for
 from workflows.plans.models import PaperRecordKind
 from workflows.plans.queries.provenance import Provenance, paper_record_ids_by_task, provenance_for_same_plan
 from workflows.plans.states import PlanLevel
@@ -60,10 +60,12 @@ def provenance_label(paper: Provenance) -> str:
     return str(_("signed on paper") if paper.kind == PaperRecordKind.WET_SIGNATURE else _("recorded from a letter"))
 
 
-def public_provenance(paper: Provenance) -> str:
+def public_provenance(paper: Provenance, *, is_brief: bool = False) -> str:
     """Describe a paper record for the public. It names the office instead of people and omits the evidence."""
     office = _("the provincial office") if paper.level == PlanLevel.PROVINCE else _("the cluster office")
     corrections = correction_texts(OriginalKind.PAPER_RECORD, paper.request_id, is_public=True)
+    if corrections and is_brief:
+        corrections = [_("A correction is on the website.")]
     return " · ".join([describe_provenance(paper, office), *corrections])
 
 
@@ -79,7 +81,9 @@ def describe_provenance_for_staff(read: Reading, paper_id: int | None) -> str:
             parts.append(warning)
     if paper.is_before_adoption and paper.reference:
         parts.append(f"{_('Evidence')}: {paper.reference}")
-    parts += describe_corrections_for_staff(read, OriginalKind.PAPER_RECORD, paper.request_id)
+    # Notifications use this text too, so the notes are worded for any reader.
+    notes = corrections_for(read.session, OriginalKind.PAPER_RECORD, paper.request_id)
+    parts += [describe_correction(read, note) for note in notes]
     return " · ".join(parts)
 
 

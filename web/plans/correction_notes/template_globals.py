@@ -7,15 +7,25 @@ from flask_login import current_user
 
 from web.core.composition import current_or_new_reading
 from web.core.display.correction_notes import correction_texts, describe_correction
+from web.core.text.translated_names import translated
 from workflows.plans.correction_notes import related
 from workflows.plans.correction_notes.errors import OriginalNotFound
 from workflows.plans.correction_notes.originals import correctable_original, is_authors_position
-from workflows.plans.models import Document
+from workflows.plans.correction_notes.queries import corrected_tasks_by_decision
+from workflows.plans.models import Decision, Document
+from workflows.plans.queries.registers import DecisionView
 
 
 def install_correction_notes(app: Flask) -> None:
     """Make the functions available to templates."""
-    helpers = (correction_texts, correction_url, public_plan_corrections, sealed_file_corrections, case_corrections)
+    helpers = (
+        correction_texts,
+        correction_url,
+        corrected_task_of,
+        public_plan_corrections,
+        sealed_file_corrections,
+        case_corrections,
+    )
     app.jinja_env.globals.update({helper.__name__: helper for helper in helpers})
 
 
@@ -35,19 +45,26 @@ def correction_url(kind: str, key: str | int, capacity: str | None = None, back:
     return url_for("corrections.add", original_kind=kind, original_key=key, next=back)
 
 
+def corrected_task_of(decision: Decision | DecisionView) -> str | None:
+    """Return the task whose notes belong to a decision."""
+    with current_or_new_reading() as read:
+        return decision.task_id or corrected_tasks_by_decision(read.session).get(decision.id)
+
+
 def public_plan_corrections(document: Document) -> list[str]:
     """Describe the notes on a plan's signatures and announcement."""
     with current_or_new_reading() as read:
-        return [describe_correction(note) for note in related.corrections_of_public_plan(read.session, document)]
+        notes = related.corrections_of_public_plan(read.session, document)
+        return [f"{translated(step.name)} · {describe_correction(read, note)}" for note, step in notes.items()]
 
 
 def sealed_file_corrections(pdf: bytes) -> list[str]:
     """Describe the notes on a file that this installation has sealed."""
     with current_or_new_reading() as read:
-        return [describe_correction(note) for note in related.corrections_of_sealed_file(read.session, pdf)]
+        return [describe_correction(read, note) for note in related.corrections_of_sealed_file(read.session, pdf)]
 
 
 def case_corrections(instance_id: str) -> list[str]:
     """Describe the notes on the completed tasks of a case."""
     with current_or_new_reading() as read:
-        return [describe_correction(note) for note in related.corrections_of_case(read, instance_id)]
+        return [describe_correction(read, note) for note in related.corrections_of_case(read, instance_id)]

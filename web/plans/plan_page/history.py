@@ -116,6 +116,7 @@ def events_between_decisions(
 
 
 def _decision_events(page: PlanPage) -> Iterator[PlanEvent]:
+    task_ids = {(step.done_at, step.actor): step.task_id for step in page.steps}
     for decision in page.decisions:
         if decision.is_receipt:
             text = _("The system has recorded the receipt of the letter that the plan is not revised")
@@ -144,7 +145,7 @@ def _decision_events(page: PlanPage) -> Iterator[PlanEvent]:
             hash=decision.hash or "",
             skipped_step=decision.left_out,
             paper_id=decision.paper_id,
-            task_id=decision.task_id,
+            task_id=decision.task_id or task_ids.get((decision.at, decision.actor)),
             is_major=True,
         )
 
@@ -241,6 +242,7 @@ def _completed_step_events(
             hash=sending.hash if sending is not None else "",
             missing_file_names=_missing_file_names(page, sending),
             paper_id=step.paper_id if step.actor else None,
+            task_id=step.task_id if step.actor else None,
         )
         yield _with_custom_step_result(event, checks_by_task[step.task_id]) if step.task_id in checks_by_task else event
 

@@ -10,7 +10,7 @@ from typing import Final
 
 from sqlalchemy import select
 
-from engine import Actor, HistoryEntry, InstanceNotFound, Task, TaskState, UnitOfWork
+from engine import Actor, HistoryEntry, InstanceNotFound, InstanceState, Task, TaskState, UnitOfWork
 from workflows.core.form_values import mapping, number
 from workflows.organization.approvals.models import ApprovalRequest, RequestState
 from workflows.organization.approvals.queries import is_from_system
@@ -81,7 +81,10 @@ def _task(read: UnitOfWork, actor: Actor, groups: Collection[str], task_id: str)
         raise OriginalNotFound
     # The number of a plan's own letter is corrected on its letters page, which also prints the letter again.
     takes_number = LETTER_NUMBER_FIELD in answers and find_document(read.session, task.business_key or "") is None
-    return Original(OriginalKind.TASK, task.id, task, completion.at, task.instance_id, takes_number)
+    # The note's audit entry prevents reopening. For a completed sub-process, the caller's trail decides.
+    instance = read.instances.get(task.instance_id)
+    caller_id = instance.parent_id if instance.state is InstanceState.COMPLETED else None
+    return Original(OriginalKind.TASK, task.id, task, completion.at, caller_id or instance.id, takes_number)
 
 
 def _paper_record(read: UnitOfWork, groups: Collection[str], request_id: int) -> Original:

@@ -14,6 +14,7 @@ from workflows.core.database.read_cache import once_per_reading
 from workflows.core.entry_notes.models import EntryNote, NoteAction
 from workflows.core.entry_notes.queries import notes_of
 from workflows.core.form_values import text
+from workflows.plans.models import Decision, Document, IssuedFile, PaperRecord, PlanStep
 
 CORRECTION_ADDED: Final = "correction_added"
 """The kind of the audit entry that repeats a correction note."""
@@ -56,3 +57,33 @@ def original_of_entry(entry: HistoryEntry) -> tuple[OriginalKind, str]:
     if entry.kind == "task_completed":
         return OriginalKind.TASK, text(entry.details, "task")
     return OriginalKind.AUDIT_ENTRY, f"{entry.instance_id}-{entry.seq}"
+
+
+@once_per_reading
+def corrected_tasks_by_decision(session: Session) -> dict[int, str]:
+    """Return the corrected tasks of decisions that store no task ID, such as signatures."""
+    if not (task_ids := corrected_keys(session)[OriginalKind.TASK]):
+        return {}
+    query = select(Decision.id, PlanStep.task_id).where(
+        PlanStep.task_id.in_(task_ids),
+        PlanStep.document_id == Decision.document_id,
+        PlanStep.actor == Decision.actor,
+        PlanStep.done_at == Decision.at,
+    )
+    return {row.id: row.task_id for row in session.execute(query)}
+
+
+@once_per_reading
+def plans_of_original(session: Session, kind: str, key: str) -> Sequence[Document]:
+    """Return the plans that an original concerns. One task of the national review can decide on several."""
+    match kind:
+        case OriginalKind.TASK:
+            steps = select(PlanStep.document_id).filter_by(task_id=key)
+            condition = Document.id.in_(steps.union(select(Decision.document_id).filter_by(task_id=key)))
+        case OriginalKind.PAPER_RECORD:
+            condition = Document.id.in_(select(PaperRecord.document_id).filter_by(request_id=int(key)))
+        case OriginalKind.ISSUED_FILE:
+            condition = Document.id.in_(select(IssuedFile.document_id).filter_by(id=int(key)))
+        case _:
+            return ()
+    return session.scalars(select(Document).where(condition)).all()

@@ -15,24 +15,28 @@ from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.correction_notes.queries import CORRECTION_ADDED, OriginalKind, corrected_keys, corrections_for
 from workflows.plans.documents.models import StoredLetter
 from workflows.plans.editions.required_files import SIGNING_STEP_IDS
-from workflows.plans.models import Document, IssuedFile, PaperRecord
+from workflows.plans.models import Document, IssuedFile, PaperRecord, PlanStep
 from workflows.plans.records import STEPS
 
 _PUBLIC_STEPS: Final = SIGNING_STEP_IDS | {"announce"}
 
 
-def corrections_of_public_plan(session: Session, document: Document) -> list[EntryNote]:
-    """Return the notes on a plan's signatures and announcement. A signer's return of the plan is not public."""
+def corrections_of_public_plan(session: Session, document: Document) -> dict[EntryNote, PlanStep]:
+    """Return the notes on a plan's last signature and its announcement. A signer's return is not public."""
     if not any(corrected_keys(session).values()):
-        return []
-    notes: list[EntryNote] = []
-    for step in STEPS.of(session, document.id):
-        if step.element_id in _PUBLIC_STEPS and step.outcome != DecisionOutcome.RETURN:
-            notes += corrections_for(session, OriginalKind.TASK, step.task_id)
-            if step.paper_id:
-                request_id = session.get_one(PaperRecord, step.paper_id).request_id
-                notes += corrections_for(session, OriginalKind.PAPER_RECORD, request_id)
-    return list(dict.fromkeys(notes))
+        return {}
+    last_steps = {
+        step.element_id: step
+        for step in STEPS.of(session, document.id)
+        if step.element_id in _PUBLIC_STEPS and step.done_at and step.outcome != DecisionOutcome.RETURN
+    }
+    notes: dict[EntryNote, PlanStep] = {}
+    for step in last_steps.values():
+        notes |= dict.fromkeys(corrections_for(session, OriginalKind.TASK, step.task_id), step)
+        if step.paper_id:
+            request_id = session.get_one(PaperRecord, step.paper_id).request_id
+            notes |= dict.fromkeys(corrections_for(session, OriginalKind.PAPER_RECORD, request_id), step)
+    return notes
 
 
 def corrections_of_sealed_file(session: Session, pdf: bytes) -> list[EntryNote]:

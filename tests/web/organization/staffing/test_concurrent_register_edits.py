@@ -48,7 +48,7 @@ def test_the_last_administrator_cannot_take_back_the_own_position(drafting: Prod
     assert other.status_code == 303
     assert "จะไม่เหลือผู้ดูแลระบบที่เข้าสู่ระบบได้" in undone.text
     assert undone.status_code == 422
-    assert 'value="บันทึกผิดคน"' in undone.text
+    assert "บันทึกผิดคน" in undone.text
     assert ended.status_code == 422
     assert "จะไม่เหลือผู้ดูแลระบบที่เข้าสู่ระบบได้" in ended.text
 

@@ -192,6 +192,7 @@ def _objection_panel(read: Reading, task: Task) -> Contribution | None:
         "about": _agency_plan_labels(read, document, plan.id),
         "reason": objection.reason,
         "letter": objection.letter,
+        "request_id": objection.request_id,
         "record": may_record and url_for("objections.record_reply", document_id=document.id, agency_plan_id=plan.id),
     }
     return Contribution("action_plans/ministries/slots/objection.html", context)

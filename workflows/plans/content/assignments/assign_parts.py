@@ -87,17 +87,17 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
 
 
 def withdraw_assignment(
-    uow: UnitOfWork, plan_key: str, uid: str, *, position: str | None = None, reason: str = ""
+    uow: UnitOfWork, plan_key: str, uid: str, *, position: str | None = None, instance_id: str = "", reason: str = ""
 ) -> None:
     """Withdraw a part from its office. The office's edits are kept.
 
     Raises:
         NotAuthorized: The actor is not one of the plan's writers.
-        StaleRevision: The part is assigned to an office other than `position`.
+        StaleRevision: The part is assigned to an office other than `position`, or in a case other than `instance_id`.
     """
     with edit_working_copy(uow, plan_key) as copy:
         if assignment := assigned_parts(uow, copy.document).get(uid):
-            if position and position != assignment.position:
+            if (position and position != assignment.position) or instance_id not in {"", assignment.instance_id}:
                 raise StaleRevision(uid, theirs=copy.find(uid), yours=None)
             office = position_title(uow.session, assignment.position)
             note = note_withdrawal(uow, ASSIGNMENT_ENTRY, f"{copy.document.id}:{uid}", reason, value=office)
