@@ -116,8 +116,10 @@ def test_the_act_the_year_end_and_the_evaluation_are_requested_again(office):
         preview = withdraw(planner, f"/budget/1/{page}", f"{kind}/1")
         planner.post(f"/take-back/{kind}/1", {"reason": REASON})
 
-        task, *others = office.engine.tasks(process_id="budget-reentry")
-        assert len(others) == (kind == "statement")  # The act had made the bill needless too.
+        tasks = office.engine.tasks(process_id="budget-reentry")
+        task = max(tasks, key=lambda task: int(task.id))
+        # The act had also made the bill needless, and the year end the allotment.
+        assert len(tasks) == (1 if kind == "evaluation" else 2)
         assert task.name in preview
         assert (task.due_at is None) == (kind == "statement")
         assert f"/budget/1/{work_page}" in planner.get(f"/tasks/{task.id}").text
@@ -183,13 +185,14 @@ def test_an_office_withdraws_its_submission_while_the_collection_is_open(office)
         (task,) = (task for task in tasks if office.positions[person] in task.candidate_groups)
         run(office, lambda uow: uow.tasks.claim(task.id), by=person)
         office.engine.complete(task.id, {}, office.actor(person))
-        return task.due_at
+        return task
 
     office.employ("colleague", office.positions["agency"])
-    due = submit("colleague")
+    first = submit("colleague")
+    assert entry in agency.get(f"/tasks/{first.id}/take-back").text
     withdraw(agency, page, entry)
     assert is_refused(agency, entry)
-    assert submit("agency") == due
+    assert submit("agency").due_at == first.due_at
     withdraw(agency, page, entry)
     assert REASON not in office.browser("other").get(page).text
     submit("other")

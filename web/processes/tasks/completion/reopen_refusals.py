@@ -11,12 +11,14 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import EngineError, Task, TaskFollowed, TaskState
+from engine import EngineError, Task, TaskFilter, TaskFollowed, TaskState
 from web.core.composition import Reading, directory, reading
 from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
-from web.core.withdrawals.kinds import Refusal
+from web.core.withdrawals.kinds import Refusal, take_back_url
+from workflows.plans.content.ownership.assigned_parts import PROPOSE
+from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.rules.paper_source import is_from_paper
 from workflows.processes.final_steps import Dependent, FinalReason
 
@@ -47,6 +49,11 @@ def explain_refusal(task_id: str, error: EngineError) -> Refusal:
             return Refusal(_("This task is still open. You can continue on its page."))
         if not isinstance(error, TaskFollowed):
             return Refusal(_describe_missing_permission(read, task))
+        if url := _submission_url(read, task):
+            advice = _(
+                "To change these proposals, withdraw the submission. Once the collection has closed, ask a planner."
+            )
+            return Refusal(advice, [(_("Withdraw the submission"), url)])
         return Refusal(_describe_obstacle(read, task, error), _ask_back_links(read, task))
 
 
@@ -74,6 +81,15 @@ def _ask_back_links(read: Reading, task: Task) -> list[tuple[str, str]]:
         (f"{action}: {translated(later.name)}", url_for("conversation.show", task_id=later.id, ask_back=1))
         for later in others[:_MAX_LINKS]
     ]
+
+
+def _submission_url(read: Reading, task: Task) -> str:
+    """Return the page that withdraws the proposals of a task, while their collection is open."""
+    still_asked = TaskFilter(instance_id=task.instance_id, element_id=PROPOSE)
+    if task.element_id != PROPOSE or not read.tasks.find(still_asked, limit=1):
+        return ""
+    plan = find_document(read.session, task.business_key or "")
+    return take_back_url("submission", plan.id) if plan else ""
 
 
 def _describe_missing_permission(read: Reading, task: Task) -> str:

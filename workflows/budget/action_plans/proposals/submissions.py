@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from dataclasses import replace
 
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
@@ -16,7 +15,6 @@ from workflows.organization.roles import split_group
 from workflows.plans.content.ownership.assigned_parts import PROPOSE
 from workflows.plans.models import Document, PlanStep
 from workflows.plans.states import StepState
-from workflows.processes.bindings.binding import MAX_TASKS
 
 
 class CollectionClosed(DomainError):
@@ -42,8 +40,12 @@ def withdraw_submission(uow: UnitOfWork, document: Document, reason: str) -> Non
         raise NothingToWithdraw
     instance_id = str(document.process_instance_id)
     uow.instances.hold(instance_id)
-    own_task = TaskFilter(instance_id=instance_id, element_id=PROPOSE, candidate_groups=uow.tasks.groups_of(uow.actor))
-    completed = uow.tasks.find(replace(own_task, state=TaskState.COMPLETED), limit=MAX_TASKS)
+    positions = uow.tasks.groups_of(uow.actor)
+    own_task = TaskFilter(instance_id=instance_id, element_id=PROPOSE, candidate_groups=positions)
+    steps = select(PlanStep.task_id, PlanStep.groups).filter_by(document_id=document.id, element_id=PROPOSE)
+    task_ids = [step.task_id for step in uow.session.execute(steps) if set(step.groups.split(",")) & set(positions)]
+    tasks = map(uow.tasks.get, task_ids)
+    completed = [task for task in tasks if task.instance_id == instance_id and task.state is TaskState.COMPLETED]
     submissions = sorted(completed, key=lambda task: int(task.id))
     if not submissions or uow.tasks.find(own_task, limit=1):
         raise NothingToWithdraw
