@@ -24,7 +24,7 @@ def product(product: Product) -> Product:
     return product
 
 
-def test_whose_work_ends_is_told_afterwards_and_searched_before_reopening(product: Product, phone: Page) -> None:
+def test_whose_work_ends_is_told_afterwards_and_listed_before_reopening(product: Product, phone: Page) -> None:
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     task, before = product.task(key, "close_collection").id, product.open(key)

@@ -14,6 +14,8 @@ from tests.support.web import PLANNERS, Office
 from web.processes.tasks.form_drafts.store import find_draft
 from workflows.budget.action_plans.process.opening import open_action_plans
 from workflows.install import units_for_cycle
+from workflows.organization.positions.appointments import appoint
+from workflows.participation.committees.agenda import add_pending_items
 from workflows.simulation.replay.participation.committees import plan_today
 
 PLANNER, SECRETARY = "province_strategy@TH-52", "province_committee@TH-52"
@@ -70,7 +72,7 @@ def test_a_list_on_an_agenda_is_asked_back_in_the_thread(product, sent_list):
     planner = signed_in(product, PLANNER)
     following = product.task(sent_list.business_key, "committee_resolution")
     with product.engine.unit_of_work(SYSTEM) as uow:
-        plan_today(uow, "TH-52")
+        add_pending_items(uow, plan_today(uow, "TH-52").id, [f"task:{following.id}"])
 
     refused = take_back(planner, sent_list)
     assert (refused.status_code, "ระเบียบวาระ" in refused.text) == (409, True)
@@ -79,6 +81,16 @@ def test_a_list_on_an_agenda_is_asked_back_in_the_thread(product, sent_list):
     assert planner.post(action, fields_of(planner.get(link), action)).status_code == 303
 
     assert "ขอความกรุณาส่งเรื่องนี้คืน" in signed_in(product, SECRETARY).get(f"/conversations/{following.id}").text
+
+
+def test_a_colleague_in_the_same_position_takes_the_task_back_and_over(product, sent_list):
+    colleague = product.holder("deputy_governor@TH-52").actor.id
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        appoint(uow.session, colleague, PLANNER, start=uow.now, actor=SYSTEM, now=uow.now)
+
+    assert take_back(product.browser(colleague, PLANNER), sent_list).status_code == 303
+
+    assert product.engine.task(sent_list.id).assignee == colleague
 
 
 def test_a_task_of_an_own_process_returns_with_its_answers(database_url):
