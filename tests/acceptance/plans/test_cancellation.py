@@ -113,6 +113,7 @@ def test_only_its_manager_cancels_a_cycle_which_can_then_have_other_units(story)
     assert (story.open("TH-50"), story.open("TH-52")) == ([], ["decide_review"])
 
 
+@pytest.mark.both_databases
 def test_a_cycle_that_starts_again_ignores_earlier_messages_and_the_units_left_out(story):
     story.open_cycle("NU1", "TH-50", "TH-52")
     story.do("cluster_input", {"projects": "ฝาย", "summary": "สรุป"}, unit="TH-52")
@@ -126,6 +127,7 @@ def test_a_cycle_that_starts_again_ignores_earlier_messages_and_the_units_left_o
     assert [row["projects"] for row in story.task("consolidate", "NU1").variables["inputs"]] == ["ถนน"]
 
 
+@pytest.mark.both_databases
 def test_the_upgrade_cancels_the_unfinished_plans_of_an_ended_cycle(story):
     story.open_cycle("TH-50", "TH-52")
     story.do("decide_review", MEETING, "no_change", unit="TH-50", comment="ยังเหมาะสม")
@@ -157,6 +159,7 @@ def test_a_plan_that_was_ended_after_its_submission_does_not_start_again(story):
     assert story.document("TH-50").submission_number == LETTER["document_number"]
 
 
+@pytest.mark.both_databases
 def test_a_cluster_that_starts_again_receives_the_input_sent_meanwhile(story):
     story.open_cycle("NU1", "TH-52")
     cancel(story, "NU1")

@@ -55,7 +55,8 @@ def test_a_cancelled_five_year_plan_leaves_the_public_site_and_frees_its_year(da
         assert planner.get(public).status_code == 404
         for url in ("/plans", "/cycles", f"{plan}?tab=all", f"/cycles/{office.cycle}/clusters"):
             assert planner.get(url).status_code == 200, url
-        form = fields_of(planner.get(link(planner.get(plan), "@data-start-again")), "/cycles/new")
+        opening = planner.get(link(planner.get(plan), "@data-start-again"))
+        form = dict(html.fromstring(opening.text).xpath("//main//form")[0].form_values())
         assert planner.post("/cycles/new", form | {"act": "open"}).status_code == 303
         assert [task.element_id for task in office.engine.tasks(business_key=office.cycle)] == ["adopt_criteria"]
         assert planner.get(f"{plan}?tab=all").status_code == 200

@@ -311,7 +311,7 @@ def test_only_the_starter_withdraws_a_case_and_only_while_it_runs(product: Produ
     agency = _as(product, f"agency@{office}")
     url = f"/take-back/case/{case.id}"
 
-    assert all(url in agency.get(page).text for page in ("/processes/start", f"/tasks/{request.id}"))
+    assert all(url in agency.get(page).text for page in ("/start", f"/tasks/{request.id}"))
     assert check.name in agency.get(url).text
     for position in (STRATEGY, ADMIN):
         assert _as(product, position).post(url, {"reason": "ยื่นซ้ำ"}).status_code == 404
