@@ -10,7 +10,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 import orjson
 from sqlalchemy import bindparam, delete, select
@@ -20,15 +20,12 @@ from engine import codec
 from engine.events import MessagePublished, SignalBroadcast, TaskCompleted, TaskCreated
 from engine.execution.open_rows import OpenRows
 from engine.execution.rows import Columns
-from engine.execution.transaction import LockedInstance, Transaction
+from engine.execution.transaction import LockedInstance, StepWaits, Transaction
 from engine.interpreter.contract import CloseReason, StateChange, WaitKind
 from engine.interpreter.state_codec import HEAD, has_other_parts
 from engine.states import JobKind
 from engine.store import InstanceRow, StatePartRow
 from engine.store.prepared import Prepared
-
-if TYPE_CHECKING:
-    from engine.execution.effects import EffectWriter
 
 JOURNAL_PART: Final = "before-step"
 RESTORED_COLUMNS: Final = (
@@ -117,7 +114,7 @@ class CompletionJournal:
     def note_step(
         self,
         instance: LockedInstance,
-        effects: EffectWriter,
+        effects: StepWaits,
         loaded: Mapping[str, bytes],
         change: StateChange | None,
         *,

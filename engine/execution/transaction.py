@@ -12,7 +12,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from contextlib import contextmanager
 from functools import cache, lru_cache
 from itertools import groupby
-from typing import TYPE_CHECKING, Any, Final, TypeGuard
+from typing import Any, Final, Protocol, TypeGuard
 
 from sqlalchemy import Connection, bindparam, insert, select, update
 from sqlalchemy.orm import Session
@@ -26,19 +26,50 @@ from engine.events import Event
 from engine.execution.host_session import HostSession, StepLocation
 from engine.execution.model_cache import Deployed, ModelCache
 from engine.execution.rows import Columns
+from engine.interpreter.contract import StateChange, Wait, WaitClosed
 from engine.ports import SYSTEM, Actor, AsksOfTasks, FinishedTask, HandlerContext, HearsMany, Ports, TaskHandler
 from engine.states import InstanceState
 from engine.store import HistoryRow, InstanceRow, OutboxRow
 from engine.store.prepared import Prepared
-
-if TYPE_CHECKING:
-    from engine.execution.completion_journal import CompletionJournal
 
 _INSTANCE: Final = InstanceRow.__table__.c
 _INSERT_OUTBOX: Final = Prepared(insert(OutboxRow))
 _INSERT_HISTORY: Final = Prepared(insert(HistoryRow))
 _SAVED_IF_CHANGED: Final = ("state", "ended_at", "end_reason", "incidents", "variables", "root_id")
 _ALWAYS_SAVED: Final = ("lock_version", "history_count", "history_head")
+
+
+class Journal(Protocol):
+    """Receives the changes of a completion before they are written. `completion_journal` implements it."""
+
+    def note_task(self, instance: LockedInstance, row: Columns) -> None:
+        """Note the row of a task that is about to be completed."""
+
+    def note_step(
+        self,
+        instance: LockedInstance,
+        effects: StepWaits,
+        loaded: Mapping[str, bytes],
+        change: StateChange | None,
+        *,
+        had_one_token: bool,
+    ) -> None:
+        """Note what a step is about to overwrite and close."""
+
+    def make_final(self, reason: str) -> None:
+        """Note that the completion cannot be undone."""
+
+
+class StepWaits(Protocol):
+    """The waits that one step opens and closes."""
+
+    @property
+    def opened_waits(self) -> Collection[Wait]:
+        """The new waits."""
+
+    @property
+    def closed_waits(self) -> Collection[WaitClosed]:
+        """The earlier waits that end."""
 
 
 class Transaction:
@@ -75,7 +106,7 @@ class Transaction:
         # Each call's job type and context, including its result.
         self.handler_calls: list[tuple[str, HandlerContext]] = []
         self.finished_task: FinishedTask | None = None  # The completed task from which an instance is now advancing.
-        self.journal: CompletionJournal | None = None  # Records a completion that may be undone later.
+        self.journal: Journal | None = None  # Records a completion that may be undone later.
         self._events: list[Event] = []
         self._session: HostSession | None = None
 

@@ -14,6 +14,8 @@ from tests.support.web import PLANNERS, Office
 from web.processes.tasks.form_drafts.store import find_draft
 from workflows.budget.action_plans.process.opening import open_action_plans
 from workflows.install import units_for_cycle
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.models import Notification
 from workflows.organization.positions.appointments import appoint
 from workflows.participation.committees.agenda import add_pending_items
 from workflows.simulation.replay.participation.committees import plan_today
@@ -65,7 +67,10 @@ def test_a_list_that_the_secretary_has_only_read_comes_back_and_she_is_told(prod
     product.engine.run_due()
     assert product.open(sent_list.business_key) == ["rank"]
     assert product.engine.task(sent_list.id).due_at == sent_list.due_at
-    assert "ส่งเร็วไป" in secretary.get("/notifications").text
+    with product.engine.reading() as read:
+        notices = read.session.query(Notification).filter_by(person_id=product.holder(SECRETARY).actor.id)
+        facts = {notice.kind: notice.facts for notice in notices}
+    assert "ส่งเร็วไป" in facts.get(MessageKind.TAKEN_BACK, ""), facts
 
 
 def test_a_list_on_an_agenda_is_asked_back_in_the_thread(product, sent_list):
