@@ -190,7 +190,12 @@ class TaskEventBatch:
             (task_notice.person_id, self._events_by_task[int(str(task_notice.facts["task_id"]))][-1].at)
             for task_notice in new_task_notices
         }
-        return build_removal_notices(self._uow, removed, given_new_tasks=given_new_tasks) if removed else []
+        reopenings = {(event.actor, event.at) for event in self._all_events if event.kind == TaskEventKind.REOPENED}
+        return (
+            build_removal_notices(self._uow, removed, reopenings=reopenings, given_new_tasks=given_new_tasks)
+            if removed
+            else []
+        )
 
     def _notices(self, task: Task, people: Mapping[str, str], events: Sequence[Row[Any]]) -> Iterator[Notice]:
         """Yield the notices for a task, based on its last relevant event."""

@@ -33,15 +33,20 @@ _MAX_ENTRIES_PER_ACTION: Final = 1_000
 
 
 def build_removal_notices(
-    uow: UnitOfWork, removals: Sequence[RemovedTask], *, given_new_tasks: Collection[tuple[str, dt.datetime]]
+    uow: UnitOfWork,
+    removals: Sequence[RemovedTask],
+    *,
+    given_new_tasks: Collection[tuple[str, dt.datetime]],
+    reopenings: Collection[tuple[str, dt.datetime]],
 ) -> list[Notice]:
     """Return one notice per person for all tasks that one action removed from them.
 
     People who learn of the same action through its result or a new task are skipped. `given_new_tasks` holds the latter
-    as pairs of person and time.
+    as pairs of person and time. `reopenings` holds, in the same way, who took a task back. All candidates are told of
+    that, because they may have read the work without opening its notification.
     """
     by_action: dict[tuple[str, dt.datetime, str], list[RemovedTask]] = {}
-    for person, removal in _affected_people(uow.session, removals):
+    for person, removal in _affected_people(uow.session, removals, reopenings):
         event, _task, _candidates = removal
         by_action.setdefault((person, event.at, event.actor), []).append(removal)
     already_informed = {*given_new_tasks, *_notified_of_results(uow.session, by_action)}
@@ -52,7 +57,9 @@ def build_removal_notices(
     ]
 
 
-def _affected_people(session: Session, removals: Sequence[RemovedTask]) -> Iterator[tuple[str, RemovedTask]]:
+def _affected_people(
+    session: Session, removals: Sequence[RemovedTask], reopenings: Collection[tuple[str, dt.datetime]]
+) -> Iterator[tuple[str, RemovedTask]]:
     """Yield each person who lost a task, unless they caused that or the task has been restored."""
     aware = _aware_candidates(session, removals)
     for removal in removals:
@@ -63,10 +70,11 @@ def _affected_people(session: Session, removals: Sequence[RemovedTask]) -> Itera
             if detail["how"] == TaskRemoval.WITHDRAWN
             else task.assignee == detail["from"]
         )
+        is_taken_back = (event.actor, event.at) in reopenings
         affected = (
             [detail["from"]]
             if detail["from"]
-            else [person for person in people if (person, new_task_key(task.id)) in aware]
+            else [person for person in people if is_taken_back or (person, new_task_key(task.id)) in aware]
         )
         yield from ((person, removal) for person in affected if person != event.actor and not is_restored)
 
