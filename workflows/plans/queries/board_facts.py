@@ -117,8 +117,10 @@ def read_facts(
     cycle_ids = [cycle.id for cycle in cycles]
     decisions = [row for rows in DECISIONS.of_each(session, ids).values() for row in rows if _is_on_the_board(row)]
     # Decisions from before a cancellation no longer count.
-    starts = {plan.id: plan.opened_at for plan in documents if plan.opened_at and plan.state != DocumentState.CANCELLED}
-    decisions = [row for row in decisions if (start := starts.get(row.document_id or 0)) and row.at >= start]
+    starts = {plan.id: plan.opened_at for plan in documents if plan.state != DocumentState.CANCELLED}
+    decisions = [
+        row for row in decisions if row.document_id in starts and row.at >= (starts[row.document_id] or row.at)
+    ]
     revision_outcomes = {row.document_id or 0: row.outcome for row in decisions if row.body != DecisionBody.CABINET}
     clusters = session.execute(_CLUSTERS, {"cycles": cycle_ids}).all()
     finished, ids_with_paper_steps = _load_finished_stages(session, cycle_ids, ids)

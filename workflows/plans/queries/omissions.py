@@ -56,7 +56,8 @@ def outstanding_skips(session: Session, plan_keys: Collection[str]) -> dict[str,
     )
     plan_skips = select(SkippedPlanStep).join(Document, Document.plan_key == SkippedPlanStep.business_key)
     plan_skips = plan_skips.where(SkippedPlanStep.business_key.in_(plan_keys), ~done_since, ~consulted_since)
-    plan_skips = plan_skips.where(SkippedPlanStep.at >= Document.opened_at)  # Not those from before a new start.
+    # Skips from before a new start no longer count.
+    plan_skips = plan_skips.where(Document.opened_at.is_(None) | (SkippedPlanStep.at >= Document.opened_at))
     skips: dict[str, list[LeftOutView]] = {}
     for row in session.scalars(plan_skips.order_by(SkippedPlanStep.id)):
         skips.setdefault(row.business_key, []).append(build_skip_view(row))
