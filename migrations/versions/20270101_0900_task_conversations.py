@@ -21,7 +21,7 @@ def upgrade() -> None:
     op.create_table(
         "case_note",
         *_columns(BIG, "id instance_id task_id"),
-        *_columns(sa.Text(), "kind author capacity text side shared_with addressee deciders cause"),
+        *_columns(sa.Text(), "kind author capacity text side responsible shared_with addressee deciders cause"),
         *_columns(sa.DateTime(timezone=True), "at"),
         *_columns(sa.Boolean(), "awaits_answer"),
         sa.Column("until", sa.Date()),

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from workflows.core.calendar.commands import CALENDAR_GUARD
 from workflows.core.ordering import Ordered
+from workflows.deadlines.conversation.listener import close_unanswered_notes
 from workflows.deadlines.due_dates import DeadlineListener, EscalationActionJob, EscalationJob
 from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
 from workflows.deadlines.holidays.commands import ChangeCalendar, refuse_unapproved_calendar_change
@@ -34,7 +35,10 @@ def calendar_recalculation_job() -> Recounting:
 
 
 def _listeners() -> list[Ordered[EventListener]]:
-    return [Ordered(10, DeadlineListener(areas_of=areas_of, basis_of=legal_basis_of, finished_at=finished_at))]
+    return [
+        Ordered(10, DeadlineListener(areas_of=areas_of, basis_of=legal_basis_of, finished_at=finished_at)),
+        Ordered(11, close_unanswered_notes),
+    ]
 
 
 def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:

@@ -414,8 +414,8 @@ class Authority:
         return self._is_candidate(session, task, person, groups, at) and not self._signs_own_work(session, task, person)
 
     def is_own_task(self, session: Session, task: Task, person: str, at: dt.datetime) -> bool:
-        """Return whether a person has a task, or could claim it in any of their capacities."""
-        return task.assignee == person if task.assignee else self.may_do(session, task, person, at)
+        """Return whether a person has a task, or could get it in any of their capacities."""
+        return task.assignee == person or self.may_do(session, task, person, at)
 
     def _signs_own_work(self, session: Session, task: Task, person: str) -> bool:
         return self._is_author is not None and self._is_author(session, task, person)

@@ -2,22 +2,28 @@
 
 import datetime as dt
 from contextlib import closing
+from dataclasses import replace
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 from sqlalchemy import select, update
 
-from engine import NotAuthorized
+from engine import NotAuthorized, events
 from tests.support.deadlines.conversation import AGENCY, GOVERNOR, HEAD, NESDC, PLANNER, act, give_task
 from tests.support.plans.editions import at_once
 from tests.support.product import Product
 from tests.support.security.identities import HOME
+from web.administration.privacy.anonymisation import anonymise
+from web.administration.privacy.person import named_subject
 from workflows.core.calendar import day_of
 from workflows.deadlines.conversation import commands, errors, queries, time_requests
 from workflows.deadlines.conversation.commands import add_comment, answer_question, ask_colleague
+from workflows.deadlines.conversation.listener import close_unanswered_notes
 from workflows.deadlines.conversation.models import CaseNote
 from workflows.deadlines.conversation.permissions import TASK_SIDE, participant_in
 from workflows.deadlines.conversation.time_requests import decline_time, extend_by_order, grant_time, request_time
+from workflows.deadlines.conversation.time_rules import Extension, time_rule_for
 from workflows.deadlines.due_dates import find_deadline
 from workflows.deadlines.due_dates.extensions import Order
 from workflows.deadlines.due_dates.models import TaskDeadline
@@ -150,6 +156,9 @@ def test_a_period_with_a_legal_basis_takes_a_cause_but_no_more_time(product):
     task = give_task(product)
     with product.engine.unit_of_work() as uow:
         uow.session.execute(update(TaskDeadline).values(basis="Section 12"))
+        for key in (None, "FY2571-NEW/TH-52"):
+            rule = time_rule_for(uow, replace(task, business_key=key), find_deadline(uow.session, task.id))
+            assert rule.extension is Extension.FIXED
 
     with pytest.raises(errors.DeadlineIsFixed):
         act(product, AGENCY, request_time, task.id, LATER, Cause.STAFF)
@@ -184,3 +193,63 @@ def test_two_simultaneous_answers_give_one_result(database_url, tmp_path):
         with product.engine.reading() as read:
             assert len(queries.task_notes(read.session, task.id)) == 2
             assert (day_of(read.tasks.get(task.id).due_at) == LATER) is isinstance(granted, int)
+
+
+def test_a_superior_who_may_do_the_task_gives_it_no_time_while_a_colleague_has_it(product):
+    task = give_task(product, PLANNER)
+    planner = product.holder(PLANNER).actor.id
+    with product.engine.unit_of_work() as uow:
+        uow.tasks.offer(task.id, [HEAD])
+        uow.tasks.assign(task.id, planner, reason="Busy")
+
+    with pytest.raises(NotAuthorized):
+        act(product, HEAD, grant_time, task.id, LATER)
+    assert act(product, GOVERNOR, grant_time, task.id, LATER)
+
+
+def test_a_note_stays_in_its_body_when_the_task_reaches_another(product):
+    task = give_task(product, PLANNER)
+    before = act(product, PLANNER, add_comment, task.id, "Before")
+    with product.engine.unit_of_work() as uow:
+        shared = uow.tasks.offer(task.id, [NESDC, "province_strategy@TH-51"])
+    after = act(product, PLANNER, add_comment, task.id, "After")
+    moved = replace(task, candidate_groups=(), assignee=product.holder("province_strategy@TH-51").actor.id)
+
+    for note in (before, after):
+        assert reading_roles(product, shared, note) == SUPERIORS | {"province_strategy"}
+        assert reading_roles(product, moved, note) == SUPERIORS
+
+
+def test_a_new_request_replaces_the_open_one_and_one_without_a_date_withdraws_it(product):
+    task = give_task(product)
+    first = act(product, AGENCY, request_time, task.id, LATER, Cause.STAFF)
+    for _ in range(2):
+        second = act(product, AGENCY, request_time, task.id, dt.date(2026, 3, 25), Cause.STAFF)
+        assert asked(product, HEAD) == [second]
+    with pytest.raises(errors.NoteAlreadyAnswered):
+        act(product, HEAD, grant_time, task.id, LATER, request_id=first)
+
+    act(product, AGENCY, request_time, task.id, None, Cause.STAFF)
+
+    assert asked(product, HEAD) == []
+
+
+def test_a_reopened_task_does_not_ask_again(product):
+    task = give_task(product)
+    act(product, AGENCY, request_time, task.id, LATER, Cause.STAFF)
+    act(product, AGENCY, ask_colleague, task.id, product.holder(HEAD).actor.id, "Why?")
+
+    with product.engine.unit_of_work() as uow:
+        close_unanswered_notes(uow.session, Mock(events.TaskReopened, task_id=task.id), uow.now)
+
+    assert asked(product, HEAD) == []
+
+
+def test_anonymisation_replaces_a_name_in_notes(product):
+    note = act(product, AGENCY, add_comment, give_task(product).id, "Ask Somsak Invented first")
+
+    with product.engine.unit_of_work() as uow:
+        reference = anonymise(uow, named_subject("Somsak Invented"), reason="On request").reference
+
+    with product.engine.reading() as read:
+        assert read.session.get(CaseNote, note).text == f"Ask {reference} first"

@@ -130,6 +130,7 @@ def test_the_signing_page_stays_within_50_statements_with_200_notes(demo):
     (task,) = run.engine.tasks(business_key=LAMPANG, element_id="sign_invitation")
     with run.engine.unit_of_work() as uow:
         note = {"instance_id": int(task.instance_id), "task_id": int(task.id), "at": uow.now, "capacity": ""}
+        note["responsible"] = ",".join(task.candidate_groups)
         uow.session.add_all(
             CaseNote(**note, kind="comment", side="task", author=VISITORS[number % 3], text=f"Note {number}")
             for number in range(200)

@@ -8,12 +8,14 @@ from lxml import html
 from tests.support.deadlines.conversation import AGENCY, GOVERNOR, HEAD, NESDC, PLANNER, act, give_task
 from tests.support.security.permissions import PDF
 from web.administration.backups.stores import referenced_upload_hashes
+from web.deadlines.conversation import entries
 from workflows.deadlines.conversation.commands import add_comment
 from workflows.deadlines.conversation.queries import unused_by_notes
 from workflows.deadlines.due_dates import find_deadline
 from workflows.notifications.messages import list_notifications
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import add_unit
+from workflows.plans.access.partner_masking import PartnerMask
 
 
 @pytest.fixture(scope="module")
@@ -135,3 +137,30 @@ def test_an_old_link_names_who_finished_and_the_next_task_folds_the_notes(produc
 
     assert product.holder(AGENCY).name in old.find_class("notice-done")[-1].text_content()
     assert "Use the drawing" in page.xpath("string(//*[@data-earlier-notes])")
+
+
+def test_a_masked_reader_gets_no_name_from_a_note_or_its_file_name_unless_they_wrote_it(product, monkeypatch):
+    monkeypatch.setattr(entries, "partner_mask_for", lambda *_: PartnerMask(["Somsak Invented"]))
+    url = f"/conversations/{give_task(product).id}"
+    planner, partner = browser_of(product, PLANNER), browser_of(product, AGENCY)
+    comment = {"text": "Ask Somsak Invented first", "attachment": (io.BytesIO(PDF), "Somsak Invented letter.pdf")}
+    assert planner.post(f"{url}/comment", comment).status_code == 303
+
+    page = partner.get(url).text
+    (file,) = html.fromstring(page).xpath("//a[@class='note-file']/@href")
+
+    assert "Somsak" not in page + partner.get(file, buffered=True).headers["Content-Disposition"]
+    assert comment["text"] in planner.get(url).text
+
+
+def test_a_holder_changes_their_request_and_reads_why_it_is_declined(product):
+    url = f"/conversations/{give_task(product).id}"
+    officer, governor = browser_of(product, AGENCY), browser_of(product, GOVERNOR)
+    for until in ("2026-03-20", "2026-03-25"):
+        assert f"{url}/time-request" in officer.get(url).text
+        assert officer.get(f"{url}/time-request").status_code == 200
+        assert officer.post(f"{url}/time-request", {"cause": "staff", "until": until}).status_code == 303
+    (request,) = html.fromstring(governor.get(f"{url}/decline").text).xpath("//input[@name='request_id']/@value")
+
+    assert governor.post(f"{url}/decline", {"request_id": request, "text": "We meet on Monday"}).status_code == 303
+    assert "We meet on Monday" in officer.get(url).text

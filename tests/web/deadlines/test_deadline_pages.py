@@ -121,7 +121,8 @@ def test_a_cause_is_kept_with_its_note_and_counted(product: Product) -> None:
     assert "รอสำนักงานเกษตร" in planner.get(path).text  # what was said before stays in the history
     said = words(planner.get("/deadlines/causes?cause=quorum").text)
     assert "ทราบสาเหตุแล้ว 1 งาน จากงานที่เกินกำหนด 1 งาน" in said
-    assert "ประชุม 30 มี.ค." in said
+    assert "ประชุม 30 มี.ค." in planner.get(path).text
+    assert "ประชุม 30 มี.ค." not in said + browser(product, NESDC).get(path).text
 
 
 def test_who_is_above_a_late_office_adds_a_remark_and_leaves_its_cause(product: Product) -> None:

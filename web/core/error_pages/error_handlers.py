@@ -78,7 +78,7 @@ _REFUSED = frozenset({HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY})
 DOMAIN_STATUS = {
     "not_authorized": 403,
     "conflict": 409,
-    **dict.fromkeys(("conversation_closed", "note_already_answered", "time_already_requested"), 409),
+    **dict.fromkeys(("conversation_closed", "note_already_answered"), 409),
     "budget_changed": 409,
     "partnership_changed": 409,
     **dict.fromkeys(("survey_changed", "survey_question_removed", "survey_held_changed"), 409),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
 from flask_babel import gettext as _
@@ -27,7 +27,7 @@ class NoteEntry:
     author: str
     action: str
     text: str
-    files: Sequence[CaseFile]
+    files: Sequence[tuple[CaseFile, str]]  # Each file with the name that the user reads.
     replies: list[NoteEntry] = field(default_factory=list)
     alike: str = ""  # Empty, because notes are never collapsed as repeats.
 
@@ -43,13 +43,14 @@ def describe_notes(read: Reading, task: Task, notes: Sequence[CaseNote]) -> list
     entries: dict[int | None, NoteEntry] = {}
     for note in notes:
         is_own = current_user.person_id in {note.author, note.addressee}
+        shown: Callable[[str], str] = mask.mask_text if mask and not is_own else str
         entry = NoteEntry(
             note=note,
             at=note.at,
             author=names.at(note.author, note.at),
             action=_describe_action(note, names.at(note.addressee, note.at)),
-            text=mask.mask_text(note.text) if mask and not is_own else note.text,
-            files=files[note.id],
+            text=shown(note.text),
+            files=[(file, shown(file.name)) for file in files[note.id]],
         )
         if note.kind == NoteKind.ANSWER and note.answers_id in entries:
             question = entries.pop(note.answers_id)

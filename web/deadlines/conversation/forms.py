@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from typing import Final
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -25,6 +26,8 @@ from workflows.organization.approvals.commands import Attachment
 from workflows.organization.roles import group
 from workflows.organization.supervision import is_outside_office
 
+_NOT_MASKED: Final = _l("Personal data in this is not hidden from partners.")
+
 
 class TaskActionForm(Form):
     """A form that acts on one task."""
@@ -33,12 +36,25 @@ class TaskActionForm(Form):
         super().__init__(initial, instance=f"note-{task.id}")
         self.task = task
 
+    def partner_warnings(self, read: Reading, text: str, *other_readers: str) -> list[str]:
+        """Return a warning if a partner, who has the task or is among `other_readers`, will read the text masked."""
+        for position in filter(is_outside_office, (*self.task.candidate_groups, *other_readers)):
+            mask = partner_mask_for(read, self.task.business_key, position)
+            if mask and (found := mask.find_personal_data(text)):
+                warning = _(
+                    "Partners will read this text without “%(found)s”. If the rest could still identify the person, "
+                    "reword it.",
+                    found="”, “".join(found),
+                )
+                return [warning]
+        return []
+
 
 class CommentForm(TaskActionForm):
     """Adds a comment. `readers` describes the writer's own side first, and then each side that can be addressed."""
 
     text = LongText(_l("Write a comment"), limit=MAX_TEXT_LENGTH, height=2)
-    attachment = Upload(_l("File"), required=False)
+    attachment = Upload(_l("File"), required=False, hint=_NOT_MASKED)
     readers: Choice[str] = Choice(_l("Who will read it"), radio=True)
 
     def __init__(self, task: Task, readers: Mapping[str, str]) -> None:
@@ -60,24 +76,15 @@ class CommentForm(TaskActionForm):
 
     @override
     def questions(self, read: Reading, /) -> list[str]:
-        for position in filter(is_outside_office, (*self.task.candidate_groups, group("agency", self.shared_with))):
-            mask = partner_mask_for(read, self.task.business_key, position)
-            if mask and (found := mask.find_personal_data(self.text)):
-                warning = _(
-                    "Partners will read this text without “%(found)s”. If the rest could still identify the person, "
-                    "reword it.",
-                    found="”, “".join(found),
-                )
-                return [warning]
-        return []
+        return self.partner_warnings(read, self.text, group("agency", self.shared_with))
 
 
 class QuestionForm(TaskActionForm):
     """Asks one colleague a question."""
 
     colleague = Search(_l("Colleague"))
-    text = LongText(_l("Question"), limit=MAX_TEXT_LENGTH)
-    attachment = Upload(_l("File"), required=False)
+    text = LongText(_l("Question"), limit=MAX_TEXT_LENGTH, hint=_NOT_MASKED)
+    attachment = Upload(_l("File"), required=False, hint=_NOT_MASKED)
 
     def write(self, uow: UnitOfWork) -> None:
         """Send the question."""
@@ -91,8 +98,8 @@ class QuestionForm(TaskActionForm):
 class ColleagueAnswerForm(Form):
     """Answers a colleague's question."""
 
-    text = LongText(_l("Your answer to the question"), limit=MAX_TEXT_LENGTH)
-    attachment = Upload(_l("File"), required=False)
+    text = LongText(_l("Your answer to the question"), limit=MAX_TEXT_LENGTH, hint=_NOT_MASKED)
+    attachment = Upload(_l("File"), required=False, hint=_NOT_MASKED)
 
 
 class TimeRequestForm(TaskActionForm):
@@ -124,6 +131,10 @@ class TimeAnswerForm(TaskActionForm):
     def hidden_inputs(self) -> list[tuple[str, object]]:
         request_id = self.request_id if self.is_submitted else self.initial.get("request_id")
         return [("request_id", request_id)] if request_id else []
+
+    @override
+    def questions(self, read: Reading, /) -> list[str]:
+        return self.partner_warnings(read, self.text) if self.text else []
 
 
 class SuperiorReassignForm(TaskActionForm):

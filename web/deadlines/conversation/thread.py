@@ -166,15 +166,27 @@ class Thread:
                 self.reader.sides[0]: _("Only your own office reads this."),
                 TASK_SIDE: _("Also the office that has the task, its superiors and the staff there who wait for it"),
             }
-        own = _(
-            "Read by the office that has the task, its superiors and the planning staff who wait for it, within the "
-            "same province, cluster or organisation."
-        )
         sides = queries.addressable_sides(self.reader, self.notes)
         positions = {note.side: split_capacity(note.capacity)[0] for note in self.notes if note.side in sides}
         titles = directory().group_titles(self._read.session, set(positions.values())) if positions else {}
         others = {side: _("Also the office of: %(position)s", position=titles[positions[side]]) for side in sides}
-        return {TASK_SIDE: own, **others}
+        return {TASK_SIDE: self.task_side_readers, **others}
+
+    @property
+    def task_side_readers(self) -> str:
+        """Who reads a note on the task's side."""
+        readers = _(
+            "Read by the office that has the task, its superiors and the planning staff who wait for it, within the "
+            "same province, cluster or organisation."
+        )
+        return str(readers)
+
+    @property
+    def request_label(self) -> str:
+        """The name of the action with which the holder asks for time or gives a cause."""
+        if time_rules.may_be_statutory(self.task) and self.rule.extension is Extension.FIXED:
+            return str(_("Record a cause of delay"))
+        return str(_("Change the request for time") if self.open_request else _("Ask for more time"))
 
     @lazy_property
     def comment_form(self) -> CommentForm:
@@ -232,7 +244,10 @@ class Thread:
     @property
     def is_visible(self) -> bool:
         """Whether the user may know of the task. Having been asked a question is not enough."""
-        return self.reader.is_on_task_side or self.opens_task or self.opens_deadline
+        # A person's new superiors learn nothing of the ended tasks that named that person.
+        if self.reader.is_on_task_side and (self.is_open or self.task.candidate_groups):
+            return True
+        return self.opens_task or self.opens_deadline or any(map(self.reader.reads_on_task_side, self.notes))
 
     @property
     def url(self) -> str:

@@ -21,7 +21,7 @@ from web.deadlines.conversation.entries import describe_notes
 from web.deadlines.conversation.thread import Thread, visible_thread
 from workflows.deadlines.conversation.commands import answer_question
 from workflows.deadlines.conversation.models import NoteKind
-from workflows.deadlines.conversation.queries import files_of, find_answer, readable_note
+from workflows.deadlines.conversation.queries import find_answer, readable_note
 from workflows.deadlines.conversation.time_requests import decline_time, grant_time
 from workflows.deadlines.conversation.time_rules import Extension
 
@@ -75,7 +75,8 @@ def request_more_time(task_id: int) -> ResponseReturnValue:
         thread = visible_thread(read, task_id)
         if not thread.reader.is_holder:
             abort(403)
-        form = forms.TimeRequestForm(thread.task)
+        asked = thread.open_request
+        form = forms.TimeRequestForm(thread.task, {"until": asked.until, "cause": asked.cause} if asked else {})
         if thread.rule.extension is Extension.FIXED:
             form.omit("until")
     if form.submit(form.write):
@@ -99,9 +100,9 @@ def give_time(task_id: int) -> ResponseReturnValue:
     return render_thread_form(task_id, form, "conversation/give_time.html")
 
 
-@blueprint.post("/conversations/<int:task_id>/decline")
+@blueprint.route("/conversations/<int:task_id>/decline", methods=["GET", "POST"])
 @signed_in
-@describe_route(_l("Decline a request for time"), expect.CYCLE_DATE_DECIDERS.conflict)
+@describe_route(_l("Decline a request for time"), expect.CYCLE_DATE_DECIDERS, post=expect.CYCLE_DATE_DECIDERS.conflict)
 def decline(task_id: int) -> ResponseReturnValue:
     """Decline the request that the page showed."""
     with reading() as read:
@@ -109,7 +110,7 @@ def decline(task_id: int) -> ResponseReturnValue:
     form.omit("until")
     if form.submit(lambda uow: decline_time(uow, form.task.id, form.request_id or 0, form.text)):
         return _back_to_thread(task_id, _("You have declined the request. The due date stays the same."))
-    return render_thread_form(task_id, form, "conversation/show.html")
+    return render_thread_form(task_id, form, "conversation/decline.html")
 
 
 @blueprint.route("/conversations/<int:task_id>/reassign", methods=["GET", "POST"])
@@ -159,11 +160,11 @@ def note(note_id: int) -> ResponseReturnValue:
 def download(note_id: int, attachment_id: int) -> ResponseReturnValue:
     """Send a file to a reader of its note."""
     with reading() as read:
-        _task, shown = readable_note(read, note_id, current_user.person_id, current_user.actor.groups)
-        files = files_of(read.session, [shown])[note_id]
-    file = next((file for file in files if file.id == attachment_id), None) or abort(404)
+        task, shown = readable_note(read, note_id, current_user.person_id, current_user.actor.groups)
+        (entry,) = describe_notes(read, task, [shown])
+    file, name = next(((file, name) for file, name in entry.files if file.id == attachment_id), None) or abort(404)
     opened = open_stored(file)
-    return send_bytes(file, *opened, name=file.name, inline=False) if opened else damaged_file_response(file.sha256)
+    return send_bytes(file, *opened, name=name, inline=False) if opened else damaged_file_response(file.sha256)
 
 
 def render_thread_form(task_id: int, form: Form, template: str) -> tuple[str, int]:
@@ -180,8 +181,9 @@ def _writable_thread(read: Reading, task_id: int) -> Thread:
 
 
 def _time_answer_form(thread: Thread) -> forms.TimeAnswerForm:
-    # An ended task has no deciders. Its command explains that to somebody who answers too late.
-    if thread.is_open and not thread.may_decide:
+    # An ended or paused task has no deciders. Its command explains that to somebody who answers too late.
+    is_paused = thread.task.due_at is None and bool(thread.reader.sides)
+    if thread.is_open and not is_paused and not thread.may_decide:
         abort(403)
     request = thread.open_request
     return forms.TimeAnswerForm(thread.task, {"request_id": request.id, "until": request.until} if request else {})

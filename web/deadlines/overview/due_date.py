@@ -37,11 +37,13 @@ from web.deadlines.overview.filters import current_visible_units, may_act, unit_
 from web.deadlines.overview.list_rows import build_deadline_rows
 from web.deadlines.overview.views import blueprint, deadline_url_prefix
 from workflows.core.errors import DomainError
+from workflows.deadlines.conversation.commands import lock_conversation
 from workflows.deadlines.conversation.permissions import TASK_SIDE
+from workflows.deadlines.conversation.time_requests import explain_delay
 from workflows.deadlines.due_dates import find_deadline
-from workflows.deadlines.overview import Cause, Lateness, WorkItem, find_work_item, record_cause, remind
-from workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH, lock_cause
-from workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
+from workflows.deadlines.overview import Cause, Lateness, WorkItem, find_work_item, remind
+from workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH
+from workflows.deadlines.overview.errors import AlreadyReminded, CauseRefused, DeadlineNotFound, NobodyToRemind
 from workflows.deadlines.overview.worklist import task_of_deadline
 
 
@@ -67,7 +69,7 @@ class CauseForm(EditForm[WorkItem]):
     def write(self, uow: UnitOfWork) -> None:
         """Record the cause."""
         days_off = unit_holidays_lookup(uow.session)
-        record_cause(uow, current_visible_units(uow), self.record.clock_id, self.cause, self.note, days_off_of=days_off)
+        explain_delay(uow, current_visible_units(uow), self.record, self.cause, self.note, days_off_of=days_off)
 
     @override
     def values_of(self, work_item: WorkItem, /) -> Mapping[str, object]:
@@ -75,7 +77,7 @@ class CauseForm(EditForm[WorkItem]):
 
     @override
     def lock(self, uow: UnitOfWork) -> WorkItem:
-        lock_cause(uow.session, self.record.clock_id)
+        lock_conversation(uow, self.record.task_id)
         return _visible_work_item(uow, self.record.clock_id)
 
     @override
@@ -84,8 +86,11 @@ class CauseForm(EditForm[WorkItem]):
             self.add_error("note", _("Describe the other cause in the note."))
 
     @override
-    def show_refusal(self, _error: DomainError) -> None:
-        self.problems.append(_("This step is not late, so there is no cause to record."))
+    def show_refusal(self, error: DomainError) -> None:
+        if isinstance(error, CauseRefused):
+            self.problems.append(_("This step is not late, so there is no cause to record."))
+        else:
+            super().show_refusal(error)
 
 
 @blueprint.get("/<int:clock_id>")

@@ -17,7 +17,12 @@ from workflows.deadlines.conversation.errors import (
 )
 from workflows.deadlines.conversation.models import CaseFile, CaseNote, NoteKind
 from workflows.deadlines.conversation.notifications import notify_of_note
-from workflows.deadlines.conversation.permissions import Participant, are_colleagues, participant_in
+from workflows.deadlines.conversation.permissions import (
+    Participant,
+    are_colleagues,
+    participant_in,
+    responsible_for_note,
+)
 from workflows.deadlines.conversation.queries import addressable_sides, files_of, task_notes
 from workflows.organization.approvals.commands import Attachment
 from workflows.organization.positions.capacities import Directory, capacities_of
@@ -32,7 +37,18 @@ MAX_NOTES: Final = 500
 
 _ALWAYS_ACCEPTED: Final = frozenset({NoteKind.ANSWER, NoteKind.GRANT, NoteKind.REFUSAL})
 _REPEAT_WINDOW: Final = dt.timedelta(minutes=1)
-_CONTENT: Final = ("kind", "author", "text", "side", "shared_with", "addressee", "cause", "until", "answers_id")
+_CONTENT: Final = (
+    "kind",
+    "author",
+    "text",
+    "side",
+    "shared_with",
+    "addressee",
+    "cause",
+    "until",
+    "answers_id",
+    "awaits_answer",
+)
 
 
 def add_comment(
@@ -130,6 +146,7 @@ def save_note(uow: UnitOfWork, task: Task, note: CaseNote, files: Sequence[Attac
     own_count = sum(other.author == note.author for other in notes)
     if note.kind not in _ALWAYS_ACCEPTED and (len(notes) >= MAX_NOTES or own_count >= MAX_NOTES_BY_PERSON):
         raise TooManyNotes(field="text")
+    note.responsible = note.responsible or ",".join(responsible_for_note(uow, task))
     uow.session.add(note)
     uow.session.flush()
     uow.session.add_all(

@@ -40,17 +40,10 @@ class NotAColleague(DomainError):
 
 
 class NoteAlreadyAnswered(DomainError):
-    """Expected an unanswered question or request, but it has an answer."""
+    """Expected an unanswered question or request, but it was answered or replaced."""
 
     code = "note_already_answered"
-    user_message = N_("This has already been answered. Your answer was not recorded.")
-
-
-class TimeAlreadyRequested(DomainError):
-    """Expected no open request for time, but there is one."""
-
-    code = "time_already_requested"
-    user_message = N_("A request for more time is already waiting for an answer.")
+    user_message = N_("This has already been answered or replaced. Your answer was not recorded.")
 
 
 class DeadlineIsFixed(DomainError):

@@ -42,6 +42,8 @@ class CaseNote(Base):
     at: Mapped[Moment]
     text: Mapped[Txt]
     side: Mapped[Txt] = mapped_column(default="")  # Empty for a question and its answer.
+    # The comma-separated positions that had the task, which fix the task's side for this note.
+    responsible: Mapped[Txt] = mapped_column(default="")
     shared_with: Mapped[Txt] = mapped_column(default="")  # Another side to which a comment is addressed.
     addressee: Mapped[Txt] = mapped_column(default="")  # The person who is asked or answered.
     # The comma-separated positions to which a request goes. Its answer repeats them.

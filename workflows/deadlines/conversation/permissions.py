@@ -3,12 +3,16 @@
 A note stays on its writer's side. The task's side consists of its holders, their superiors within the same body, those
 who can give it more time, and the staff of that body who wait for it. Everybody else who waits for the task or oversees
 its unit is on the side of their own office, and reaches the task's side only by addressing a comment to it.
+
+Each note stores the positions that had the task in its writer's body. It therefore stays in that body when the holder
+moves away, or when the task is offered to another body.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
+from functools import cache, partial
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import or_, select, text
@@ -20,7 +24,7 @@ from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.organization.custom_cases import is_custom_case
 from workflows.organization.geography import containing_units, province_of
 from workflows.organization.people_search import Among
-from workflows.organization.positions.capacities import split_capacity
+from workflows.organization.positions.capacities import Directory, split_capacity
 from workflows.organization.roles import READ_ONLY_ROLES, split_group, superiors_of, unit_of
 from workflows.organization.supervision import (
     body_of,
@@ -48,6 +52,8 @@ class Participant:
     person: str
     positions: frozenset[str]
     sides: tuple[str, ...]
+    # Whether the person is on the task's side while the given positions have the task.
+    is_on_side_of: Callable[[tuple[str, ...]], bool]
     is_holder: bool = False
     is_superior: bool = False
 
@@ -60,7 +66,15 @@ class Participant:
         """Return whether the person may read a note of this task, and its files."""
         if note.kind in {NoteKind.QUESTION, NoteKind.ANSWER}:
             return self.person in {note.author, note.addressee}
-        return note.side in self.sides or note.shared_with in self.sides or self.is_asked_to_decide(note)
+        offices = {note.side, note.shared_with} - {TASK_SIDE}
+        return not offices.isdisjoint(self.sides) or self.is_asked_to_decide(note) or self.reads_on_task_side(note)
+
+    def reads_on_task_side(self, note: CaseNote) -> bool:
+        """Return whether a note went to the task's side, and the person wrote it there or belongs to that side."""
+        if note.side == TASK_SIDE and note.author == self.person and self.positions:
+            return True
+        responsible = tuple(filter(None, note.responsible.split(",")))
+        return TASK_SIDE in {note.side, note.shared_with} and self.is_on_side_of(responsible)
 
     def is_asked_to_decide(self, note: CaseNote) -> bool:
         """Return whether a request for time went to one of the person's positions."""
@@ -71,19 +85,38 @@ def participant_in(read: UnitOfWork, task: Task, person: str, positions: Collect
     """Return the place of a person who works in `positions`. Auditors take no part."""
     held = frozenset(position for position in positions if split_group(position)[0] not in READ_ONLY_ROLES)
     if not held:
-        return Participant(person, held, ())
+        return Participant(person, held, (), lambda _responsible: False)
     responsible = responsible_positions(read.session, task, read.now)
     offices = tuple(sorted({office_of(position) for position in held}))
-    is_candidate = task.is_offered_to(person, held)
-    is_superior = not held.isdisjoint(supervisors_of(responsible))
-    if is_candidate or is_superior or not held.isdisjoint(local_granters(read, task)):
-        is_holder = is_candidate and task.assignee in {None, person}
-        return Participant(person, held, (TASK_SIDE, *offices), is_holder, is_superior)
-    waits = _has_worked_on_case(read.session, person, task.instance_id, task.business_key)
-    if waits and any(body_of(position) in offices for position in responsible):
-        return Participant(person, held, (TASK_SIDE, *offices))
+    is_on_side_of = cache(partial(_is_on_task_side, read, task, person, held))
+    if is_on_side_of(responsible):
+        is_holder = task.is_offered_to(person, held) and task.assignee in {None, person}
+        is_superior = not held.isdisjoint(supervisors_of(responsible))
+        return Participant(person, held, (TASK_SIDE, *offices), is_on_side_of, is_holder, is_superior)
     oversees = any(split_group(position)[1] in containing_units(unit_of(responsible)) for position in held)
-    return Participant(person, held, offices if waits or oversees else ())
+    takes_part = oversees or _has_worked_on_case(read.session, person, task.instance_id, task.business_key)
+    return Participant(person, held, offices if takes_part else (), is_on_side_of)
+
+
+def _is_on_task_side(
+    read: UnitOfWork, task: Task, person: str, held: frozenset[str], responsible: tuple[str, ...]
+) -> bool:
+    bodies = {body_of(position) for position in responsible}
+    offered = held.intersection(task.candidate_groups)
+    is_named = not offered and task.is_offered_to(person, held)
+    if is_named or not bodies.isdisjoint(map(body_of, offered)):
+        return True
+    if held & supervisors_of(responsible) or held & _granters_for(read, task, responsible):
+        return True
+    is_staff = not bodies.isdisjoint(map(office_of, held))
+    return is_staff and _has_worked_on_case(read.session, person, task.instance_id, task.business_key)
+
+
+def responsible_for_note(uow: UnitOfWork, task: Task) -> tuple[str, ...]:
+    """Return the positions that have a task in the actor's body, or all of them if the actor writes from outside."""
+    responsible = responsible_positions(uow.session, task, uow.now)
+    bodies = {body_of(position) for position in Directory().groups_of(uow.session, uow.actor, uow.now)}
+    return tuple(position for position in responsible if body_of(position) in bodies) or responsible
 
 
 def office_of(position: str) -> str:
@@ -113,7 +146,10 @@ def _is_invited(position: str) -> bool:
 
 def local_granters(read: UnitOfWork, task: Task) -> frozenset[str]:
     """Return the positions that can give a task time. In a custom process, planners must have done one of its steps."""
-    responsible = responsible_positions(read.session, task, read.now)
+    return _granters_for(read, task, responsible_positions(read.session, task, read.now))
+
+
+def _granters_for(read: UnitOfWork, task: Task, responsible: tuple[str, ...]) -> frozenset[str]:
     granters = time_granters_of(responsible)
     planners = planners_for(responsible)
     if planners and is_custom_case(task.process_id, task.business_key):

@@ -13,11 +13,10 @@ from workflows.deadlines.conversation.errors import (
     NewDueDateRefused,
     NoteAlreadyAnswered,
     PastSafeDate,
-    TimeAlreadyRequested,
 )
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.deadlines.conversation.permissions import TASK_SIDE
-from workflows.deadlines.conversation.queries import find_delay
+from workflows.deadlines.conversation.queries import find_delay, task_notes
 from workflows.deadlines.conversation.time_rules import (
     Extension,
     find_safe_date,
@@ -27,7 +26,10 @@ from workflows.deadlines.conversation.time_rules import (
 )
 from workflows.deadlines.due_dates import DeadlineState, DeadlineView, find_deadline
 from workflows.deadlines.due_dates.extensions import GRANT_AUTHORITY, Order, Orders
-from workflows.deadlines.overview.delay_causes import Cause, store_cause
+from workflows.deadlines.overview.board import NonWorkingDaysLookup
+from workflows.deadlines.overview.delay_causes import Cause, record_cause, store_cause
+from workflows.deadlines.overview.visibility import VisibleUnits
+from workflows.deadlines.overview.worklist import WorkItem
 from workflows.organization.authority import GRANT_TIME
 from workflows.organization.structure.calendar_areas import areas_of
 
@@ -40,11 +42,12 @@ MAX_GRANT: Final = dt.timedelta(days=366)
 def request_time(uow: UnitOfWork, task_id: str, until: dt.date | None, cause: Cause, text: str = "") -> CaseNote:
     """Give the cause of a delay and, with `until`, ask for a later due date. The board gets only the cause's code.
 
+    The note replaces the task's open request, whoever made it. Without `until`, it therefore withdraws that request.
+
     Raises:
         NotAuthorized: The actor does not have the task.
         DeadlineIsFixed: The deadline is not running, or is statutory.
         NewDueDateRefused: The day is not later, has passed or is too far away.
-        TimeAlreadyRequested: An earlier request has no answer yet.
     """
     task, writer = lock_conversation(uow, task_id)
     if not writer.is_holder:
@@ -57,11 +60,30 @@ def request_time(uow: UnitOfWork, task_id: str, until: dt.date | None, cause: Ca
         if rule.extension is Extension.FIXED:
             raise DeadlineIsFixed(field="until")
         _check_day(uow, deadline, until)
-        if find_delay(uow.session, task_id).open_request is not None:
-            raise TimeAlreadyRequested(field="until")
         note.deciders = ",".join(sorted(rule.deciders))
         note.awaits_answer = True
     store_cause(uow, deadline.id, deadline.due, cause)
+    saved = save_note(uow, task, note)
+    for earlier in task_notes(uow.session, task_id):
+        if earlier.kind == NoteKind.REQUEST and earlier.id != saved.id:
+            earlier.awaits_answer = False
+    return saved
+
+
+def explain_delay(
+    uow: UnitOfWork,
+    extent: VisibleUnits,
+    work_item: WorkItem,
+    cause: str,
+    text: str,
+    *,
+    days_off_of: NonWorkingDaysLookup,
+) -> CaseNote:
+    """Record why a step of the actor's office is late. The text stays on the task's side, and a request stays open."""
+    task, _writer = lock_conversation(uow, work_item.task_id)
+    record_cause(uow, extent, work_item.clock_id, cause, days_off_of=days_off_of)
+    text = checked_text(text, required=cause == Cause.OTHER)
+    note = CaseNote(kind=NoteKind.REQUEST, text=text, side=TASK_SIDE, cause=cause)
     return save_note(uow, task, note)
 
 
@@ -151,4 +173,5 @@ def _save_answer(uow: UnitOfWork, task: Task, request: CaseNote | None, until: d
         request.awaits_answer = False
         note.answers_id = request.id
         note.deciders = request.deciders
+        note.responsible = request.responsible
     return save_note(uow, task, note)

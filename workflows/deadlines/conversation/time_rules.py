@@ -9,6 +9,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from engine import Task
+from workflows.core import process_ids
 from workflows.core.calendar import read_period
 from workflows.deadlines.conversation.permissions import Participant, local_granters
 from workflows.deadlines.due_dates import DeadlineState, DeadlineView
@@ -58,8 +59,8 @@ class _OpenTask(NamedTuple):
 
 def time_rule_for(read: UnitOfWork, task: Task, deadline: DeadlineView) -> TimeRule:
     """Return a deadline's rule. In a custom process, the period of a step with a legal basis is statutory."""
-    is_custom = is_custom_case(task.process_id, task.business_key)
-    is_statutory = deadline.basis != task.name if is_custom else (task.process_id, task.element_id) in _FIXED_STEPS
+    is_custom = _is_custom(task)
+    is_statutory = deadline.basis != task.name if is_custom else may_be_statutory(task)
     if is_statutory or deadline.state is not DeadlineState.RUNNING:
         return TimeRule(Extension.FIXED)
     is_review_date = not is_custom and task.element_id in _REVIEW_STEPS and read_period(deadline.rule) is None
@@ -67,6 +68,15 @@ def time_rule_for(read: UnitOfWork, task: Task, deadline: DeadlineView) -> TimeR
     if deadline.rule.startswith("cycle:") or is_review_date or not granters:
         return TimeRule(Extension.BY_ORDER, positions_allowed_to("set_due"))
     return TimeRule(Extension.LOCAL, granters)
+
+
+def may_be_statutory(task: Task) -> bool:
+    """Return whether a task's period can be statutory, without reading its deadline."""
+    return _is_custom(task) or (task.process_id, task.element_id) in _FIXED_STEPS
+
+
+def _is_custom(task: Task) -> bool:
+    return task.process_id not in process_ids.SHIPPED or is_custom_case(task.process_id, task.business_key)
 
 
 def may_decide(read: UnitOfWork, task: Task, rule: TimeRule, person: Participant) -> bool:

@@ -61,36 +61,34 @@ class CauseSum:
 
 
 def record_cause(
-    uow: UnitOfWork, extent: VisibleUnits, deadline_id: int, cause: str, note: str, *, days_off_of: NonWorkingDaysLookup
+    uow: UnitOfWork, extent: VisibleUnits, deadline_id: int, cause: str, *, days_off_of: NonWorkingDaysLookup
 ) -> None:
     """Record why a step is late. The newest cause applies, and all stay in the deadline's history.
 
     Raises:
         DeadlineNotFound: The deadline is not running, or is outside the visible units.
         NotAuthorized: The actor is not in the responsible unit.
-        CauseRefused: The step is not late, the cause is unknown, or the note is missing or too long.
+        CauseRefused: The step is not late, or the cause is unknown.
     """
-    note = "\n".join(note.strip().splitlines())
     work_item = find_work_item(uow.session, extent, deadline_id, now=uow.now, days_off_of=days_off_of)
     if work_item is None:
         raise DeadlineNotFound(clock_id=deadline_id)
     _POLICY.check_unit(uow.session, "explain", uow.actor, uow.now, unit=work_item.unit)
-    if cause not in set(Cause) or len(note) > MAX_NOTE_LENGTH or (cause == Cause.OTHER and not note):
+    if cause not in set(Cause):
         raise CauseRefused(cause=cause)
     if work_item.lateness is not Lateness.LATE:
         raise CauseRefused("Expected a late step, but its due date has not passed.", clock_id=deadline_id)
-    store_cause(uow, deadline_id, work_item.due, cause, note)
+    store_cause(uow, deadline_id, work_item.due, cause)
 
 
-def store_cause(uow: UnitOfWork, deadline_id: int, due: dt.datetime, cause: str, note: str = "") -> None:
+def store_cause(uow: UnitOfWork, deadline_id: int, due: dt.datetime, cause: str) -> None:
     """Put a cause on the board and in the deadline's history. The caller checks the actor's permission."""
     actor = uow.actor
-    values = {"cause": cause, "note": note, "actor": actor.id, "capacity": actor.capacity, "at": uow.now}
+    values = {"cause": cause, "note": "", "actor": actor.id, "capacity": actor.capacity, "at": uow.now}
     connection = uow.session.connection()
     lock_cause(uow.session, deadline_id)
     if not connection.execute(update(DelayCause).where(_DELAY_CAUSE.clock_id == deadline_id).values(values)).rowcount:
         connection.execute(insert(DelayCause).values(clock_id=deadline_id, **values))
-    reason = f"{cause}: {note}" if note else cause
     event = deadline_event_row(
         deadline_id,
         DeadlineEventKind.EXPLAINED,
@@ -98,7 +96,7 @@ def store_cause(uow: UnitOfWork, deadline_id: int, due: dt.datetime, cause: str,
         actor=actor.id,
         capacity=actor.capacity,
         due=due,
-        reason=reason,
+        reason=cause,
     )
     connection.execute(insert(DeadlineEvent), event)
 

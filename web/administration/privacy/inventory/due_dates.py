@@ -26,7 +26,7 @@ TABLES: Final = (
     table(
         "case_note",
         Treatment.REPLACED,
-        "plain:kind,capacity,side,shared_with,deciders,cause person:author,addressee text:text",
+        "plain:kind,capacity,side,responsible,shared_with,deciders,cause person:author,addressee text:text",
         _CONVERSATION,
     ),
     table("case_file", Treatment.DELETED, "plain:sha256,media_type person:author text:name", _CONVERSATION),
