@@ -43,7 +43,11 @@ def responsible_positions(session: Session, task: Task, at: dt.datetime) -> tupl
     """Return the positions to which a task is offered, or else the first position of each person whom it names."""
     if task.candidate_groups:
         return task.candidate_groups
-    people = [task.assignee] if task.assignee else task.candidate_users
+    return first_positions_of(session, [task.assignee] if task.assignee else task.candidate_users, at)
+
+
+def first_positions_of(session: Session, people: Collection[str], at: dt.datetime) -> tuple[str, ...]:
+    """Return the first position of each person who has one."""
     first_positions = {holder.person: holder.position for holder in reversed(capacities_of_any(session, people, at))}
     return tuple(first_positions.values())
 

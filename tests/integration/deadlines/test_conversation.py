@@ -25,10 +25,13 @@ from workflows.deadlines.conversation.permissions import TASK_SIDE, participant_
 from workflows.deadlines.conversation.time_requests import decline_time, extend_by_order, grant_time, request_time
 from workflows.deadlines.conversation.time_rules import Extension, time_rule_for
 from workflows.deadlines.due_dates import find_deadline
+from workflows.deadlines.due_dates.escalation_recipients import Ownership, find_recipients
 from workflows.deadlines.due_dates.extensions import Order
 from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.deadlines.overview import Cause
+from workflows.deadlines.recalculation.notifications import notify_rescheduled_owners
 from workflows.notifications.models import Notification
+from workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
 from workflows.organization.roles import ROLES, group
 
 LATER = dt.date(2026, 3, 20)
@@ -253,3 +256,27 @@ def test_anonymisation_replaces_a_name_in_notes(product):
 
     with product.engine.reading() as read:
         assert read.session.get(CaseNote, note).text == f"Ask {reference} first"
+
+
+def test_a_local_task_that_names_a_person_escalates_within_their_province(product):
+    ownership = Ownership(product.holder(PLANNER).actor.id, (), (), "TH", stays_local=True)
+
+    with product.engine.reading() as read:
+        positions = CachedPositions(OrganizationPositions(), read.session, read.now)
+        recipients = find_recipients(positions, ownership, ("superior", "role:governor", "role:nesdc"))
+
+    assert {recipient.group for recipient in recipients} == {HEAD, GOVERNOR}
+
+
+def test_a_moved_due_date_of_a_vacant_governor_is_not_reported_outside_the_province(product):
+    task = give_task(product, GOVERNOR)
+    national = SimpleNamespace(person=product.holder(NESDC).actor.id)
+    positions = OrganizationPositions()
+    positions.holders_of = lambda *_: {NESDC: [national]}
+
+    with product.engine.unit_of_work() as uow:
+        notified = notify_rescheduled_owners(
+            uow.session, {task.id: None}, task.due_at, key="moved", reason="", positions=positions, now=uow.now
+        )
+
+    assert notified == 0

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import uuid
+from types import SimpleNamespace
 
 import pytest
 from lxml import html
@@ -11,6 +12,8 @@ from sqlalchemy import update
 
 from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
+from web.core.text.formatting import Urgency
+from web.notifications.messages import escalation_texts
 from web.notifications.messages.email_rendering import render_parcel
 from workflows.core.calendar import day_of
 from workflows.deadlines.conversation.time_requests import grant_time
@@ -77,6 +80,8 @@ def test_an_escalation_explains_the_delay_and_quotes_the_note_only_in_emails_to_
     assert facts["Cause"].startswith(dict(national.facts)["Cause"])
     for rendered in (national, *(render(channel=channel) for channel in (Channel.LINE, Channel.PUSH, Channel.WEBHOOK))):
         assert NOTE not in repr(rendered)
+    monkeypatch.setattr(escalation_texts, "partner_mask_for", lambda *_: SimpleNamespace(mask_text=lambda _: "masked"))
+    assert dict(render().facts)["Cause"].endswith("“masked”")
     monkeypatch.setattr(OrganizationPositions, "holders_of", lambda *_: {})
     assert "Nobody holds this position" in render().text
 
@@ -94,6 +99,7 @@ def test_the_inbox_lists_what_is_asked_after_what_is_late_and_a_meeting_by_its_d
     assert "asks for more time" in request
     (meeting,) = consulting.xpath("//ul[@aria-labelledby='group-soon']/li[.//@data-meeting]/@data-task-row")
     assert engine.task(meeting).due_at > engine.clock.now() + dt.timedelta(days=14)
+    assert meeting in read_page(app, "demo-th50-planner", f"/tasks?due={Urgency.SOON}").xpath("//@data-task-row")
     on_agenda = engine.tasks(business_key="FY2571-NEW/TH-51", element_id="committee_resolution")
     with engine.reading() as read:
         assert len(meeting_days(read.session, on_agenda)) == 1

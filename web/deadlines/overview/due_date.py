@@ -39,6 +39,7 @@ from web.deadlines.overview.views import blueprint, deadline_url_prefix
 from workflows.core.errors import DomainError
 from workflows.deadlines.conversation.commands import lock_conversation
 from workflows.deadlines.conversation.permissions import TASK_SIDE
+from workflows.deadlines.conversation.queries import find_task_without_groups
 from workflows.deadlines.conversation.time_requests import explain_delay
 from workflows.deadlines.due_dates import find_deadline
 from workflows.deadlines.overview import Cause, Lateness, WorkItem, find_work_item, remind
@@ -101,7 +102,7 @@ def show(clock_id: int) -> str:
     with reading() as read:
         task_id = task_of_deadline(read.session, current_visible_units(read), clock_id)
         if task_id is None:
-            raise DeadlineNotFound(clock_id=clock_id)
+            return render_template("conversation/show.html", thread=_thread_of_named_task(read, clock_id))
         thread = Thread(read, read.tasks.get(task_id))
         if not thread.is_open or thread.task.due_at is None:
             return render_template("conversation/show.html", thread=thread)
@@ -160,6 +161,15 @@ def give_cause(clock_id: int) -> Response | tuple[str, int]:
         return render_thread_form(int(work_item.task_id), form, template)
     flash(_("The cause is recorded.") if is_own else _("Your comment has been sent."), "done")
     return redirect(url_for("deadlines.show", clock_id=clock_id), code=303)
+
+
+def _thread_of_named_task(read: Reading, clock_id: int) -> Thread:
+    """Return the thread of a task that names only people. It is on no province's board, but escalations lead here."""
+    task_id = find_task_without_groups(read.session, clock_id)
+    thread = Thread(read, read.tasks.get(task_id)) if task_id else None
+    if thread is None or not thread.is_visible:
+        raise DeadlineNotFound(clock_id=clock_id)
+    return thread
 
 
 def _comment_to_holder(thread: Thread) -> CommentForm:

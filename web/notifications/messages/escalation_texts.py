@@ -12,7 +12,7 @@ from flask_babel import ngettext
 
 from engine import Task
 from web.core.composition import Reading, directory, present_user
-from web.core.permissions.partner_masking import hidden_office_label, hides_opinion_author, mask_for_partner_by_key
+from web.core.permissions.partner_masking import hidden_office_label, hides_opinion_author, partner_mask_for
 from web.core.text import labels
 from web.core.text.formatting import bangkok_date, join_with_and, long_date
 from web.core.text.translated_names import translated
@@ -84,7 +84,8 @@ def _describe_cause(read: Reading, task: Task, deadline: TaskDeadline, explanati
     reader = present_user()
     if not participant_in(read, task, reader.person_id, reader.actor.groups).may_read(explanation):
         return cause
-    return f"{cause}: “{mask_for_partner_by_key(read, task.business_key, explanation.text)}”"
+    mask = partner_mask_for(read, task.business_key)
+    return f"{cause}: “{mask.mask_text(explanation.text) if mask else explanation.text}”"
 
 
 def _describe_effect(read: Reading, task: Task) -> str:

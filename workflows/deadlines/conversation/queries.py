@@ -15,6 +15,7 @@ from workflows.core.calendar import day_of
 from workflows.deadlines.conversation.errors import NoteNotFound
 from workflows.deadlines.conversation.models import AWAITS_ANSWER, CaseFile, CaseNote, NoteKind
 from workflows.deadlines.conversation.permissions import TASK_SIDE, TASKS, Participant, participant_in
+from workflows.deadlines.due_dates.models import TaskDeadline
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -51,9 +52,8 @@ def asked_of(session: Session, person: str, positions: Collection[str]) -> list[
         .join(TASKS, TASKS.c.id == CaseNote.task_id)
         .where(AWAITS_ANSWER, TASKS.c.ended_at.is_(None), CaseNote.author != person, is_asked)
         .order_by(CaseNote.id)
-        .limit(MAX_ASKED)
     )
-    return [AskedNote(note, name, key) for note, name, key, due in rows if is_unanswered(note, due)]
+    return [AskedNote(note, name, key) for note, name, key, due in rows if is_unanswered(note, due)][:MAX_ASKED]
 
 
 def is_unanswered(note: CaseNote, due: dt.datetime | None) -> bool:
@@ -72,6 +72,12 @@ def find_delay(session: Session, task_id: str) -> Delay:
     ).all()
     unanswered = (note for note, due, ended_at in rows if ended_at is None and is_unanswered(note, due))
     return Delay(rows[0][0] if rows else None, next(unanswered, None))
+
+
+def find_task_without_groups(session: Session, deadline_id: int) -> str | None:
+    """Return the ID of a deadline's task, if that task names only people."""
+    task_id = session.scalar(select(TaskDeadline.task_id).filter_by(id=deadline_id, groups=""))
+    return None if task_id is None else str(task_id)
 
 
 def task_notes(session: Session, task_id: str) -> list[CaseNote]:

@@ -7,7 +7,7 @@ and a height is the number of ranks above the task's own position.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from sqlalchemy import Row
@@ -16,7 +16,7 @@ from workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE
 from workflows.notifications.kinds import Audience
 from workflows.organization.directory.position_holders import CachedPositions
 from workflows.organization.geography import cluster_of, province_of
-from workflows.organization.roles import office_manager_of, split_group
+from workflows.organization.roles import office_manager_of, split_group, unit_of
 
 _AUDIENCE_BY_HEIGHT: Final = (Audience.OWNER, Audience.SUPERIOR, Audience.SECOND_SUPERIOR)
 _HEIGHT_BY_AUDIENCE: Final = {
@@ -48,7 +48,7 @@ class Ownership:
     def may_reach(self, position: str) -> bool:
         """Return whether the task may be escalated to a position.
 
-        A local task that names only people has no known unit, so it reaches no position.
+        A local task without groups has no known unit, so it reaches no position.
         """
         if not self.stays_local:
             return True
@@ -95,6 +95,10 @@ def _recipients_in_audience(
     if audience == Audience.OWNER and ownership.assignee is not None:
         yield EscalationRecipient(ownership.assignee, audience, "")
         return
+    if ownership.stays_local and not ownership.groups and audience not in {Audience.OWNER, Audience.GROUP}:
+        # A task that names only people escalates from their positions.
+        groups = positions.first_positions_of([ownership.assignee] if ownership.assignee else ownership.users)
+        ownership = replace(ownership, groups=groups, unit=unit_of(groups))
     if audience.startswith((ROLE, POSITION)):
         for group in positions_of_audience(positions, ownership, audience):
             yield from _nearest_holders(positions, ownership, group, 0, audience)

@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import insert, select
 
 from workflows.core.calendar import day_of, was_overdue_on_arrival
-from workflows.deadlines.due_dates.escalation_recipients import EscalationRecipient, Ownership, find_recipients
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
+from workflows.deadlines.due_dates.escalation_recipients import EscalationRecipient, find_recipients, ownership_of
 from workflows.deadlines.due_dates.listener import deadline_event_row
 from workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
 from workflows.deadlines.due_dates.notifications import reminder_notification_key
@@ -53,14 +54,15 @@ def remind(
     now = uow.now
     actor = uow.actor
     # Lock the row, so that a concurrent request waits and then sees this reminder.
-    session.connection().execute(select(_DEADLINE.id).where(_DEADLINE.id == deadline_id, IS_RUNNING).with_for_update())
+    running = select(TaskDeadline.__table__).where(_DEADLINE.id == deadline_id, IS_RUNNING)
+    deadline = session.connection().execute(running.with_for_update()).first()
     work_item = find_work_item(session, extent, deadline_id, now=now, days_off_of=days_off_of)
-    if work_item is None:
+    if deadline is None or work_item is None:
         raise DeadlineNotFound(clock_id=deadline_id)
     _POLICY.check_unit(session, "remind", actor, now, unit=work_item.unit)
     if work_item.reminded_at is not None and day_of(work_item.reminded_at) == day_of(now):
         raise AlreadyReminded(clock_id=deadline_id, at=work_item.reminded_at)
-    ownership = Ownership(work_item.assignee, work_item.users, work_item.groups, work_item.unit)
+    ownership = ownership_of(deadline, stays_local=read_escalation_policies(session).stays_local(deadline))
     recipients = find_recipients(CachedPositions(_POSITIONS, session, now), ownership, (Audience.OWNER,))
     if not recipients:
         raise NobodyToRemind(clock_id=deadline_id)

@@ -15,6 +15,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar.models import CalendarRevision
 from workflows.deadlines.due_dates import PositionLookup
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.deadlines.due_dates.escalation_recipients import (
     EscalationRecipient,
     all_candidate_groups,
@@ -100,16 +101,19 @@ def _notices(
     reason: str,
 ) -> Iterator[Notice]:
     """Yield one notice for each owner, which names their first moved deadline and counts all of them."""
-    owners: dict[tuple[str | None, str, str], list[EscalationRecipient]] = {}
+    owners: dict[tuple[str | None, str, str, bool], list[EscalationRecipient]] = {}
     first_moves: dict[str, tuple[EscalationRecipient, DueDateMove]] = {}  # By person.
     counts: dict[str, int] = {}
     moved = list(moved)
     holders = CachedPositions(positions, session, now, all_candidate_groups(move[0] for move in moved))
     for move in moved:
         deadline = move[0]
-        ownership_key = (deadline.assignee, deadline.users, deadline.groups)
+        stays_local = read_escalation_policies(session).stays_local(deadline)
+        ownership_key = (deadline.assignee, deadline.users, deadline.groups, stays_local)
         if ownership_key not in owners:
-            owners[ownership_key] = find_recipients(holders, ownership_of(deadline), (Audience.OWNER,))
+            owners[ownership_key] = find_recipients(
+                holders, ownership_of(deadline, stays_local=stays_local), (Audience.OWNER,)
+            )
         for owner in owners[ownership_key]:
             counts[owner.person] = counts.get(owner.person, 0) + 1
             first_moves.setdefault(owner.person, (owner, move))

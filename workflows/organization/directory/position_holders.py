@@ -12,6 +12,7 @@ from workflows.core.errors import DomainError
 from workflows.organization import roles
 from workflows.organization.delegation.absences import substitutes_of_absent
 from workflows.organization.positions import capacities
+from workflows.organization.supervision import first_positions_of
 
 
 class Holder(Protocol):
@@ -109,3 +110,7 @@ class CachedPositions:
     def position_for_unit(self, role: str, unit: str) -> str | None:
         """Return the group of a role at a unit or at an area that contains the unit."""
         return self._positions.position_for_unit(role, unit)
+
+    def first_positions_of(self, people: Collection[str]) -> tuple[str, ...]:
+        """Return the first position of each person in the staff register."""
+        return first_positions_of(self._session, people, self._at)

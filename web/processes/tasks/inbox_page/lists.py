@@ -46,6 +46,7 @@ from web.processes.tasks.inbox_page.ordering import (
     due_bounds,
     midnight_after,
     place_in_group,
+    tasks_meeting_soon,
 )
 from web.processes.tasks.page_sections.case_numbers import case_numbers_of, subject_of_cited_case
 from web.processes.tasks.page_sections.recorded_decisions import summarize_task_decisions
@@ -247,13 +248,18 @@ def read_inbox(
     is_divided = bool(page.next or criteria.after)
     if is_divided and not searched and criteria.active_tab is TaskList.TO_DO and counts[TaskList.TO_DO] <= COUNT_LIMIT:
         page = bring_to_first_page(read, criteria.tab, page_filter, page, size=PAGE_SIZE, is_first=not criteria.after)
+    shows_meetings = criteria.tab is not TaskList.DONE and criteria.due in {None, Urgency.SOON}
+    if shows_meetings and criteria.due and not criteria.after:
+        due_later = _filter_by_urgency(list_filter, Urgency.LATER, bounds)
+        meeting_soon = tasks_meeting_soon(read, criteria.tab, due_later, bounds, size=PAGE_SIZE)
+        page = TaskPage((*page.items, *meeting_soon), page.next)
     keys = sorted({task.business_key for task in page.items if task.business_key})
     subjects = panels.subjects(read, keys, linked=False)
     assignees = describe_assignees(page.items) if criteria.tab is TaskList.WAITING else {}
     decided = summarize_task_decisions(read, page.items) if criteria.tab is TaskList.DONE else {}
     arrival_times = task_arrival_times(read.session, page.items)
     case_numbers = case_numbers_of(read, page.items)
-    meetings = {} if criteria.tab is TaskList.DONE or criteria.due else meeting_days(read.session, page.items)
+    meetings = meeting_days(read.session, page.items) if shows_meetings else {}
     rows: list[InboxRow] = []
     for task in page.items:
         assignee = assignees.get(task.id, AssigneeLabel())

@@ -10,7 +10,7 @@ from engine import InboxFilter, Task, TaskList, TaskPage
 from web.core.composition import Reading
 from web.core.text.formatting import Urgency, bangkok_date
 from workflows.core.calendar import BANGKOK, DaysOff, was_overdue_on_arrival
-from workflows.participation.meeting_days import RECORDING_STEPS
+from workflows.participation.meeting_days import RECORDING_STEPS, meeting_days
 
 NORMAL_PRIORITY: Final = 50
 SOON_WORKING_DAYS: Final = 5
@@ -62,6 +62,16 @@ def bring_to_first_page(
         cursor = following.next
     others = tuple(task for task in page.items if task.id not in moved)
     return TaskPage((*moved.values(), *others) if is_first else others, cursor)
+
+
+def tasks_meeting_soon(
+    read: Reading, tab: TaskList, due_later: InboxFilter, bounds: DueBounds, *, size: int
+) -> list[Task]:
+    """Return the tasks that are due later, but whose meeting brings them into the five-day group."""
+    filters = (due_later, replace(due_later, element_ids=RECORDING_STEPS))
+    tasks = {task.id: task for narrowed in filters for task in read.inbox.page(tab, narrowed, limit=size).items}
+    days = meeting_days(read.session, list(tasks.values()))
+    return [tasks[task_id] for task_id, day in days.items() if _needed_at(None, day) < bounds.soon]
 
 
 def _needed_at(due: dt.datetime | None, meeting_day: dt.date | None) -> dt.datetime:
