@@ -37,11 +37,14 @@ from web.deadlines.overview.filters import current_visible_units, may_act, unit_
 from web.deadlines.overview.list_rows import build_deadline_rows
 from web.deadlines.overview.views import blueprint, deadline_url_prefix
 from workflows.core.errors import DomainError
+from workflows.deadlines.conversation.commands import lock_conversation
 from workflows.deadlines.conversation.permissions import TASK_SIDE
+from workflows.deadlines.conversation.queries import find_task_without_groups
+from workflows.deadlines.conversation.time_requests import explain_delay
 from workflows.deadlines.due_dates import find_deadline
-from workflows.deadlines.overview import Cause, Lateness, WorkItem, find_work_item, record_cause, remind
-from workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH, lock_cause
-from workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
+from workflows.deadlines.overview import Cause, Lateness, WorkItem, find_work_item, remind
+from workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH
+from workflows.deadlines.overview.errors import AlreadyReminded, CauseRefused, DeadlineNotFound, NobodyToRemind
 from workflows.deadlines.overview.worklist import task_of_deadline
 
 
@@ -67,7 +70,7 @@ class CauseForm(EditForm[WorkItem]):
     def write(self, uow: UnitOfWork) -> None:
         """Record the cause."""
         days_off = unit_holidays_lookup(uow.session)
-        record_cause(uow, current_visible_units(uow), self.record.clock_id, self.cause, self.note, days_off_of=days_off)
+        explain_delay(uow, current_visible_units(uow), self.record, self.cause, self.note, days_off_of=days_off)
 
     @override
     def values_of(self, work_item: WorkItem, /) -> Mapping[str, object]:
@@ -75,7 +78,7 @@ class CauseForm(EditForm[WorkItem]):
 
     @override
     def lock(self, uow: UnitOfWork) -> WorkItem:
-        lock_cause(uow.session, self.record.clock_id)
+        lock_conversation(uow, self.record.task_id)
         return _visible_work_item(uow, self.record.clock_id)
 
     @override
@@ -84,8 +87,11 @@ class CauseForm(EditForm[WorkItem]):
             self.add_error("note", _("Describe the other cause in the note."))
 
     @override
-    def show_refusal(self, _error: DomainError) -> None:
-        self.problems.append(_("This step is not late, so there is no cause to record."))
+    def show_refusal(self, error: DomainError) -> None:
+        if isinstance(error, CauseRefused):
+            self.problems.append(_("This step is not late, so there is no cause to record."))
+        else:
+            super().show_refusal(error)
 
 
 @blueprint.get("/<int:clock_id>")
@@ -96,7 +102,7 @@ def show(clock_id: int) -> str:
     with reading() as read:
         task_id = task_of_deadline(read.session, current_visible_units(read), clock_id)
         if task_id is None:
-            raise DeadlineNotFound(clock_id=clock_id)
+            return render_template("conversation/show.html", thread=_thread_of_named_task(read, clock_id))
         thread = Thread(read, read.tasks.get(task_id))
         if not thread.is_open or thread.task.due_at is None:
             return render_template("conversation/show.html", thread=thread)
@@ -155,6 +161,15 @@ def give_cause(clock_id: int) -> Response | tuple[str, int]:
         return render_thread_form(int(work_item.task_id), form, template)
     flash(_("The cause is recorded.") if is_own else _("Your comment has been sent."), "done")
     return redirect(url_for("deadlines.show", clock_id=clock_id), code=303)
+
+
+def _thread_of_named_task(read: Reading, clock_id: int) -> Thread:
+    """Return the thread of a task that names only people. It is on no province's board, but escalations lead here."""
+    task_id = find_task_without_groups(read.session, clock_id)
+    thread = Thread(read, read.tasks.get(task_id)) if task_id else None
+    if thread is None or not thread.is_visible:
+        raise DeadlineNotFound(clock_id=clock_id)
+    return thread
 
 
 def _comment_to_holder(thread: Thread) -> CommentForm:
