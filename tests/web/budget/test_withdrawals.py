@@ -196,7 +196,7 @@ def test_an_office_withdraws_its_submission_while_the_collection_is_open(office)
     withdraw(agency, page, entry)
     assert REASON not in office.browser("other").get(page).text
     submit("other")
-    office.add_project(by="agency")
+    assert "data-to-undo" in agency.get(page).text  # The office can edit again.
     submit("agency")
 
     assert [task.element_id for task in office.engine.tasks(business_key=office.key)] == ["rank"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
@@ -68,7 +69,8 @@ def _describe_tasks(uow: UnitOfWork, *event_types: type[events.TaskEvent]) -> li
     transient = created & {event.task_id for event in uow.happened if isinstance(event, events.TaskCancelled)}
     tasks = [event for event in uow.happened if isinstance(event, event_types) and event.task_id not in transient]
     titles = directory().group_titles(uow.session, {group for task in tasks for group in task.candidate_groups})
-    return [
+    counts = Counter(
         " · ".join([translated(task.name), *(titles[group] for group in task.candidate_groups if group in titles)])
         for task in tasks
-    ]
+    )
+    return [text if count == 1 else f"{text} ({count})" for text, count in counts.items()]

@@ -349,11 +349,13 @@ class ReentryCase(Case):
         (act,) = self.office.rows(LedgerStatement)
         if self.route == "evaluation":
             self.office.go_to(dt.date(2027, 10, 5))
+            with self.office.work() as uow:
+                conclude_evaluation(uow, scope)
+            self.office.engine.run_due()
         with self.office.work() as uow:
             if self.route == "act":
                 withdraw_statement(uow, self.office.year_id, act.id, COMMENT)
             else:
-                conclude_evaluation(uow, scope)
                 reopen_evaluation(uow, scope, COMMENT)
 
     def check(self):
