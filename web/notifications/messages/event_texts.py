@@ -157,7 +157,7 @@ def describe_content_comment(facts: Mapping[str, object], _unit: str) -> str:
 
 def describe_task_note(facts: Mapping[str, object], _unit: str) -> str:
     """Say who wrote which kind of note, without quoting it."""
-    day = as_day(facts.get("day"))
+    day = as_day(facts["day"]) if facts.get("day") else None
     values = {
         "who": text(facts, "by_name") or _("Colleague"),
         "task": text(facts, "name"),

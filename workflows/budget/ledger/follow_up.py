@@ -178,7 +178,7 @@ def ask_again(uow: UnitOfWork, year: BudgetYear, action: Action) -> None:
     REENTRY.start(uow, request, year.unit, f"{step.name} พ.ศ. {year.fiscal_year}", variables)
     with uow.as_system():
         for timer in uow.jobs.find(instance_id=REENTRY.instance_id(request), kind=JobKind.TIMER):
-            if timer.due_at and timer.due_at <= uow.now:
+            if timer.due_at <= uow.now:
                 uow.jobs.run(timer.id)
 
 
