@@ -31,7 +31,7 @@ from web.core.withdrawals.kinds import Entry
 from web.core.withdrawals.preview import Preview, preview_withdrawal
 from web.core.withdrawals.views import TakeBackForm
 from web.imports.importer import Importer
-from workflows.core.entry_notes.queries import notes_of
+from workflows.core.database.entry_notes.queries import notes_of
 from workflows.core.errors import DomainError
 from workflows.imports.codec import parse
 from workflows.imports.models import ImportState, StoredImport

@@ -32,9 +32,9 @@ from workflows.core.thai import shortened
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.public_stages import StageProgress
 from workflows.plans.content.public_editions import find_public_content
-from workflows.plans.correction_notes.related import corrections_of_public_plan
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.posters import Notice, NoticeKind, NoticeSection, render_notice
+from workflows.plans.process.correction_notes.related import corrections_of_public_plan
 
 log = structlog.get_logger("web")
 MAX_RENDERS_PER_MINUTE: Final = 20

@@ -15,8 +15,8 @@ from sqlalchemy import literal_column, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.handler_context import ActorContext
-from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.data import expiry
 from workflows.data.errors import DataChanged, MeasureNotFound
 from workflows.data.measures import lock_measure, set_archived

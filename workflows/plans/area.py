@@ -26,10 +26,10 @@ from workflows.plans.content.linking.offices import apply_merges, link_offices
 from workflows.plans.content.live.draft_hash import follow_release, refresh_draft
 from workflows.plans.content.live.resolving import resolve_rows
 from workflows.plans.content.named_offices import offices_in_plans
+from workflows.plans.content.offers.sending import detach_offers
 from workflows.plans.content.projects.project_index import seal_and_index
 from workflows.plans.content.queries import changed_by
 from workflows.plans.content.storage.sealing import LIVE_BLOCK_RESOLVER
-from workflows.plans.correction_notes.commands import CorrectPaperRecord
 from workflows.plans.data_requests.expiry_tasks import ExpiryTasks
 from workflows.plans.data_requests.process import PLAN_REQUESTS, UPDATE_REQUEST
 from workflows.plans.declarations import HandlerTable, PlanningArea
@@ -47,6 +47,7 @@ from workflows.plans.paper_records.external_decisions import RecordDecisions
 from workflows.plans.paper_records.options import expire_requests
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
 from workflows.plans.paper_records.wet_signatures import RecordSignature
+from workflows.plans.process.correction_notes.commands import CorrectPaperRecord
 from workflows.plans.process.custom_step_returns import notify_custom_step_returns
 from workflows.plans.process.handlers import Handlers
 from workflows.plans.process.irreversible_steps import keep_signatures_final
@@ -60,6 +61,7 @@ from workflows.plans.review.contracts import EXTERNAL_REVIEW, NATIONAL_REVIEW
 from workflows.plans.review.remark_answers import store_remark_answers
 from workflows.plans.rules.letter_search import keep_letter_number
 from workflows.plans.rules.process_contracts import CLUSTER_PLAN
+from workflows.plans.schedule.cancelled_records import DETACH_OFFERS
 from workflows.plans.schedule.contract import PLANNING_CYCLE
 from workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
 from workflows.plans.search.content import DRAFTS, EDITIONS
@@ -139,6 +141,7 @@ AREA: Final = PlanningArea(
         UndoTreeImport,
     ),
     provides=(
+        DETACH_OFFERS.provided_by(detach_offers),
         PLAN_AUTHORS.provided_by(partial(authors_among, changed_by=changed_by)),
         OFFICES_IN_PLANS.provided_by(offices_in_plans),
         OFFICE_LISTENER.provided_by(link_offices),

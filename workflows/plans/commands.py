@@ -30,9 +30,9 @@ from workflows.plans.editions.download_names import remove_edition_label
 from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
 from workflows.plans.handover import file_copies
 from workflows.plans.models import Cycle, CycleRescheduling, Document, Edition, Observation
-from workflows.plans.process.cancellation import clear_cancelled_work
 from workflows.plans.review import batches, decisions
 from workflows.plans.review.answering_editions import find_answering_editions
+from workflows.plans.review.cancelled_cycles import clear_cancelled_work
 from workflows.plans.review.national_review import plans_of_cycle
 from workflows.plans.review.postponements import complete_task_after_last_remark
 from workflows.plans.rules.plan_types import remark_concerns_plan

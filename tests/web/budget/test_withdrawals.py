@@ -20,7 +20,7 @@ from workflows.budget.monitoring.reports.recording import Spending
 from workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_items, postpone_or_dismiss
 from workflows.budget.monitoring.visits.commands import NewVisit, record_visit
 from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
-from workflows.core.entry_notes.models import EntryNote
+from workflows.core.database.entry_notes.models import EntryNote
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import add_unit
 

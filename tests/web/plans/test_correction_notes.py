@@ -6,9 +6,9 @@ import pytest
 
 from tests.support.plans.paper_records import NAMES, LoneOffice
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
-from workflows.plans.correction_notes.commands import add_correction
-from workflows.plans.correction_notes.related import corrections_of_sealed_file
 from workflows.plans.models import Decision, PaperRecord
+from workflows.plans.process.correction_notes.commands import add_correction
+from workflows.plans.process.correction_notes.related import corrections_of_sealed_file
 
 NOTE = "วันที่ในหนังสือคลาดเคลื่อน"
 PHONE = "081-234-5678"

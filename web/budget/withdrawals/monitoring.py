@@ -24,11 +24,11 @@ from workflows.budget.ledger.permissions import BudgetAccess, readable_project
 from workflows.budget.monitoring.releases.commands import unpublish_year_progress
 from workflows.budget.monitoring.releases.queries import current_release
 from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.withdrawal import is_report_in_force, withdraw_report
 from workflows.budget.monitoring.signals.models import Signal, SignalDecision
 from workflows.budget.monitoring.signals.withdrawal import withdraw_decision
 from workflows.budget.monitoring.visits.commands import readable_visit, withdraw_visit
 from workflows.budget.monitoring.visits.models import Visit
+from workflows.budget.report_withdrawal import is_report_in_force, withdraw_report
 from workflows.core.calendar import day_of
 
 

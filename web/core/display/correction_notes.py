@@ -7,10 +7,10 @@ from flask_babel import gettext as _
 from web.core.composition import Reading, current_or_new_reading, directory
 from web.core.permissions.partner_masking import is_partner
 from web.core.text.formatting import long_date
-from workflows.core.entry_notes.models import EntryNote
+from workflows.core.database.entry_notes.models import EntryNote
 from workflows.core.personal_data.masking import PLAN_TEXT, PUBLIC_ANSWER
 from workflows.plans.access.partner_masking import load_partner_mask
-from workflows.plans.correction_notes.queries import corrections_for, plans_of_original
+from workflows.plans.rules.correction_notes import corrections_for, plans_of_original
 
 
 def describe_correction(read: Reading, note: EntryNote) -> str:

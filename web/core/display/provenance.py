@@ -22,9 +22,9 @@ from workflows.organization.approvals.authors import lacks_independent_check
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.bodies import DecisionBody
-from workflows.plans.correction_notes.queries import OriginalKind, corrections_for
 from workflows.plans.models import PaperRecordKind
 from workflows.plans.queries.provenance import Provenance, paper_record_ids_by_task, provenance_for_same_plan
+from workflows.plans.rules.correction_notes import OriginalKind, corrections_for
 from workflows.plans.states import PlanLevel
 
 # The keys of caches in `Session.info`.

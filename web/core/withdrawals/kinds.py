@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from engine import EngineError, UnitOfWork
 from web.core.composition import Reading
 from web.core.withdrawals.notes import shown_notes
-from workflows.core.entry_notes.commands import MAX_REASON
+from workflows.core.database.entry_notes.commands import MAX_REASON
 
 _EXTENSION: Final = "withdrawable_kinds"
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from web.core.composition import current_or_new_reading, directory
-from workflows.core.entry_notes.queries import EntryKey, notes_of
+from workflows.core.database.entry_notes.queries import EntryKey, notes_of
 
 
 class ShownNote(NamedTuple):

@@ -8,14 +8,15 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Final
 
-from engine import NotAuthorized, StateConflict, UnitOfWork, events
+import engine
+from engine import NotAuthorized, StateConflict, UnitOfWork
 from web.core.composition import directory, trying
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.error_pages.user_messages import user_message
 from web.core.text.translated_names import translated
 from web.core.withdrawals.kinds import Entry
-from workflows.core.entry_notes.errors import NothingToWithdraw
+from workflows.core.database.entry_notes.errors import NothingToWithdraw
 from workflows.core.errors import DomainError
 
 _TRIAL_REASON: Final = "Preview of a withdrawal"
@@ -48,8 +49,8 @@ def preview_withdrawal(entry: Entry) -> Preview:
                     for label in {**before, **after}
                     if before.get(label) != after.get(label)
                 ],
-                returning_tasks=_describe_tasks(uow, events.TaskCreated, events.TaskReopened),
-                ending_tasks=_describe_tasks(uow, events.TaskCancelled),
+                returning_tasks=_describe_tasks(uow, engine.events.TaskCreated, engine.events.TaskReopened),
+                ending_tasks=_describe_tasks(uow, engine.events.TaskCancelled),
             )
     except (NotAuthorized, StateConflict) as error:
         if entry.explain is None:
@@ -63,10 +64,10 @@ def preview_withdrawal(entry: Entry) -> Preview:
         return Preview(refusal=describe_form_refusal(error, status))
 
 
-def _describe_tasks(uow: UnitOfWork, *event_types: type[events.TaskEvent]) -> list[str]:
+def _describe_tasks(uow: UnitOfWork, *event_types: type[engine.events.TaskEvent]) -> list[str]:
     """Return the name and position of each task that has had such an event in the transaction."""
-    created = {event.task_id for event in uow.happened if isinstance(event, events.TaskCreated)}
-    transient = created & {event.task_id for event in uow.happened if isinstance(event, events.TaskCancelled)}
+    created = {event.task_id for event in uow.happened if isinstance(event, engine.events.TaskCreated)}
+    transient = created & {event.task_id for event in uow.happened if isinstance(event, engine.events.TaskCancelled)}
     tasks = [event for event in uow.happened if isinstance(event, event_types) and event.task_id not in transient]
     titles = directory().group_titles(uow.session, {group for task in tasks for group in task.candidate_groups})
     counts = Counter(

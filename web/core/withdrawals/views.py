@@ -16,8 +16,8 @@ from web.core.record_forms import Form, LongText
 from web.core.record_forms.field_set import Submission
 from web.core.withdrawals.kinds import Entry, load_entry, take_back_url
 from web.core.withdrawals.preview import preview_withdrawal
+from workflows.core.database.entry_notes.commands import MAX_REASON
 from workflows.core.database.ids import is_valid_id
-from workflows.core.entry_notes.commands import MAX_REASON
 
 blueprint = Blueprint("withdrawals", __name__, url_prefix="/take-back")
 set_access_heading(blueprint, "tasks")

@@ -31,7 +31,7 @@ from web.plans.checks.blueprint import blueprint
 from web.plans.checks.display import FindingView, kinds_among, working_copy_findings
 from web.plans.checks.unreleased_data import NEEDS_RELEASE
 from web.plans.editions.object_descriptions import describe_object
-from web.plans.reason_form import ReasonForm
+from web.plans.plan_page.reason_form import ReasonForm
 from web.plans.working_copy import content_edit_url, load_workspace, plan_to_write, plan_url_arguments
 from workflows.plans.content.checks import finding_responses
 from workflows.plans.content.checks.causes import by_seriousness

@@ -8,12 +8,12 @@ from flask_login import current_user
 from web.core.composition import current_or_new_reading
 from web.core.display.correction_notes import correction_texts, describe_correction
 from web.core.text.translated_names import translated
-from workflows.plans.correction_notes import related
-from workflows.plans.correction_notes.errors import OriginalNotFound
-from workflows.plans.correction_notes.originals import correctable_original, is_authors_position
-from workflows.plans.correction_notes.queries import corrected_tasks_by_decision
 from workflows.plans.models import Decision, Document
+from workflows.plans.process.correction_notes import related
+from workflows.plans.process.correction_notes.errors import OriginalNotFound
+from workflows.plans.process.correction_notes.originals import correctable_original, is_authors_position
 from workflows.plans.queries.registers import DecisionView
+from workflows.plans.rules.correction_notes import corrected_tasks_by_decision
 
 
 def install_correction_notes(app: Flask) -> None:

@@ -26,15 +26,15 @@ from web.plans.working_copy import plan_url_arguments
 from workflows.organization.approvals.commands import command_of
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import get_request
-from workflows.plans.correction_notes.commands import (
+from workflows.plans.models import Document, IssuedFile
+from workflows.plans.process.correction_notes.commands import (
     MAX_CORRECTION_LENGTH,
     MAX_NUMBER_LENGTH,
     CorrectPaperRecord,
     add_correction,
 )
-from workflows.plans.correction_notes.originals import Original, correctable_original
-from workflows.plans.correction_notes.queries import OriginalKind
-from workflows.plans.models import Document, IssuedFile
+from workflows.plans.process.correction_notes.originals import Original, correctable_original
+from workflows.plans.rules.correction_notes import OriginalKind
 
 blueprint = Blueprint("corrections", __name__, url_prefix="/corrections")
 set_access_heading(blueprint, "plans")

@@ -28,7 +28,7 @@ from web.plans.attachments.read_permissions import readable_content, readable_co
 from web.plans.documents.page import GeneratedDocuments, describe_rendering_error, load_generated_documents, troubles_of
 from web.plans.documents.reports import RENDERING_LOCK, requested_format
 from web.plans.plan_page.page import may_draft
-from web.plans.reason_form import ReasonForm
+from web.plans.plan_page.reason_form import ReasonForm
 from web.plans.seals.office_seal import office_seal
 from workflows.core.calendar import day_of
 from workflows.plans.access.edition_access import Reader, classify_reader

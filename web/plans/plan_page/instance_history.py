@@ -19,7 +19,7 @@ from web.core.display.instance_history import iter_history_entries
 from web.core.text import labels
 from web.core.text.translated_names import translated
 from web.plans.plan_page.history import PlanEvent
-from workflows.core.entry_notes.queries import notes_of
+from workflows.core.database.entry_notes.queries import notes_of
 from workflows.core.form_values import rows, text
 from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, may_read_file
 from workflows.plans.access.withheld_files import list_withholdings

@@ -8,7 +8,7 @@ from flask_babel import gettext as _
 from typing_extensions import override
 
 from web.core.inputs import Button, ByKey
-from web.plans.reason_form import ReasonForm
+from web.plans.plan_page.reason_form import ReasonForm
 from workflows.core.errors import DomainError
 from workflows.plans.editions.required_files import RuleChanged
 

@@ -35,8 +35,8 @@ from workflows.core.form_values import mapping
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.positions.capacities import split_capacity
 from workflows.plans.access.masked_variables import masked_variables
-from workflows.plans.correction_notes.queries import original_of_entry
 from workflows.plans.queries.provenance import paper_record_ids_for_entries
+from workflows.plans.rules.correction_notes import original_of_entry
 from workflows.plans.signing.document_evidence import EDITION_DECIDED
 
 _OMITTED_DETAILS: Final = frozenset(

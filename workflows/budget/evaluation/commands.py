@@ -35,9 +35,9 @@ from workflows.budget.ledger.models import BudgetYear, ReentryRequest
 from workflows.budget.ledger.permissions import budget_access_of
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.handler_context import ActorContext
 from workflows.core.database.payloads import dump_payload
-from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.organization.models import Unit
 from workflows.processes.bindings.binding import ActionEffects
 

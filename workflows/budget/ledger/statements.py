@@ -32,8 +32,8 @@ from workflows.budget.ledger.lines import statement_is_valid
 from workflows.budget.ledger.models import LedgerStatement, StatementLine, Withdrawal
 from workflows.budget.ledger.shares import Shares, append_shares
 from workflows.budget.ledger.states import Expense, LedgerAction, StatementKind
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.ids import is_valid_id
-from workflows.core.entry_notes.commands import note_withdrawal
 
 MAX_LINES: Final = 10_000
 

@@ -22,8 +22,8 @@ from workflows.budget.project_changes.notifications import change_title
 from workflows.budget.project_changes.proposals import ChangeRequest, build_change_proposal, requesting_position
 from workflows.budget.project_changes.queries import readable_change
 from workflows.budget.project_changes.values import BODIES, ChangeState, digest
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.payloads import dump_payload
-from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import split_group
 from workflows.organization.structure.installation_scope import is_external, planner_of

@@ -13,7 +13,7 @@ from workflows.budget.project_changes.values import ProjectChangeProposal
 from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from workflows.core.database.payloads import load_payload
 from workflows.organization.approvals.models import ApprovalRequest
-from workflows.plans.correction_notes.queries import OriginalKind
+from workflows.plans.rules.correction_notes import OriginalKind
 
 
 class ProjectChange(Base):

@@ -10,7 +10,7 @@ from typing import Final
 from sqlalchemy import insert, select
 
 from engine import UnitOfWork
-from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.data.errors import InvalidField
 from workflows.data.models import Measure
 from workflows.data.permissions import access_of, readable_measure

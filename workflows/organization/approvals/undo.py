@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, ClassVar, TypeVar
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.imports.codec import build, parse
 from workflows.imports.models import ImportKind, ImportState, StoredImport
 from workflows.imports.store import later_imports

@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.core.calendar import day_of
-from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.organization.approvals.change_queries import approver_of_running_change
 from workflows.organization.errors import PeriodRefused, StaffingRefused, UnknownRecord
 from workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
 from workflows.core.calendar import day_of, read_calendar
-from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.organization.bodies import DecisionBody
 from workflows.organization.geography import areas_or_nation

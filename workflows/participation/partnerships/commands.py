@@ -13,7 +13,7 @@ from sqlalchemy import select
 
 from engine import SYSTEM, NotAuthorized, UnitOfWork
 from workflows.budget.ledger.command_support import checked_text
-from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.organization.models import Unit
 from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.participation.partnerships import offers, tasks

@@ -9,7 +9,7 @@ from typing import Final
 
 from engine import NotAuthorized, UnitOfWork
 from workflows.budget.ledger.command_support import checked_text
-from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.money import format_thai_baht
 from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.participation.partnerships.command_support import Proof, lock_partnership, record_event, store_proof

@@ -25,7 +25,6 @@ from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory, filter_filled_positions
 from workflows.organization.roles import split_group
 from workflows.organization.structure.installation_scope import is_external
-from workflows.plans.correction_notes.queries import OriginalKind, corrected_letter_number
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 from workflows.plans.paper_records.errors import (
@@ -38,6 +37,7 @@ from workflows.plans.paper_records.errors import (
     ProcessBlocked,
 )
 from workflows.plans.queries.letters import submission_letters
+from workflows.plans.rules.correction_notes import OriginalKind, corrected_letter_number
 from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER, paper_audit_details
 
 if TYPE_CHECKING:

@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 from engine import Instance, NotAuthorized, UnitOfWork
 from workflows.core.hooks import Hook
 from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.instance_trees import cancel_tree, lock_active_tree, lock_running_tree
+from workflows.organization.instance_trees import cancel_tree, lock_active_tree
 from workflows.organization.positions.capacities import Directory
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.errors import CancellationTooLate, ClusterInputSent, CycleRefused, NotCancellable, ReasonRequired
@@ -23,11 +23,11 @@ from workflows.plans.models import ClusterInput, Cycle, Document, PaperRecord, P
 from workflows.plans.models.exchange import IssuedFile
 from workflows.plans.process.irreversible_steps import is_irreversible
 from workflows.plans.process.join_open_cycle import ensure_joinable, review_instance_id
+from workflows.plans.review.cancelled_cycles import lock_separate_reviews
 from workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mark_plan_cancelled
 from workflows.plans.schedule.cycle_permissions import may_cancel
 from workflows.plans.schedule.cycles import get_cycle, participating_units
 from workflows.plans.states import InputState, ReviewStage, StepState
-from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 HAS_OBJECTIONS: Final[Hook[Callable[[Session, Collection[int]], bool]]] = Hook("plans_have_objections")
 """Returns whether a governor has objected to an agency's plan within one of these action plans."""
@@ -47,7 +47,7 @@ def cancel_cycle(uow: UnitOfWork, code: str, reason: str) -> None:
     cycle = get_cycle(uow.session, code)
     _check_request(uow, participating_units(uow.session, cycle), reason)
     tree = _lock_or_refuse(uow, cycle.process_instance_id)
-    reviews = _lock_separate_reviews(uow, cycle)
+    reviews = lock_separate_reviews(uow, cycle)
     _ensure_nothing_issued(uow, Document.cycle_id == cycle.id, PlanStep.cycle_id == cycle.id)
     mark_cycle_cancelled(uow, cycle, reason)
     cancel_tree(uow, [*tree, *reviews], reason)
@@ -92,19 +92,6 @@ def cancel_plan(uow: UnitOfWork, plan_key: str, reason: str) -> None:
 def is_only_plan(session: Session, plan: Document) -> bool:
     """Return whether a plan is the only one in its cycle that is not cancelled."""
     return participating_units(session, session.get_one(Cycle, plan.cycle_id)) == {plan.unit}
-
-
-def clear_cancelled_work(uow: UnitOfWork, cycle: Cycle, reason: str) -> None:
-    """End the instances and undelivered messages that have outlived a cancelled cycle, before it starts again."""
-    leftovers = [*lock_running_tree(uow, str(cycle.process_instance_id)), *_lock_separate_reviews(uow, cycle)]
-    cancel_tree(uow, leftovers, reason)
-    uow.messages.expire_buffered(cycle.code)
-
-
-def _lock_separate_reviews(uow: UnitOfWork, cycle: Cycle) -> list[Instance]:
-    """Lock the national reviews that were started for late plans, outside the cycle's process."""
-    reviews = uow.instances.find(process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code, roots_only=True)
-    return [instance for review in reviews for instance in lock_running_tree(uow, review.id)]
 
 
 def _check_request(uow: UnitOfWork, units: Collection[str], reason: str) -> None:

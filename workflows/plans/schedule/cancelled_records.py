@@ -6,15 +6,15 @@ history are kept. The callers stop and start the processes.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from typing import Final
 
 from sqlalchemy import delete, exists, select, update
 from sqlalchemy.orm import Session
 
 from workflows.core.database.command_context import Context
-from workflows.core.entry_notes.commands import note_withdrawal
-from workflows.plans.content.models import Offer
+from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.hooks import Hook
 from workflows.plans.models import (
     ClusterInput,
     Consultation,
@@ -33,6 +33,8 @@ PLAN_ENTRY: Final = "plan"
 CYCLE_ENTRY: Final = "cycle"
 IS_RESTARTABLE: Final = (Document.state == DocumentState.CANCELLED) & Document.submitted_at.is_(None)
 """A plan that administrators ended after its submission stays cancelled, because its signed letter is final."""
+DETACH_OFFERS: Final[Hook[Callable[[Session, int], None]]] = Hook("detach_offers")
+"""Unlinks the offered projects from the cluster input with this ID."""
 
 
 def mark_plan_cancelled(acting: Context, plan: Document, reason: str) -> None:
@@ -104,4 +106,4 @@ def reset_plan(session: Session, plan: Document, restarting_units: Collection[st
     session.execute(update(DataReturn).filter_by(document_id=plan.id, paper_id=None).values(returned_at=None))
     for received in session.scalars(select(ClusterInput).filter_by(document_id=plan.id)).all():
         received.state = InputState.OFFERED if received.province in restarting_units else InputState.RECEIVED
-        session.execute(update(Offer).filter_by(input_id=received.id).values(input_id=None))
+        DETACH_OFFERS.get()(session, received.id)

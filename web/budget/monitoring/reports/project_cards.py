@@ -14,7 +14,7 @@ from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.spending_history import spending_history
 from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.status import reports_in_force
-from workflows.budget.monitoring.reports.withdrawal import may_withdraw_report
+from workflows.budget.report_withdrawal import may_withdraw_report
 
 _PAGE_SIZE: Final = 20
 

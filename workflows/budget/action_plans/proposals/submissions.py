@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from engine import StateConflict, TaskFilter, TaskState, UnitOfWork
 from workflows.budget.action_plans.proposals.withdrawal_notes import note_proposal_withdrawal
-from workflows.core.entry_notes.errors import NothingToWithdraw
+from workflows.core.database.entry_notes.errors import NothingToWithdraw
 from workflows.core.errors import N_, DomainError
 from workflows.organization.roles import split_group
 from workflows.plans.content.ownership.assigned_parts import PROPOSE

@@ -12,8 +12,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
-from workflows.core.entry_notes.commands import note_withdrawal
-from workflows.core.entry_notes.models import EntryNote
+from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.models import EntryNote
 
 NOTE_KIND: Final = "proposals"
 

@@ -12,7 +12,7 @@ from workflows.budget.monitoring.releases.preview import build_snapshot
 from workflows.budget.monitoring.releases.queries import current_release
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
-from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.commands import note_withdrawal
 
 
 def publish_year_progress(uow: Context, year_id: int, previewed: str | None = None) -> None:

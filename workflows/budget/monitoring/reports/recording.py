@@ -26,7 +26,7 @@ from workflows.budget.monitoring.reports.states import Milestone, ReportSource
 from workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, reports_in_force
 from workflows.core.calendar.local_time import day_of
 from workflows.core.database.command_context import Context
-from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.commands import note_withdrawal
 
 
 class Spending(NamedTuple):

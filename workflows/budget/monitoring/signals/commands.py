@@ -31,8 +31,8 @@ from workflows.budget.monitoring.signals.states import ANSWERED_BY_REPORT, UNIT,
 from workflows.budget.monitoring.signals.summary import item_states, summarize_signal
 from workflows.core.calendar.local_time import day_of
 from workflows.core.database.command_context import Context
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.handler_context import ActorContext
-from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.core.errors import N_, DomainError
 from workflows.organization.assignees import WARNING_ACTION
 from workflows.organization.models import Unit

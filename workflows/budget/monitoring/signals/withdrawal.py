@@ -9,8 +9,8 @@ from workflows.budget.monitoring.signals.models import Signal, SignalDecision
 from workflows.budget.monitoring.signals.states import SignalState
 from workflows.budget.monitoring.signals.summary import summarize_signal
 from workflows.core.calendar.local_time import day_of
-from workflows.core.entry_notes.commands import note_withdrawal
-from workflows.core.entry_notes.errors import NothingToWithdraw
+from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.errors import NothingToWithdraw
 from workflows.core.errors import N_, DomainError
 from workflows.organization.positions.capacities import split_capacity
 

@@ -27,8 +27,8 @@ from workflows.budget.monitoring.visits.models import Visit
 from workflows.budget.monitoring.visits.states import UsageVerdict
 from workflows.budget.monitoring.visits.tasks import VISIT
 from workflows.core.calendar.local_time import day_of
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.ids import is_valid_id
-from workflows.core.entry_notes.commands import note_withdrawal
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.structure.installation_scope import planner_of
 

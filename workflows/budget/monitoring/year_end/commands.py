@@ -24,8 +24,8 @@ from workflows.budget.project_changes.compensation import compensations
 from workflows.budget.project_changes.errors import ChangePending
 from workflows.budget.project_changes.queries import pending_changes
 from workflows.core.calendar import day_of
-from workflows.core.entry_notes.commands import note_withdrawal
-from workflows.core.entry_notes.errors import NothingToWithdraw
+from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.errors import NothingToWithdraw
 
 
 def may_release_leftover(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.thai import shortened
 from workflows.organization.custom_cases import MAX_SUBJECT_LENGTH
 from workflows.organization.positions.titles import position_title

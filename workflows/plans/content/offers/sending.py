@@ -10,7 +10,9 @@ import hashlib
 from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.entry_notes.commands import note_withdrawal
+from sqlalchemy import update
+
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.organization.geography import cluster_of, provinces_overlapping
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.models import Offer
@@ -47,6 +49,8 @@ from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
 
 if TYPE_CHECKING:
+    from sqlalchemy.orm import Session
+
     from engine import UnitOfWork
 
 MAX_TEXT_LENGTH: Final = 5_000
@@ -234,3 +238,8 @@ def _send_as_addendum(uow: UnitOfWork, province: Document, cluster: Document, ne
 
 def _offer_file(content: Content, uid: str) -> bytes:
     return file_of_items(content.frame, detach_with_parts(content, uid))
+
+
+def detach_offers(session: Session, input_id: int) -> None:
+    """Unlink offers from their addendum, so that they count as ordinary offers when a cluster's plan starts again."""
+    session.execute(update(Offer).filter_by(input_id=input_id).values(input_id=None))

@@ -17,11 +17,11 @@ from workflows.organization.approvals.queries import is_from_system
 from workflows.organization.authority import administers
 from workflows.organization.positions.capacities import Directory, split_capacity
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.correction_notes.errors import OriginalNotFound
-from workflows.plans.correction_notes.queries import OriginalKind, original_of_entry
 from workflows.plans.editions.lifecycle import find_document, planner_group_of
 from workflows.plans.models import Document, IssuedFile, PaperRecord, PaperRecordKind
 from workflows.plans.paper_records.recording import LETTER_NUMBER_FIELD
+from workflows.plans.process.correction_notes.errors import OriginalNotFound
+from workflows.plans.rules.correction_notes import OriginalKind, original_of_entry
 from workflows.plans.rules.paper_source import paper_record_of_task
 from workflows.plans.rules.registry_numbers import numbered_completions
 

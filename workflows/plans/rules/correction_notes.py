@@ -10,9 +10,9 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import HistoryEntry
+from workflows.core.database.entry_notes.models import EntryNote, NoteAction
+from workflows.core.database.entry_notes.queries import notes_of
 from workflows.core.database.read_cache import once_per_reading
-from workflows.core.entry_notes.models import EntryNote, NoteAction
-from workflows.core.entry_notes.queries import notes_of
 from workflows.core.form_values import text
 from workflows.plans.models import Decision, Document, IssuedFile, PaperRecord, PlanStep
 

@@ -9,14 +9,14 @@ from typing import Final
 from typing_extensions import override
 
 from engine import UnitOfWork, find_task_by
-from workflows.core.entry_notes.commands import add_note
-from workflows.core.entry_notes.models import NoteAction
+from workflows.core.database.entry_notes.commands import add_note
+from workflows.core.database.entry_notes.models import NoteAction
 from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, require_valid
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import get_request
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
-from workflows.plans.correction_notes.originals import PAPER_CORRECTION, Original, correctable_original
-from workflows.plans.correction_notes.queries import CORRECTION_ADDED, OriginalKind, corrections_for
+from workflows.plans.process.correction_notes.originals import PAPER_CORRECTION, Original, correctable_original
+from workflows.plans.rules.correction_notes import CORRECTION_ADDED, OriginalKind, corrections_for
 
 MAX_CORRECTION_LENGTH: Final = 500
 MAX_NUMBER_LENGTH: Final = 100

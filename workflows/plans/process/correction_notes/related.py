@@ -9,14 +9,14 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
-from workflows.core.entry_notes.models import EntryNote
+from workflows.core.database.entry_notes.models import EntryNote
 from workflows.core.form_values import text
 from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.correction_notes.queries import CORRECTION_ADDED, OriginalKind, corrected_keys, corrections_for
 from workflows.plans.documents.models import StoredLetter
 from workflows.plans.editions.required_files import SIGNING_STEP_IDS
 from workflows.plans.models import Document, IssuedFile, PaperRecord, PlanStep
 from workflows.plans.records import STEPS
+from workflows.plans.rules.correction_notes import CORRECTION_ADDED, OriginalKind, corrected_keys, corrections_for
 
 _PUBLIC_STEPS: Final = SIGNING_STEP_IDS | {"announce"}
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from workflows.core.database.command_context import Context
-from workflows.core.entry_notes.models import EntryNote, NoteAction
+from workflows.core.database.entry_notes.models import EntryNote, NoteAction
 
 MAX_REASON: Final = 4000
 
