@@ -15,7 +15,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import Process, ProcessDefinition, TaskFilter, UnitOfWork
+from engine import InstanceState, Process, ProcessDefinition, TaskFilter, UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, reading, transact
 from web.core.http.double_submit import submission_key
 from web.core.inputs import Code, Parameter, QueryOrAction
@@ -33,9 +33,9 @@ from workflows.organization.custom_cases import (
     MAX_SUBJECT_LENGTH,
     NewCase,
     areas_for,
+    cases_started_by,
     offices_for,
     parse_case_key,
-    running_cases_of,
     start_case,
     starters_area,
 )
@@ -187,8 +187,12 @@ def _selected_process_and_area(
 
 
 def _render_list(read: Reading, available: Sequence[StartableProcess]) -> str:
-    own_cases = running_cases_of(read, current_user.person_id)
-    return render_template("processes/matters.html", startable_processes=available, own_cases=own_cases)
+    return render_template(
+        "processes/matters.html",
+        startable_processes=available,
+        own_cases=cases_started_by(read, current_user.person_id, InstanceState.ACTIVE),
+        cancelled_cases=cases_started_by(read, current_user.person_id, InstanceState.CANCELLED),
+    )
 
 
 def _render_start_form(selected: StartableProcess, area: str, form: StartCaseForm) -> str:

@@ -146,9 +146,9 @@ def is_own_case(read: UnitOfWork, instance: Instance, person_id: str) -> bool:
     )
 
 
-def running_cases_of(read: UnitOfWork, person_id: str) -> list[Instance]:
-    """Return the cases that a person can withdraw, newest first."""
-    started = read.instances.find(started_by=person_id, state=InstanceState.ACTIVE, roots_only=True, limit=_MAX_STARTED)
+def cases_started_by(read: UnitOfWork, person_id: str, state: InstanceState) -> list[Instance]:
+    """Return a person's own cases that are in this state, newest first."""
+    started = read.instances.find(started_by=person_id, state=state, roots_only=True, limit=_MAX_STARTED)
     return [instance for instance in started if is_own_case(read, instance, person_id)]
 
 

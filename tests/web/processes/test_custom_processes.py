@@ -321,4 +321,7 @@ def test_only_the_starter_withdraws_a_case_and_only_while_it_runs(product: Produ
     explanation = _as(product, STRATEGY).get(f"/tasks/{check.id}").text
     assert "ยื่นซ้ำ" in explanation
     assert starter.name in explanation
+    own_cases = agency.get("/start").text
+    assert re.search("เรื่องซ้ำ.*ยื่นซ้ำ", own_cases, re.DOTALL)
+    assert url not in own_cases
     assert "data-refusal" in agency.get(url).text
