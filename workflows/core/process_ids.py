@@ -41,6 +41,8 @@ PROCESSES_BY_AREA: Final[Mapping[ProcessArea, tuple[str, ...]]] = {
     ProcessArea.DATA: ("data-update",),
 }
 """Every shipped process, in the order in which pages list them."""
+PLAN_PROCESSES: Final = ("provincial-plan", "cluster-plan", "action-plan")
+"""The processes of which each instance is one plan."""
 PLANNING_CYCLE_PROCESSES: Final = (
     "consultation",
     "provincial-plan",

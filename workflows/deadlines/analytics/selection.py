@@ -12,11 +12,12 @@ from typing import TYPE_CHECKING
 from sqlalchemy import CTE, ColumnElement, and_, false, literal, or_, select, true
 
 from engine import ProcessNotFound
+from workflows.core.process_ids import PLAN_PROCESSES
 from workflows.deadlines.analytics.diagrams import Diagrams
 from workflows.deadlines.analytics.errors import UnknownFilter
 from workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
 from workflows.deadlines.analytics.owners import area_of
-from workflows.deadlines.analytics.results import FilterChoices
+from workflows.deadlines.analytics.results import FilterChoices, Subset
 from workflows.deadlines.overview.visibility import find_visible_units
 from workflows.organization.geography import regions
 from workflows.plans.access.visibility import Sight
@@ -58,7 +59,7 @@ def visible_processes(read: UnitOfWork, visibility: Sight) -> list[str]:
 
 
 class AnalyticsScope:
-    """A validated selection, with the SQL conditions for it.
+    """A validated selection, with the SQL conditions for it. Cancelled plans are left out.
 
     Raises:
         ProcessNotFound: The process is not deployed.
@@ -73,7 +74,7 @@ class AnalyticsScope:
         if not selection.process_id.isprintable() or not self.diagrams.versions(selection.process_id):
             message = f"There is no process {selection.process_id!r}. Use the ID of a deployed process."
             raise ProcessNotFound(message, process_id=selection.process_id)
-        self._allowed = and_(visible_cases(read, selection.sight), *self._filters())
+        self._allowed = and_(visible_cases(read, selection.sight), _outside_cancelled_plans(), *self._filters())
         self._is_selected_process = CaseFact.process_id == selection.process_id
         self.tree = self._tree()
         """The selected instances and those that they called, each with the `top_id` of its outermost caller."""
@@ -146,6 +147,15 @@ class AnalyticsScope:
                 raise _unknown_filter("unit", selection.unit, "Use the code of a province or cluster, such as TH-52.")
             conditions.append(CaseFact.unit == selection.unit)
         return conditions
+
+
+def _outside_cancelled_plans() -> ColumnElement[bool]:
+    """Return the condition on `CaseFact` that excludes cancelled plans and the instances that they called."""
+    instances = select(CaseFact.instance_id)
+    plans = instances.where(CaseFact.process_id.in_(PLAN_PROCESSES), CaseFact.state == Subset.CANCELLED)
+    cancelled = plans.cte("cancelled", recursive=True)
+    cancelled = cancelled.union_all(instances.where(CaseFact.parent_id == cancelled.c.instance_id))
+    return CaseFact.instance_id.not_in(select(cancelled.c.instance_id))
 
 
 def _unknown_filter(name: str, value: object, remedy: str) -> UnknownFilter:

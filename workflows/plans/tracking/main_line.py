@@ -6,12 +6,12 @@ from collections.abc import Collection, Iterator
 from typing import Final
 
 from engine import Cache, ElementKind, EventKind, Process, Task, UnitOfWork, walk_from
+from workflows.core.process_ids import PLAN_PROCESSES
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.tracking.callers import with_callers
 from workflows.processes.deploy_rules.paths import ProcessGraph
 
-_PLAN_PROCESSES: Final = frozenset({"provincial-plan", "cluster-plan", "action-plan"})
 _FINAL_ACTIONS: Final = frozenset({"plan.announce", "plan.keep_unchanged", "plan.end"})
 _side_elements: Final = Cache[int, tuple[Process, set[str]]](64)
 """Side elements by the `id()` of a process model. Each entry holds its model, so the id cannot be reused."""
@@ -29,7 +29,7 @@ def side_elements(process: Process) -> set[str]:
 
 def side_task_ids(read: UnitOfWork, tasks: Collection[Task]) -> set[str]:
     """Return the side tasks among tasks of plans. A called process takes the place of its call activity."""
-    called = {int(task.instance_id) for task in tasks if task.process_id not in _PLAN_PROCESSES}
+    called = {int(task.instance_id) for task in tasks if task.process_id not in PLAN_PROCESSES}
     instances = with_callers(read.session, called)
 
     def is_side(definition_id: int, instance_id: int, element_id: str | None) -> bool:
@@ -37,7 +37,7 @@ def side_task_ids(read: UnitOfWork, tasks: Collection[Task]) -> set[str]:
         if element_id in _side_elements.get_or_load(id(process), lambda: (process, side_elements(process)))[1]:
             return True
         # The letter with the review's result is recorded in a process of its own, for which the plan waits.
-        if process.id in {*_PLAN_PROCESSES, RECORD_LETTER[0]}:
+        if process.id in {*PLAN_PROCESSES, RECORD_LETTER[0]}:
             return False
         instance = instances[instance_id]
         caller = instances.get(instance.parent_id or 0)
@@ -49,7 +49,7 @@ def side_task_ids(read: UnitOfWork, tasks: Collection[Task]) -> set[str]:
 def is_side_task(read: UnitOfWork, task: Task) -> bool:
     """Return whether a task, which may belong to any process, is a side task of a plan."""
     key = task.business_key or ""
-    has_plan = task.process_id in _PLAN_PROCESSES or ("/" in key and find_document(read.session, key) is not None)
+    has_plan = task.process_id in PLAN_PROCESSES or ("/" in key and find_document(read.session, key) is not None)
     return has_plan and bool(side_task_ids(read, [task]))
 
 

@@ -245,3 +245,17 @@ def test_the_worker_reads_a_backlog_in_batches_and_then_pauses(engine, monkeypat
         up_to_date.append(refresh(engine, batches=0))
 
     assert up_to_date == [False, True, False, True]
+
+
+@pytest.mark.both_databases
+def test_the_steps_of_a_cancelled_plan_are_not_measured(engine):
+    engine.deploy(review("action-plan"))
+    mistaken = engine.start("action-plan")
+    complete(engine, "write")
+    engine.start("action-plan")
+    complete(engine, "write", days=2)
+    assert steps(engine, process_id="action-plan")["write"].completed == 2
+
+    engine.cancel(mistaken.id, reason="Wrong year")
+
+    assert steps(engine, process_id="action-plan")["write"].completed == 1
