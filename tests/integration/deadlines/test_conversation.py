@@ -280,3 +280,13 @@ def test_a_moved_due_date_of_a_vacant_governor_is_not_reported_outside_the_provi
         )
 
     assert notified == 0
+
+
+def test_planners_give_time_for_the_plan_parts_that_they_assign(product):
+    task = give_task(product)
+    with product.engine.unit_of_work() as uow:
+        part = replace(task, process_id="plan-part", business_key="Tourism · Lampang", instance_id="999999")
+        rule = time_rule_for(uow, part, find_deadline(uow.session, task.id))
+
+    assert rule.extension is Extension.LOCAL
+    assert PLANNER in rule.deciders

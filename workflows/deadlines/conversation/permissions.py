@@ -19,6 +19,7 @@ from sqlalchemy import or_, select, text
 from sqlalchemy.orm import Session
 
 from engine import Base, Task
+from workflows.core import process_ids
 from workflows.core.database.read_cache import once_per_reading
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.organization.custom_cases import is_custom_case
@@ -152,7 +153,7 @@ def local_granters(read: UnitOfWork, task: Task) -> frozenset[str]:
 def _granters_for(read: UnitOfWork, task: Task, responsible: tuple[str, ...]) -> frozenset[str]:
     granters = time_granters_of(responsible)
     planners = planners_for(responsible)
-    if planners and is_custom_case(task.process_id, task.business_key):
+    if planners and task.process_id not in process_ids.SHIPPED and is_custom_case(task.process_id, task.business_key):
         return granters - (planners - _positions_that_worked(read.session, read, task.instance_id))
     return granters
 

@@ -16,7 +16,6 @@ from workflows.deadlines.due_dates import DeadlineState, DeadlineView
 from workflows.deadlines.impact.results import SafeDate
 from workflows.deadlines.impact.safe_dates import task_safe_dates
 from workflows.organization.authority import Authority, positions_allowed_to
-from workflows.organization.custom_cases import is_custom_case
 from workflows.organization.positions.capacities import Directory
 from workflows.organization.roles import split_group
 from workflows.organization.supervision import BODY_HEADS
@@ -76,7 +75,7 @@ def may_be_statutory(task: Task) -> bool:
 
 
 def _is_custom(task: Task) -> bool:
-    return task.process_id not in process_ids.SHIPPED or is_custom_case(task.process_id, task.business_key)
+    return task.process_id not in process_ids.SHIPPED
 
 
 def may_decide(read: UnitOfWork, task: Task, rule: TimeRule, person: Participant) -> bool:
