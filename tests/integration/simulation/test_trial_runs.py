@@ -224,8 +224,10 @@ def test_reminders_are_those_of_the_ladders(memory_driver: Driver) -> None:
         (task,) = trial.recorded_events.tasks.values()
     with memory_driver.engine.reading() as read:
         found = [(one.days, one.at) for one in reminders(read.session, task, day(23))]
+        *_, last = reminders(read.session, task, day(30, 5))
 
     assert found == [(-5, day(10)), (-1, day(21)), (0, day(22)), (1, day(23))]
+    assert last.days == 3, "An office's own process escalates no further than the governor."
 
 
 def test_every_work_of_the_product_has_an_answer_in_a_trial() -> None:

@@ -63,17 +63,20 @@ class EscalationPolicies:
         return self.policies_by_name[name or DEFAULT]
 
     def stays_local(self, deadline: Row[Any]) -> bool:
-        """Return whether a deadline escalates only within its province or cluster.
+        """Return whether a deadline escalates only within its province or cluster."""
+        step = PolicyTarget(deadline.process_id, deadline.element_id, deadline.role, deadline.unit)
+        return self.step_stays_local(step, deadline.business_key, deadline.ladder)
+
+    def step_stays_local(self, step: PolicyTarget, business_key: str | None, diagram_policy: str) -> bool:
+        """Return whether a step escalates only within its province or cluster.
 
         This holds for an office's own process, unless it runs as part of a plan, or a policy other than `local` was
         chosen for that very process or step.
         """
-        key = deadline.business_key or ""
-        if deadline.process_id in process_ids.SHIPPED or (_CYCLE_KEY.match(key) and not parse_case_key(key)):
+        key = business_key or ""
+        if step.process_id in process_ids.SHIPPED or (_CYCLE_KEY.match(key) and not parse_case_key(key)):
             return False
-        chosen = self._chosen_for_process(
-            deadline.process_id, deadline.element_id, deadline.role, deadline.ladder, deadline.unit
-        )
+        chosen = self._chosen_for_process(step.process_id, step.element_id, step.role, diagram_policy, step.unit)
         return chosen in {"", LOCAL}
 
     def _chosen_for_process(self, process_id: str, element_id: str, role: str, diagram_policy: str, unit: str) -> str:

@@ -14,8 +14,11 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.core.calendar import late_from, read_calendar
 from workflows.deadlines.due_dates import read_escalation_policies
-from workflows.deadlines.due_dates.escalation_policy import next_step
+from workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE, next_step
+from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget
+from workflows.deadlines.due_dates.escalation_recipients import Ownership, positions_of_audience
 from workflows.deadlines.due_dates.listener import POLICY_ATTRIBUTE, role_of
+from workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
 from workflows.organization.roles import unit_of
 from workflows.organization.structure.calendar_areas import areas_of
 
@@ -38,10 +41,13 @@ def reminders(session: Session, task: engine.events.TaskCreated, until: dt.datet
         return
     groups = task.candidate_groups
     policy_name = task.properties.get(POLICY_ATTRIBUTE, "")
-    policy = read_escalation_policies(session).policy_for(
-        task.process_id, task.element_id, role_of(groups), policy_name, unit_of(groups)
-    )
-    days_off = read_calendar(session, areas_of(session, unit_of(groups))).non_working_days
+    step = PolicyTarget(task.process_id, task.element_id, role_of(groups), unit_of(groups))
+    policies = read_escalation_policies(session)
+    policy = policies.policy_for(step.process_id, step.element_id, step.role, policy_name, step.unit)
+    stays_local = policies.step_stays_local(step, task.business_key, policy_name)
+    ownership = Ownership(task.assignee, task.candidate_users, groups, step.unit, stays_local)
+    positions = CachedPositions(OrganizationPositions(), session, task.at)
+    days_off = read_calendar(session, areas_of(session, step.unit)).non_working_days
     last_offset = None
     due = late_from(task.due_at, task.at)
     while (upcoming := next_step(policy.steps, due, days_off, last_fired_days=last_offset, since=task.at)) is not None:
@@ -49,4 +55,11 @@ def reminders(session: Session, task: engine.events.TaskCreated, until: dt.datet
             return
         last_offset = upcoming.step.days
         audiences = dict.fromkeys(audience for level, _time in upcoming.step.levels for audience in level.tells)
-        yield Reminder(upcoming.at, task.name, last_offset, tuple(audiences))
+        if reached := tuple(audience for audience in audiences if _is_reached(positions, ownership, audience)):
+            yield Reminder(upcoming.at, task.name, last_offset, reached)
+
+
+def _is_reached(positions: CachedPositions, ownership: Ownership, audience: str) -> bool:
+    """Return whether an audience is notified. A local task reaches no role or position outside its area."""
+    is_restricted = ownership.stays_local and audience.startswith((ROLE, POSITION))
+    return not is_restricted or bool(positions_of_audience(positions, ownership, audience))
