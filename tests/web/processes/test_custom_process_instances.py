@@ -203,6 +203,27 @@ def test_who_has_started_a_matter_hears_that_it_is_back_and_that_it_is_over(prod
     assert re.search("พิจารณา: เห็นชอบ.*ขาดแผนที่", _as(product, ADMIN).get("/notifications").text, re.DOTALL)
 
 
+def test_the_starter_is_told_when_the_end_of_a_case_is_taken_back(product: Product) -> None:
+    built = process("permit").start().user_task("rule", groups=RULES, form="none").end()
+    (task,) = product.engine.tasks(instance_id=_start(product, built, "permit", "ขอใช้ห้อง"))
+    governor = product.holder(GOVERNOR).actor
+    with product.engine.unit_of_work(governor) as uow, uow.reopenings.keeping(task.id):
+        uow.tasks.complete(task.id, {})
+    product.engine.run_due()
+
+    with product.engine.unit_of_work(governor) as uow:
+        uow.reopenings.reopen(task.id, reason="ผิดเรื่อง")
+    product.engine.run_due()
+
+    with product.engine.reading() as read:
+        notices = list_notifications(read.session, product.holder(ADMIN).actor.id)
+    facts = {
+        notice.facts["how"]: notice.facts for notice in notices if notice.facts.get("business_key") == task.business_key
+    }
+    assert facts["reopened"]["reason"] == "ผิดเรื่อง"
+    assert facts["completed"]["withdrawn"]
+
+
 @pytest.fixture
 def engine(tmp_path: Path) -> Iterator[ProcessEngine]:
     """An installation on the clock of the machine, as commands have it."""

@@ -393,6 +393,10 @@ def _case_update(facts: Mapping[str, object], _unit: str) -> str:
         sentence = _("The case you started was sent back.")
     elif how == "cancelled":
         sentence = _("The case you started was cancelled.")
+    elif how == "reopened":
+        sentence = _("The last step of the case you started was taken back, so its result no longer stands.")
+    elif facts.get("withdrawn"):
+        sentence = _("This result has since been withdrawn.")
     elif how == "applied":
         sentence = _("Your change request was approved and applied.")
     elif how == "rejected":

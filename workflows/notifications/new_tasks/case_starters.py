@@ -1,4 +1,4 @@
-"""Notifies the person who started a case when someone else returns it, and when it ends.
+"""Notifies the person who started a case when someone else returns it, when it ends, and when its end is undone.
 
 A case is an instance of a custom process. Stored kinds and keys call it a "matter". `events` are rows of
 `QueuedTaskEvent`.
@@ -9,11 +9,13 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final
 
-from sqlalchemy import Row
+from sqlalchemy import Row, select
 
 from engine import SYSTEM
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice
+from workflows.notifications.models import Notification
+from workflows.notifications.muting import WITHDRAWN, withdraw
 from workflows.notifications.new_tasks.models import TaskEventKind
 from workflows.organization.custom_cases import is_custom_case
 
@@ -30,6 +32,8 @@ def build_case_notices(
     """Yield the notices. `returned_to` holds the (person, business key) pairs already notified by a returned task."""
     for event in events:
         task = tasks.get(str(event.task_id))
+        if event.kind == TaskEventKind.REOPENED and task and is_custom_case(task.process_id, task.business_key):
+            yield from _retract_result(uow, event)
         has_ended = event.kind == TaskEventKind.ENDED
         if not has_ended and not (
             task and is_custom_case(task.process_id, task.business_key) and was_returned(uow, event, task)
@@ -55,6 +59,25 @@ def build_case_notices(
                 },
                 urgent=True,
             )
+
+
+def _retract_result(uow: UnitOfWork, event: Row[Any]) -> Iterator[Notice]:
+    """Withdraw any notification that a case has finished, and yield a notice that tells its starter why."""
+    case = uow.instances.get(str(event.instance_id))
+    results = select(Notification.key).where(
+        Notification.person_id == case.started_by,
+        Notification.key.startswith(f"matter:{case.id}:completed:"),
+        ~Notification.key.contains(WITHDRAWN),
+    )
+    for key in uow.session.scalars(results).all():
+        withdraw(uow.session, [case.started_by], key, now=uow.now)
+        yield Notice(
+            person_id=case.started_by,
+            kind=MessageKind.OWN_MATTER,
+            key=f"matter:{case.id}:reopened:{event.at.isoformat()}",
+            facts={"business_key": case.business_key, "as": "concerned", "how": "reopened", "reason": event.detail},
+            urgent=True,
+        )
 
 
 def was_returned(uow: UnitOfWork, event: Row[Any], task: Task) -> bool:
