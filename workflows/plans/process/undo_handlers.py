@@ -11,15 +11,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from sqlalchemy import delete
+from sqlalchemy import delete, select
 
 from engine import HandlerContext, Inverse
 from workflows.core.form_values import mapping, number, text
 from workflows.plans.data_requests import inputs
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import CycleDue
+from workflows.plans.models import CycleDue, CycleRescheduling
 from workflows.plans.review import batches, national_review
 from workflows.plans.schedule import cycles
+from workflows.processes.final_steps import Dependent, built_on
 
 
 def only_reads(_context: HandlerContext) -> None:
@@ -40,8 +41,11 @@ def _reopen_intake(context: HandlerContext) -> None:
 
 
 def _drop_calendar(context: HandlerContext) -> None:
-    """Delete a cycle's first calendar. A step that overwrites an earlier calendar is final."""
+    """Delete a cycle's first calendar, unless a date has been rescheduled. Overwriting a calendar is final."""
     cycle = cycles.get_cycle(context.session, text(context.variables, "cycle"))
+    due_ids = context.session.scalars(select(CycleDue.id).filter_by(cycle_id=cycle.id).with_for_update()).all()
+    if context.session.scalar(select(CycleRescheduling.id).where(CycleRescheduling.due_id.in_(due_ids)).limit(1)):
+        raise built_on(Dependent.RECORD)
     context.session.execute(delete(CycleDue).filter_by(cycle_id=cycle.id))
 
 

@@ -34,6 +34,7 @@ from workflows.plans.paper_records.errors import DateOutOfOrder, PlanMovedOn
 from workflows.plans.paper_records.recording import ensure_date, ensure_position
 from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
+from workflows.processes.final_steps import Dependent, built_on
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -254,6 +255,13 @@ def _await_reply(_acting: ActorContext, objection: Objection, _event: engine.eve
     objection.reply_request_id = None
 
 
+def _ensure_latest(acting: ActorContext, objection: Objection, _event: engine.events.TaskReopened) -> None:
+    """Refuse to take a reply back after the governor has objected to the same plan again."""
+    later = select(Objection.id).filter_by(agency_plan_id=objection.agency_plan_id).where(Objection.id > objection.id)
+    if acting.session.scalar(later.limit(1)):
+        raise built_on(Dependent.RECORD)
+
+
 def _record_reply(acting: ActorContext, objection: Objection, event: engine.events.TaskCompleted) -> None:
     """Copy the reply from the completed task, unless a reply on paper has been recorded."""
     if objection.reply_request_id is None:
@@ -280,7 +288,7 @@ OBJECTION: Final[Binding[Objection]] = Binding(
     Objection.instance_id,
     {
         REPLY: ActionEffects(
-            opened=_await_reply, completed=_record_reply, cancelled=_withdraw_if_unanswered, undone=_await_reply
+            opened=_await_reply, completed=_record_reply, cancelled=_withdraw_if_unanswered, undone=_ensure_latest
         )
     },
     ended=_withdraw_if_unanswered,

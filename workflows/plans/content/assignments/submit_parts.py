@@ -38,6 +38,7 @@ from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.models import Document, Edition
+from workflows.plans.states import FINAL_STATES
 from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.final_steps import Dependent, built_on
 
@@ -130,14 +131,17 @@ def _submit_part(acting: ActorContext, assignment: ContentAssignment, event: eng
 def _withdraw_submission(
     acting: ActorContext, assignment: ContentAssignment, event: engine.events.TaskReopened
 ) -> None:
-    """Withdraw the writers' notification, or raise `TaskFollowed` if an edition with the part has been sealed."""
+    """Withdraw the writers' notification, or raise `TaskFollowed` if the part was sealed or its plan has ended."""
     if event.completed_at is None:
         return
     session = acting.session
     sealing_times = select(Edition.sealed_at).filter_by(document_id=assignment.document_id).with_for_update()
     if any(sealed_at and sealed_at >= event.completed_at for sealed_at in session.scalars(sealing_times).all()):
         raise built_on(Dependent.RECORD)
-    writers = planner_group_of(session.get_one(Document, assignment.document_id))
+    plan = session.get_one(Document, assignment.document_id)
+    if plan.state in FINAL_STATES:
+        raise built_on(Dependent.RECORD)
+    writers = planner_group_of(plan)
     people = {holder.person for holder in holders_of_any(session, [writers], acting.now)}
     withdraw(session, people, _notice_key(assignment.run, event.completed_at), now=acting.now)
 
