@@ -138,7 +138,7 @@ def _estimate_durations(
     moments = select(_STEP.id, _STEP.opened_at, _STEP.done_at)
     connection = session.connection()
     done = connection.execute(
-        moments.where(*kind, _STEP.state == StepState.DONE, ~_BEFORE_ADOPTION)
+        moments.where(*kind, _STEP.state == StepState.DONE, ~_STEP.discarded, ~_BEFORE_ADOPTION)
         .order_by(_STEP.id.desc())
         .limit(MAX_ENDED_SAMPLES)
     ).all()
