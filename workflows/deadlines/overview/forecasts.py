@@ -50,7 +50,7 @@ _ENDED_PLANS: Final = _PLANS_OF_LEVEL.where(_HAS_ENDED).order_by(_DOCUMENT.id.de
 _OPEN_PLANS: Final = _PLANS_OF_LEVEL.where(~_HAS_ENDED, _DOCUMENT.id > bindparam("after")).order_by(_DOCUMENT.id)
 _STAGES_BEGUN: Final = (
     select(_STEP.document_id, _STEP.stage, func.min(_STEP.opened_at))
-    .where(_STEP.document_id.in_(bindparam("plans", expanding=True)))
+    .where(~_STEP.discarded, _STEP.document_id.in_(bindparam("plans", expanding=True)))
     .group_by(_STEP.document_id, _STEP.stage)
 )
 
