@@ -54,6 +54,8 @@ class Reopenings:
                 if journal.new_job_ids and not journal.final_reason():
                     self._run_own_deliveries(journal, journal.instance)
                 journal.save(journal.instance, memo)
+            else:
+                self._tasks.get(task_id)  # Nothing was completed, so nothing has checked that the task exists.
         finally:
             tx.journal = None
 
