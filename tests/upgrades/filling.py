@@ -15,6 +15,7 @@ from migrations.models import is_modelled
 
 MOMENT: Final = dt.datetime(2026, 12, 24, 9, 0, tzinfo=dt.UTC)
 _TOLD: Final = {  # elsewhere a word that no part asks for
+    ("clock_ladder_use", "unit"): "",  # A downgrade deletes the assignments to a single unit.
     ("plan_edition", "state"): "draft",  # others take no files
     ("plan_opinion", "state"): "in",  # others are not for an earlier version to show
     ("plan_document", "review_stage"): "final",  # others are taken into the next bundle anew

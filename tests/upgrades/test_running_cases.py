@@ -43,6 +43,8 @@ from workflows.simulation.replay import fy2570
 
 with_cases = pytest.mark.parametrize("release", WITH_CASES, indirect=True)
 NEWEST = max(WITH_CASES + BRIEF, key=lambda version: MANIFESTS[version]["revision"])
+UNRELEASED_PROCESSES = {"budget-reentry"}
+"""The processes that were added after the newest release. The next release's fixture needs a case of each."""
 
 
 def finish_meeting(office, case):
@@ -369,4 +371,4 @@ def test_every_case_in_the_fixture_has_a_test(release):
 
 
 def test_the_newest_release_has_a_case_of_every_shipped_process():
-    assert processes_without_case(MANIFESTS[NEWEST]) == set()
+    assert processes_without_case(MANIFESTS[NEWEST]) == UNRELEASED_PROCESSES

@@ -73,8 +73,6 @@ NAMED = {
 ON_NO_PAGE = (
     "bpm_deployment.note",
     "clock_clock.name",
-    "clock_event.order_ref",
-    "clock_event.reason",
     "note_notification unit",  # a code, by which the name is looked up
 )
 # Runs before any script of a page: notes what an attack would do and what the browser refused.
@@ -114,6 +112,8 @@ FROM plan_document d, (SELECT min(started_at) AS started FROM bpm_process_instan
 WHERE d.unit = 'TH-52'"""
 _CARRYINGS = """INSERT INTO plan_carrying (observation_id, document_id, why, reason, actor, capacity, at)
 SELECT id, document_id, 'drafters', 'เหตุผล', 'system', '', raised_at FROM plan_observation"""
+_DEADLINE_REMARKS = """INSERT INTO clock_event (clock_id, at, kind, actor, capacity, reason, order_ref)
+SELECT clock_id, at, 'remarked', actor, capacity, 'เหตุผล', 'คำสั่ง' FROM clock_event WHERE kind = 'opened'"""
 _SENDINGS = """INSERT INTO plan_sending (document_id, edition_number, edition_hash, process_id, element_id, missing, reason, actor, capacity, at)
 SELECT d.id, 1, '', 'provincial-plan', '', '', 'เหตุผล', 'system', '', (SELECT min(started_at) FROM bpm_process_instance)
 FROM plan_document d WHERE d.unit = 'TH-52'"""
@@ -148,6 +148,7 @@ def app(tmp_path_factory: pytest.TempPathFactory, poison: PayloadWriter) -> Iter
         connection.execute(text(_REMARKS))
         connection.execute(text(_CARRYINGS))
         connection.execute(text(_SENDINGS))
+        connection.execute(text(_DEADLINE_REMARKS))
         poison.tables(connection)
         poison.files(connection)
         connection.execute(text("UPDATE plan_document SET url = :url"), {"url": "javascript:hit('address')"})

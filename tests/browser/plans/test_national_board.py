@@ -14,7 +14,7 @@ from tests.support.product import Product
 pytestmark = pytest.mark.browser
 
 BROKEN = """([selector, term]) => {
-  const place = document.querySelector(selector);
+  const place = [...document.querySelectorAll(selector)].findLast((line) => line.textContent.includes(term));
   const widths = [];
   for (let width = 110; width < 330; width += 5) {
     place.style.width = `${width}px`;
