@@ -25,7 +25,7 @@ from workflows.processes.final_steps import Dependent, FinalReason
 _MAX_LINKS: Final = 5
 _MAX_TASKS_READ: Final = 100
 REASONS: Final[Mapping[str, object]] = {
-    FinalReason.SIGNED: _l("A signature, a publication or a transfer is never taken back."),
+    FinalReason.SIGNED: _l("A signature, a publication or a transfer cannot be undone."),
     FinalReason.SEALED: _l("This step sealed an edition and sent it on. Changes go into a new edition."),
     FinalReason.DECIDED: _l("This step recorded a decision. Only a correction or a new decision can change it."),
     FinalReason.RECORDED: _l("This step saved records. Correct or withdraw them on their own page."),
@@ -94,7 +94,7 @@ def _submission_url(read: Reading, task: Task) -> str:
 
 def _describe_missing_permission(read: Reading, task: Task) -> str:
     if is_from_paper(read.session, task.id):
-        return str(_("A confirmed paper record is never taken back."))
+        return str(_("A confirmed paper record cannot be undone."))
     if task.completed_by == current_user.person_id:
         return str(_("In your current position you may not do this task. Switch to the one in which you finished it."))
     return str(_("Only the position that completed a task can reopen it."))
