@@ -23,7 +23,7 @@ def _load_case(read: Reading, instance_id: int) -> Entry:
         url=url_for("processes.new_matter"),
         done=_("The case is withdrawn."),
         withdraw=lambda uow, reason: withdraw_case(uow, str(instance_id), reason),
-        consequences=[_("The case ends for good. Its completed steps stay on record.")],
+        consequences=[_("The case ends permanently. Its completed steps stay on record.")],
     )
 
 
