@@ -85,7 +85,7 @@ def test_a_list_on_an_agenda_is_asked_back_in_the_thread(product, sent_list):
     action = f"/conversations/{following.id}/comment"
     assert planner.post(action, fields_of(planner.get(link), action)).status_code == 303
 
-    assert "ขอความกรุณาส่งเรื่องนี้คืน" in signed_in(product, SECRETARY).get(f"/conversations/{following.id}").text
+    assert "โปรดส่งเรื่องนี้คืน" in signed_in(product, SECRETARY).get(f"/conversations/{following.id}").text
 
 
 def test_a_colleague_in_the_same_position_takes_the_task_back_and_over(product, sent_list):

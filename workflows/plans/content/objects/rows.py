@@ -18,7 +18,7 @@ from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
 from engine import Cache, Prepared
-from workflows.core.database.read_cache import once_per_reading
+from workflows.core.database.read_cache import is_reading, once_per_reading
 from workflows.core.fiscal_years import to_common_year
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.codec import dump_bytes, dumps, from_plain, to_plain
@@ -95,9 +95,7 @@ P = TypeVar("P", bound=PositionedRow)
 @once_per_reading
 def load_plan_frame(session: Session, document: Document) -> PlanFrame:
     """Return a plan's key, unit, level and years."""
-    session.flush()
-    (years,) = _CYCLE_YEARS_QUERY.rows(session.connection(), {"cycle": document.cycle_id})
-    first, last, fiscal = (to_common_year(year) for year in years.values())
+    first, last, fiscal = map(to_common_year, _cycle_years(session, document.cycle_id))
     return PlanFrame(
         plan=document.plan_key,
         unit=document.unit,
@@ -106,6 +104,15 @@ def load_plan_frame(session: Session, document: Document) -> PlanFrame:
         last_year=last,
         fiscal_year=fiscal,
     )
+
+
+def _cycle_years(session: Session, cycle_id: int) -> list[int]:
+    if is_reading(session):  # A page has usually loaded the cycle with its plan, so this needs no statement.
+        cycle = session.get_one(Cycle, cycle_id)
+        return [cycle.plan_from, cycle.plan_to, cycle.fiscal_year]
+    session.flush()
+    (years,) = _CYCLE_YEARS_QUERY.rows(session.connection(), {"cycle": cycle_id})
+    return list(years.values())
 
 
 def load_content_rows(session: Session, document: Document, *conditions: ColumnElement[bool]) -> list[ContentObject]:
