@@ -53,7 +53,7 @@ class ThreadEntries(NamedTuple):
     recent: list[NoteEntry | HistoryLine]
 
 
-class Thread:
+class TaskThread:
     """Everything that the thread's templates show. Parts load lazily, so the read transaction must stay open."""
 
     def __init__(self, read: Reading, task: Task) -> None:
@@ -259,13 +259,13 @@ class Thread:
         return url_for("conversation.show", task_id=self.task.id)
 
 
-def visible_thread(read: Reading, task_id: int) -> Thread:
+def visible_thread(read: Reading, task_id: int) -> TaskThread:
     """Return a task's thread.
 
     Raises:
         TaskNotFound: The task does not exist, or the user may not know of it.
     """
-    thread = Thread(read, read.tasks.get(str(task_id)))
+    thread = TaskThread(read, read.tasks.get(str(task_id)))
     if not thread.is_visible:
         raise TaskNotFound
     return thread
@@ -277,4 +277,4 @@ def install_thread_panel(panels: Panels) -> None:
 
 
 def _thread_slots(read: Reading, task: Task) -> Contribution:
-    return Contribution("conversation/slots.html", {"thread": Thread(read, task)})
+    return Contribution("conversation/slots.html", {"thread": TaskThread(read, task)})

@@ -18,7 +18,7 @@ from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.core.text.formatting import long_date
 from web.deadlines.conversation import forms
 from web.deadlines.conversation.entries import describe_notes
-from web.deadlines.conversation.thread import Thread, visible_thread
+from web.deadlines.conversation.thread import TaskThread, visible_thread
 from workflows.deadlines.conversation.commands import answer_question
 from workflows.deadlines.conversation.models import NoteKind
 from workflows.deadlines.conversation.queries import find_answer, readable_note
@@ -143,7 +143,7 @@ def note(note_id: int) -> ResponseReturnValue:
     with reading() as read:
         task, shown = readable_note(read, note_id, current_user.person_id, current_user.actor.groups)
         is_asked = shown.kind == NoteKind.QUESTION and shown.addressee == current_user.person_id
-        thread = Thread(read, task)
+        thread = TaskThread(read, task)
         if not is_asked and thread.is_visible:
             return redirect(thread.url, code=303)
     form = forms.ColleagueAnswerForm()
@@ -154,7 +154,7 @@ def note(note_id: int) -> ResponseReturnValue:
         answer = find_answer(read.session, shown)
         return form.render(
             "conversation/question.html",
-            thread=Thread(read, task),
+            thread=TaskThread(read, task),
             entries=describe_notes(read, task, [shown, answer] if answer else [shown]),
             may_answer=is_asked and answer is None,
         )
@@ -179,14 +179,14 @@ def render_thread_form(task_id: int, form: Form, template: str) -> tuple[str, in
         return form.render(template, thread=visible_thread(read, task_id))
 
 
-def _writable_thread(read: Reading, task_id: int) -> Thread:
+def _writable_thread(read: Reading, task_id: int) -> TaskThread:
     thread = visible_thread(read, task_id)
     if not thread.reader.sides:
         abort(403)
     return thread
 
 
-def _time_answer_form(thread: Thread) -> forms.TimeAnswerForm:
+def _time_answer_form(thread: TaskThread) -> forms.TimeAnswerForm:
     # An ended or paused task has no deciders. Its command explains that to somebody who answers too late.
     is_paused = thread.task.due_at is None and bool(thread.reader.sides)
     if thread.is_open and not is_paused and not thread.may_decide:

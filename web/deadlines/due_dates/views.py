@@ -19,7 +19,7 @@ from web.core.permissions.access_expectations import describe_route, set_access_
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import may_open_task, readable_task
 from web.core.text.escalation import describe_timing
-from web.deadlines.conversation.thread import Thread
+from web.deadlines.conversation.thread import TaskThread
 from web.deadlines.due_dates.forms import OrderForm
 from web.deadlines.due_dates.labels import STATES
 from workflows.core.calendar import late_from
@@ -93,7 +93,7 @@ def _render_page(read: Reading, task: Task, deadline: DeadlineView | None, form:
         )
         if deadline
         else None,
-        thread=Thread(read, task),
+        thread=TaskThread(read, task),
         upcoming_reminders=[
             (describe_timing(step.days), at) for step, at in upcoming_escalations(read.session, deadline, areas_of)
         ]

@@ -31,7 +31,7 @@ from web.core.record_forms import (
 )
 from web.core.text import labels
 from web.deadlines.conversation.forms import CommentForm
-from web.deadlines.conversation.thread import Thread
+from web.deadlines.conversation.thread import TaskThread
 from web.deadlines.conversation.views import render_thread_form
 from web.deadlines.overview.filters import current_visible_units, may_act, unit_holidays_lookup
 from web.deadlines.overview.list_rows import build_deadline_rows
@@ -103,7 +103,7 @@ def show(clock_id: int) -> str:
         task_id = task_of_deadline(read.session, current_visible_units(read), clock_id)
         if task_id is None:
             return render_template("conversation/show.html", thread=_thread_of_named_task(read, clock_id))
-        thread = Thread(read, read.tasks.get(task_id))
+        thread = TaskThread(read, read.tasks.get(task_id))
         if not thread.is_open or thread.task.due_at is None:
             return render_template("conversation/show.html", thread=thread)
         return _render(read, _visible_work_item(read, clock_id), thread)
@@ -152,7 +152,7 @@ def give_cause(clock_id: int) -> Response | tuple[str, int]:
         is_own = may_act(read, "explain")(work_item.unit)
         if not is_own and not may_act(read, "remark")(work_item.unit):
             abort(403)
-        thread = Thread(read, read.tasks.get(work_item.task_id))
+        thread = TaskThread(read, read.tasks.get(work_item.task_id))
         form = CauseForm(work_item) if is_own else _comment_to_holder(thread)
     if not is_own and form.validate() and work_item.lateness is not Lateness.LATE:
         form.problems.append(_("This step is not late, so there is no cause to record."))
@@ -163,16 +163,16 @@ def give_cause(clock_id: int) -> Response | tuple[str, int]:
     return redirect(url_for("deadlines.show", clock_id=clock_id), code=303)
 
 
-def _thread_of_named_task(read: Reading, clock_id: int) -> Thread:
+def _thread_of_named_task(read: Reading, clock_id: int) -> TaskThread:
     """Return the thread of a task that names only people. It is on no province's board, but escalations lead here."""
     task_id = find_task_without_groups(read.session, clock_id)
-    thread = Thread(read, read.tasks.get(task_id)) if task_id else None
+    thread = TaskThread(read, read.tasks.get(task_id)) if task_id else None
     if thread is None or not thread.is_visible:
         raise DeadlineNotFound(clock_id=clock_id)
     return thread
 
 
-def _comment_to_holder(thread: Thread) -> CommentForm:
+def _comment_to_holder(thread: TaskThread) -> CommentForm:
     """Return the comment form with this route's field name, addressed to the task's side by default."""
     form = thread.comment_form
     form.change("text", name="note")
@@ -196,7 +196,7 @@ def _visible_work_item(read: Reading, clock_id: int) -> WorkItem:
     return work_item
 
 
-def _render(read: Reading, work_item: WorkItem, thread: Thread) -> str:
+def _render(read: Reading, work_item: WorkItem, thread: TaskThread) -> str:
     if not (is_own := may_act(read, "explain")(work_item.unit)):
         work_item = mask_for_partner_by_key(read, work_item.business_key, work_item)
     (row,) = build_deadline_rows(read, [work_item])

@@ -29,7 +29,7 @@ from workflows.plans.schedule.cycle_permissions import may_cancel
 from workflows.plans.schedule.cycles import get_cycle, participating_units
 from workflows.plans.states import InputState, ReviewStage, StepState
 
-HAS_OBJECTIONS: Final[Hook[Callable[[Session, Collection[int]], bool]]] = Hook("plans_have_objections")
+HAS_OBJECTIONS: Final = Hook[Callable[[Session, Collection[int]], bool]]("plans_have_objections")
 """Returns whether a governor has objected to an agency's plan within one of these action plans."""
 # This step only copies a circular that was issued elsewhere.
 _ADOPT_CRITERIA_STEP: Final = "adopt_criteria"

@@ -33,7 +33,7 @@ PLAN_ENTRY: Final = "plan"
 CYCLE_ENTRY: Final = "cycle"
 IS_RESTARTABLE: Final = (Document.state == DocumentState.CANCELLED) & Document.submitted_at.is_(None)
 """A plan that administrators ended after its submission stays cancelled, because its signed letter is final."""
-DETACH_OFFERS: Final[Hook[Callable[[Session, int], None]]] = Hook("detach_offers")
+DETACH_OFFERS: Final = Hook[Callable[[Session, int], None]]("detach_offers")
 """Unlinks the offered projects from the cluster input with this ID."""
 
 
