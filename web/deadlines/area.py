@@ -15,6 +15,7 @@ from web.core.navigation import DEADLINES, NavigationPage
 from web.deadlines.analytics import blueprint as analytics_blueprint
 from web.deadlines.conversation.thread import install_thread_panel
 from web.deadlines.conversation.views import blueprint as conversation_blueprint
+from web.deadlines.conversation.withdrawable import TASK_NOTE
 from web.deadlines.due_dates import blueprint as due_dates_blueprint
 from web.deadlines.escalation import blueprint as escalation_blueprint
 from web.deadlines.holidays import blueprint as holidays_blueprint
@@ -32,6 +33,7 @@ AREA: Final = WebArea(
         conversation_blueprint,
     ),
     task_panels=(Ordered(290, install_thread_panel),),
+    withdrawable=(TASK_NOTE,),
     search=SUBPAGES,
     navigation=(
         NavigationPage(

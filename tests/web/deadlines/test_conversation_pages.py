@@ -1,21 +1,34 @@
 """The thread on the task page, the colleague's page and the superior's page."""
 
+import datetime as dt
 import io
+import uuid
+from types import SimpleNamespace
 
 import pytest
 from lxml import html
+from sqlalchemy import select
 
 from tests.support.deadlines.conversation import AGENCY, GOVERNOR, HEAD, NESDC, PLANNER, act, give_task
 from tests.support.security.permissions import PDF
 from web.administration.backups.stores import referenced_upload_hashes
 from web.deadlines.conversation import entries
-from workflows.deadlines.conversation.commands import add_comment
+from web.notifications.messages.email_rendering import render_parcel
+from workflows.deadlines.conversation.commands import add_comment, answer_question, ask_colleague
+from workflows.deadlines.conversation.models import NoteKind
 from workflows.deadlines.conversation.queries import unused_by_notes
+from workflows.deadlines.conversation.time_requests import decline_time, grant_time, request_time
 from workflows.deadlines.due_dates import find_deadline
+from workflows.deadlines.overview import Cause
+from workflows.notifications.channels import Channel
+from workflows.notifications.delivery.dispatch import Parcel
 from workflows.notifications.messages import list_notifications
+from workflows.notifications.models import Delivery, Notification
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import add_unit
 from workflows.plans.access.partner_masking import PartnerMask
+
+LATER = dt.date(2026, 3, 20)
 
 
 @pytest.fixture(scope="module")
@@ -164,3 +177,115 @@ def test_a_holder_changes_their_request_and_reads_why_it_is_declined(product):
 
     assert governor.post(f"{url}/decline", {"request_id": request, "text": "We meet on Monday"}).status_code == 303
     assert "We meet on Monday" in officer.get(url).text
+
+
+def test_every_kind_of_note_has_a_notification_and_an_email(product):
+    task = give_task(product)
+    kinds = set()
+
+    def send(writer, reader, sentence, command, *arguments):
+        note = act(product, writer, command, *arguments, "Private words")
+        person = product.holder(reader).actor.id
+        subjects = {}
+        for language in ("en", "th"):
+            with product.app.test_request_context(), product.engine.reading() as read:
+                message = list_notifications(read.session, person)[0]
+                parcel = Parcel(
+                    id=1,
+                    key=uuid.UUID(int=1),
+                    person=person,
+                    channel=Channel.EMAIL,
+                    language=language,
+                    digest=False,
+                    attempts=1,
+                    since=read.now,
+                    until=read.now,
+                    messages=(message,),
+                )
+                email = render_parcel(read, parcel)
+            subjects[language] = email.subject
+        assert message.facts["note_id"] == note
+        assert sentence in subjects["en"]
+        page = browser_of(product, reader).get("/notifications", follow_redirects=True)
+        assert subjects["th"] in html.fromstring(page.text).text_content()
+        kinds.add(message.facts["how"])
+        return note
+
+    send(PLANNER, AGENCY, "has written", add_comment, task.id)
+    question = send(AGENCY, HEAD, "has a question", ask_colleague, task.id, product.holder(HEAD).actor.id)
+    send(HEAD, AGENCY, "has answered", answer_question, question)
+    send(AGENCY, PLANNER, "has written", request_time, task.id, None, Cause.STAFF)
+    request = send(AGENCY, HEAD, "asks for time until Friday 20", request_time, task.id, LATER, Cause.STAFF)
+    send(HEAD, AGENCY, "has declined", decline_time, task.id, request)
+    send(HEAD, AGENCY, "has given time until Friday 20", grant_time, task.id, LATER)
+    assert kinds == set(NoteKind)
+
+
+@pytest.mark.parametrize("kind", ["comment", "question"])
+def test_a_withdrawn_note_keeps_its_place_but_hides_its_text_and_file(product, kind):
+    url = f"/conversations/{give_task(product).id}"
+    author, reader = browser_of(product, AGENCY), browser_of(product, HEAD)
+    values = {"colleague": product.holder(HEAD).actor.id, "text": "Misdirected"}
+    author.post(f"{url}/{kind}", {**values, "attachment": (io.BytesIO(PDF), "Misdirected.pdf")})
+    withdraw, file = html.fromstring(author.get(url).text).xpath("//*[@data-note]//a/@href")
+    note = file.partition("/files")[0]
+    assert withdraw not in reader.get(url).text
+    assert reader.post(withdraw, {"reason": "Not mine"}).status_code == 403
+    assert "data-consequences" in author.get(withdraw).text
+
+    assert author.post(withdraw, {"reason": "Wrong file"}).status_code == 303
+
+    for page in (reader.get(url), reader.get(note, follow_redirects=True)):
+        assert "Wrong file" in page.text
+        assert "Misdirected" not in page.text
+    assert "Misdirected" not in reader.get("/", follow_redirects=True).text + reader.get(withdraw).text
+    assert reader.get(file).status_code == 404
+    assert "data-refusal" in author.get(withdraw).text
+    if kind == "question":
+        assert reader.post(note, {"text": "An answer"}).status_code == 409
+    author.post(f"{url}/{kind}", {**values, "attachment": (io.BytesIO(PDF), "Misdirected.pdf")})
+    assert "Misdirected" in reader.get(url).text
+
+
+def delivery_states(product, note):
+    states = select(Delivery.state).join(Notification, Notification.id == Delivery.notification_id)
+    with product.engine.reading() as read:
+        return set(read.session.scalars(states.where(Notification.key == f"note:{note}")))
+
+
+def test_a_replaced_request_is_not_sent_and_its_answer_leads_to_the_new_one(product, monkeypatch):
+    email = SimpleNamespace(channel=Channel.EMAIL, digest=False, at=product.clock.now())  # Demo staff have no address.
+    monkeypatch.setattr("workflows.notifications.messages.schedule_deliveries", lambda *_, **__: [email])
+    task = give_task(product)
+    url, head = f"/conversations/{task.id}", browser_of(product, HEAD)
+    old = act(product, AGENCY, request_time, task.id, LATER, Cause.STAFF, "Two are ill")
+    assert "Two are ill" in browser_of(product, AGENCY).get(f"{url}/time-request").text
+    new = act(product, AGENCY, request_time, task.id, dt.date(2026, 3, 25), Cause.STAFF)
+    assert (delivery_states(product, old), delivery_states(product, new)) == ({"dropped"}, {"waiting"})
+
+    page = head.post(f"{url}/time", {"request_id": old, "until": LATER.isoformat(), "text": "My words"})
+
+    assert page.status_code == 409
+    assert "My words" in page.text
+    assert set(html.fromstring(page.text).xpath("//input[@name='request_id']/@value")) == {str(new)}
+    act(product, HEAD, decline_time, task.id, new)
+    assert delivery_states(product, new) == {"dropped"}
+
+
+def test_a_cycle_date_says_why_it_needs_an_order_which_starts_with_the_requested_date(product):
+    task = product.task(f"{product.open_cycle(['TH-52'])}/TH-52", "work_plan")
+    url = f"/conversations/{task.id}"
+    act(product, PLANNER, request_time, task.id, LATER, Cause.STAFF)
+
+    for position, path in ((PLANNER, f"{url}/time-request"), (GOVERNOR, url)):
+        assert 'data-order-reason="cycle_date"' in browser_of(product, position).get(path).text
+    order = html.fromstring(browser_of(product, NESDC).get(f"{url}/time", follow_redirects=True).text)
+    assert order.xpath("//input[@name='v:due:day']/@value") == ["20"]
+
+
+def test_an_escalation_policy_folds_the_roles_that_are_not_chosen(product):
+    page = html.fromstring(browser_of(product, "system_admin@TH").get("/ladders/default").text)
+    roles = page.xpath("//input[starts-with(@value, 'role:')]")
+
+    assert "role:deputy_governor" in {role.get("value") for role in roles}
+    assert all(role.checked != bool(role.xpath("../parent::details[not(@open)]")) for role in roles)

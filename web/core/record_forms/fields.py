@@ -210,10 +210,15 @@ class Checklist(FormField[list[Code]]):
     ) -> None:
         super().__init__(label, required=required, **options)
         self.choices = choices or {}
+        self.folded_choices: frozenset[str] = frozenset()  # These are in a collapsed section unless they are chosen.
 
     @override
     def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
-        return replace(super().schema_field(numbers, name_prefix), options=_options(self.choices))
+        return replace(
+            super().schema_field(numbers, name_prefix),
+            options=_options(self.choices),
+            folded_options=self.folded_choices,
+        )
 
     @override
     def to_input(self, value: Any) -> object:

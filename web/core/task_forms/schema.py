@@ -115,6 +115,7 @@ class Field:
     shown: bool = False  # The field is display-only. In a list, its value is returned unchanged.
     folded: bool = False  # The field is rarely needed and appears in a collapsed section.
     stays_folded: bool = False  # The section stays collapsed even if the field is filled in.
+    folded_options: frozenset[str] = frozenset()  # The codes of options that are collapsed unless they are chosen.
     once_found: bool = False  # In page forms, the field appears once its group's search has a selection.
     one_of: bool = False  # One of several fields is required, so none of them is marked as optional.
     children: tuple[Field, ...] = ()

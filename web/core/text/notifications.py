@@ -89,6 +89,7 @@ DELIVERY_TROUBLES: dict[str, LazyString] = {
     "other_key": _l("The worker and the web server have different secret keys: see SAANPHAEN_SECRET_KEY."),
     "link_over": _l("The link expired before the message was sent."),
     "replaced": _l("A newer link has taken its place."),
+    "note_settled": _l("The note was answered, replaced or withdrawn before the message was sent."),
     "over": _l("The task ended before the message was sent."),
     "elsewhere": _l("The task went to someone else before the message was sent."),
     "told_anew": _l("A newer message about the task has taken its place."),

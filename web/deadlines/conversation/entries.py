@@ -14,7 +14,10 @@ from web.core.composition import Reading, directory
 from web.core.permissions.partner_masking import partner_mask_for
 from web.core.text import labels
 from web.core.text.formatting import long_date
-from workflows.deadlines.conversation.models import CaseFile, CaseNote, NoteKind
+from web.core.withdrawals.kinds import take_back_url
+from web.core.withdrawals.notes import ShownNote, shown_notes
+from workflows.deadlines.conversation.models import ENTRY_KIND, CaseFile, CaseNote, NoteKind
+from workflows.deadlines.conversation.permissions import may_read_content, may_withdraw
 from workflows.deadlines.conversation.queries import files_of
 
 
@@ -28,8 +31,15 @@ class NoteEntry:
     action: str
     text: str
     files: Sequence[tuple[CaseFile, str]]  # Each file with the name that the user reads.
+    withdrawals: Sequence[ShownNote]
     replies: list[NoteEntry] = field(default_factory=list)
     alike: str = ""  # Empty, because notes are never collapsed as repeats.
+
+    @property
+    def withdraw_url(self) -> str:
+        """The page that withdraws the note, if the user can do so."""
+        is_offered = not self.withdrawals and may_withdraw(current_user.person_id, self.note)
+        return take_back_url(ENTRY_KIND, self.note.id) if is_offered else ""
 
 
 def describe_notes(read: Reading, task: Task, notes: Sequence[CaseNote]) -> list[NoteEntry]:
@@ -39,18 +49,21 @@ def describe_notes(read: Reading, task: Task, notes: Sequence[CaseNote]) -> list
     people = {person for note in notes for person in (note.author, note.addressee) if person}
     names = directory().names_then(read.session, people)
     files = files_of(read.session, notes)
+    withdrawals = shown_notes(ENTRY_KIND, [note.id for note in notes if note.is_withdrawn])
     mask = partner_mask_for(read, task.business_key)
     entries: dict[int | None, NoteEntry] = {}
     for note in notes:
         is_own = current_user.person_id in {note.author, note.addressee}
         shown: Callable[[str], str] = mask.mask_text if mask and not is_own else str
+        has_content = may_read_content(current_user.person_id, note)
         entry = NoteEntry(
             note=note,
             at=note.at,
             author=names.at(note.author, note.at),
             action=_describe_action(note, names.at(note.addressee, note.at)),
-            text=shown(note.text),
-            files=[(file, shown(file.name)) for file in files[note.id]],
+            text=shown(note.text) if has_content else "",
+            files=[(file, shown(file.name)) for file in files[note.id] if has_content],
+            withdrawals=[record._replace(reason=shown(record.reason)) for record in withdrawals.get(note.id, ())],
         )
         if note.kind == NoteKind.ANSWER and note.answers_id in entries:
             question = entries.pop(note.answers_id)

@@ -27,6 +27,7 @@ from workflows.organization.roles import group
 from workflows.organization.supervision import is_outside_office
 
 _NOT_MASKED: Final = _l("Personal data in this is not hidden from partners.")
+_SHOWN_IN_FULL: Final = _l("Your colleague sees all of this, including any personal data.")
 
 
 class ThreadQuery(Query):
@@ -91,8 +92,8 @@ class QuestionForm(TaskActionForm):
     """Asks one colleague a question."""
 
     colleague = Search(_l("Colleague"))
-    text = LongText(_l("Question"), limit=MAX_TEXT_LENGTH, hint=_NOT_MASKED)
-    attachment = Upload(_l("File"), required=False, hint=_NOT_MASKED)
+    text = LongText(_l("Question"), limit=MAX_TEXT_LENGTH, hint=_SHOWN_IN_FULL)
+    attachment = Upload(_l("File"), required=False, hint=_SHOWN_IN_FULL)
 
     def write(self, uow: UnitOfWork) -> None:
         """Send the question."""
@@ -106,8 +107,8 @@ class QuestionForm(TaskActionForm):
 class ColleagueAnswerForm(Form):
     """Answers a colleague's question."""
 
-    text = LongText(_l("Your answer to the question"), limit=MAX_TEXT_LENGTH, hint=_NOT_MASKED)
-    attachment = Upload(_l("File"), required=False, hint=_NOT_MASKED)
+    text = LongText(_l("Your answer to the question"), limit=MAX_TEXT_LENGTH, hint=_SHOWN_IN_FULL)
+    attachment = Upload(_l("File"), required=False, hint=_SHOWN_IN_FULL)
 
 
 class TimeRequestForm(TaskActionForm):

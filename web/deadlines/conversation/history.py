@@ -72,7 +72,7 @@ def _describe_entry(entry: DeadlineHistoryEntry, names: HistoricalNames, title: 
         return _line(entry.at, str(_("Reminded manually: %(people)s.", people=people)), author, ())
     if entry.kind is DeadlineEventKind.EXPLAINED:
         cause, _colon, note = entry.reason.partition(": ")
-        message = _("Why it is late: %(cause)s", cause=labels.label(labels.DELAY_CAUSES, cause))
+        message = _("Cause of delay: %(cause)s", cause=labels.label(labels.DELAY_CAUSES, cause))
         return _line(entry.at, str(message), author, (note,) if note else ())
     text = str(EVENT_MESSAGES[entry.kind]) % {"due": _date(entry.due), "old": _date(entry.old_due)}
     return _line(entry.at, text, author, tuple(part for part in (entry.reason, entry.order_ref) if part))

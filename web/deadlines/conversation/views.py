@@ -20,6 +20,7 @@ from web.deadlines.conversation import forms
 from web.deadlines.conversation.entries import describe_notes
 from web.deadlines.conversation.thread import TaskThread, visible_thread
 from workflows.deadlines.conversation.commands import answer_question
+from workflows.deadlines.conversation.errors import NoteAlreadyAnswered
 from workflows.deadlines.conversation.models import NoteKind
 from workflows.deadlines.conversation.queries import find_answer, readable_note
 from workflows.deadlines.conversation.time_requests import decline_time, grant_time
@@ -81,8 +82,11 @@ def request_more_time(task_id: int) -> ResponseReturnValue:
         thread = visible_thread(read, task_id)
         if not thread.reader.is_holder:
             abort(403)
-        asked = thread.open_request
-        form = forms.TimeRequestForm(thread.task, {"until": asked.until, "cause": asked.cause} if asked else {})
+        initial: dict[str, object] = {}
+        if asked := thread.open_request:
+            (shown,) = describe_notes(read, thread.task, [asked])
+            initial = {"until": asked.until, "cause": asked.cause, "text": shown.text}
+        form = forms.TimeRequestForm(thread.task, initial)
         if thread.rule.extension is Extension.FIXED:
             form.omit("until")
     if form.submit(form.write):
@@ -103,7 +107,7 @@ def give_time(task_id: int) -> ResponseReturnValue:
             return redirect(url_for("clocks.show", task_id=task_id), code=303)
     if form.submit(lambda uow: grant_time(uow, form.task.id, form.until, form.text, request_id=form.request_id)):
         return _back_to_thread(task_id, _("The task is now due on %(date)s.", date=long_date(form.until)))
-    return render_thread_form(task_id, form, "conversation/give_time.html")
+    return _render_time_answer(task_id, form, "conversation/give_time.html")
 
 
 @blueprint.route("/conversations/<int:task_id>/decline", methods=["GET", "POST"])
@@ -116,7 +120,7 @@ def decline(task_id: int) -> ResponseReturnValue:
     form.omit("until")
     if form.submit(lambda uow: decline_time(uow, form.task.id, form.request_id or 0, form.text)):
         return _back_to_thread(task_id, _("You have declined the request. The due date stays the same."))
-    return render_thread_form(task_id, form, "conversation/decline.html")
+    return _render_time_answer(task_id, form, "conversation/decline.html")
 
 
 @blueprint.route("/conversations/<int:task_id>/reassign", methods=["GET", "POST"])
@@ -156,7 +160,7 @@ def note(note_id: int) -> ResponseReturnValue:
             "conversation/question.html",
             thread=TaskThread(read, task),
             entries=describe_notes(read, task, [shown, answer] if answer else [shown]),
-            may_answer=is_asked and answer is None,
+            may_answer=is_asked and answer is None and not shown.is_withdrawn,
         )
 
 
@@ -177,6 +181,11 @@ def render_thread_form(task_id: int, form: Form, template: str) -> tuple[str, in
     """Render a form about a task on its own page."""
     with reading() as read:
         return form.render(template, thread=visible_thread(read, task_id))
+
+
+def _render_time_answer(task_id: int, form: Form, template: str) -> tuple[str, int]:
+    is_outdated = isinstance(form.refusal, NoteAlreadyAnswered)
+    return render_thread_form(task_id, form, "conversation/outdated_answer.html" if is_outdated else template)
 
 
 def _writable_thread(read: Reading, task_id: int) -> TaskThread:

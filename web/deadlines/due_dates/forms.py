@@ -5,6 +5,7 @@ Its fields describe the order, so none of them is filled from the stored deadlin
 
 from __future__ import annotations
 
+import datetime as dt
 from typing import Final
 
 from flask import abort
@@ -63,8 +64,8 @@ class OrderForm(EditForm[DeadlineView]):
         _l("Reason"), limit=2000, hint=_l("It is kept permanently and shown with the date."), stored=False
     )
 
-    def __init__(self, task_id: str, deadline: DeadlineView) -> None:
-        super().__init__(deadline)
+    def __init__(self, task_id: str, deadline: DeadlineView, requested: dt.date | None = None) -> None:
+        super().__init__(deadline, {"act": OrderKind.EXTEND.value, "due": requested} if requested else None)
         self.task_id = task_id
         self.change("act", choices={kind.value: ORDERS[kind] for kind in _ORDERS_BY_STATE.get(deadline.state, ())})
 

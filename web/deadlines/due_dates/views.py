@@ -23,6 +23,7 @@ from web.deadlines.conversation.thread import TaskThread
 from web.deadlines.due_dates.forms import OrderForm
 from web.deadlines.due_dates.labels import STATES
 from workflows.core.calendar import late_from
+from workflows.deadlines.conversation.queries import find_delay
 from workflows.deadlines.due_dates import DeadlineView, find_deadline, upcoming_escalations
 from workflows.organization.authority import Authority, may_read_all_deadlines
 from workflows.organization.positions.capacities import Directory
@@ -41,7 +42,10 @@ def show(task_id: str) -> str:
     with reading() as read:
         task, may_order = _task_with_permission(read, task_id)
         deadline = find_deadline(read.session, task.id)
-        return _render_page(read, task, deadline, OrderForm(task.id, deadline) if may_order and deadline else None)
+        if not may_order or deadline is None:
+            return _render_page(read, task, deadline, None)
+        asked = find_delay(read.session, task.id).open_request
+        return _render_page(read, task, deadline, OrderForm(task.id, deadline, asked.until if asked else None))
 
 
 @blueprint.post("/<task_id>")

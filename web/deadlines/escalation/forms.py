@@ -130,7 +130,7 @@ class PolicyFields(Form):
         """Fill the choices of recipients with the general audiences and the roles' current names."""
         roles = {f"{ROLE}{role}": role_display_name(role) for role in current_role_names().roles}
         superiors = {str(code): AUDIENCES[code] for code in (Audience.SUPERIOR, Audience.SECOND_SUPERIOR)}
-        self.change("rungs.tells", choices={**AUDIENCES, **roles})
+        self.change("rungs.tells", choices={**AUDIENCES, **roles}, folded_choices=frozenset(roles))
         workers = {code: name for code, name in roles.items() if code.removeprefix(ROLE) not in READ_ONLY_ROLES}
         self.change("rungs.offer", choices={**superiors, **workers})
 

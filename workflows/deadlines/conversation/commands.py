@@ -1,4 +1,4 @@
-"""Adds comments, questions and answers to the conversation on a task. Writing a note never claims the task."""
+"""Adds and withdraws the comments, questions and answers on a task. Writing a note never claims the task."""
 
 from __future__ import annotations
 
@@ -7,6 +7,8 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
 
 from engine import NotAuthorized, Task, TaskNotActive
+from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.errors import NothingToWithdraw
 from workflows.deadlines.conversation.errors import (
     ConversationClosed,
     NotAColleague,
@@ -15,11 +17,12 @@ from workflows.deadlines.conversation.errors import (
     NoteRefused,
     TooManyNotes,
 )
-from workflows.deadlines.conversation.models import CaseFile, CaseNote, NoteKind
-from workflows.deadlines.conversation.notifications import notify_of_note
+from workflows.deadlines.conversation.models import ENTRY_KIND, CaseFile, CaseNote, NoteKind
+from workflows.deadlines.conversation.notifications import dismiss_note_notifications, notify_of_note
 from workflows.deadlines.conversation.permissions import (
     Participant,
     are_colleagues,
+    may_withdraw,
     participant_in,
     responsible_for_note,
 )
@@ -48,6 +51,7 @@ _CONTENT: Final = (
     "until",
     "answers_id",
     "awaits_answer",
+    "is_withdrawn",
 )
 
 
@@ -90,18 +94,41 @@ def answer_question(uow: UnitOfWork, question_id: int, text: str, *, files: Sequ
 
     Raises:
         NoteNotFound: The actor was not asked this question.
-        NoteAlreadyAnswered: The question has an answer.
+        NoteAlreadyAnswered: The question has an answer, or was withdrawn.
     """
     question = uow.session.get(CaseNote, question_id)
     if question is None or question.kind != NoteKind.QUESTION or question.addressee != uow.actor.id:
         raise NoteNotFound
     task, _writer = lock_conversation(uow, str(question.task_id))
-    uow.session.refresh(question)
+    uow.session.refresh(question, with_for_update=True)
     if not question.awaits_answer:
         raise NoteAlreadyAnswered
     note = CaseNote(kind=NoteKind.ANSWER, text=checked_text(text), addressee=question.author, answers_id=question.id)
-    question.awaits_answer = False
+    settle_note(uow, task, question)
     return save_note(uow, task, note, files)
+
+
+def withdraw_note(uow: UnitOfWork, note_id: int, reason: str) -> None:
+    """Withdraw the actor's comment, question or answer, even if its task has ended.
+
+    Raises:
+        NotAuthorized: The actor wrote no such note.
+        NothingToWithdraw: The note is already withdrawn.
+    """
+    note = uow.session.get(CaseNote, note_id, with_for_update=True)
+    if note is None or not may_withdraw(uow.actor.id, note):
+        raise NotAuthorized(act="withdraw_note")
+    uow.session.refresh(note)  # Another withdrawal may have held the lock.
+    if note.is_withdrawn:
+        raise NothingToWithdraw
+    settle_note(uow, uow.tasks.get(str(note.task_id)), note)
+    note_withdrawal(uow, ENTRY_KIND, note.id, reason)
+
+
+def settle_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
+    """Stop asking and notifying people about a note that is answered, replaced or withdrawn."""
+    note.awaits_answer = False
+    dismiss_note_notifications(uow, task, note)
 
 
 def lock_conversation(uow: UnitOfWork, task_id: str) -> tuple[Task, Participant]:

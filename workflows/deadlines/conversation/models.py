@@ -5,13 +5,16 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import ForeignKey, Index, text
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy import ForeignKey, Index, Text, cast, exists, text
+from sqlalchemy.orm import Mapped, column_property, declared_attr, mapped_column
 
 from engine import Base
 from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
+from workflows.core.database.entry_notes.models import EntryNote
 
 AWAITS_ANSWER: Final = text("awaits_answer")
+ENTRY_KIND: Final = "task_note"
+"""The kind of the `EntryNote` that records a note's withdrawal."""
 
 
 class NoteKind(StrEnum):
@@ -33,7 +36,7 @@ class CaseNote(Base):
         Index("ix_case_note_unanswered", "task_id", sqlite_where=AWAITS_ANSWER, postgresql_where=AWAITS_ANSWER),
     )
 
-    id: Mapped[Key]
+    id: Mapped[Key] = mapped_column()
     instance_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_process_instance.id"), index=True)
     task_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_task.id"), index=True)
     kind: Mapped[Txt]
@@ -52,6 +55,13 @@ class CaseNote(Base):
     until: Mapped[Day | None]  # The date that is wanted or granted.
     awaits_answer: Mapped[bool] = mapped_column(default=False)
     answers_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("case_note.id"), unique=True)
+
+    @declared_attr
+    @classmethod
+    def is_withdrawn(cls) -> Mapped[bool]:
+        """Whether the author has withdrawn the note. It is read with the note, and needs no statement of its own."""
+        withdrawal = exists().where(EntryNote.kind == ENTRY_KIND, EntryNote.entry_key == cast(cls.id, Text))
+        return column_property(withdrawal.correlate_except(EntryNote))
 
 
 class CaseFile(Base):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
@@ -11,10 +11,14 @@ from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASKS, participant_in
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
+from workflows.notifications.models import Notification
+from workflows.notifications.muting import dismiss_notifications
 from workflows.organization.positions.capacities import Holder, capacities_of_any, holders_of_any
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
+
+_SETTLED: Final = "note_settled"  # The reason in the delivery log.
 
 
 def notify_of_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
@@ -33,7 +37,7 @@ def notify_of_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
         Notice(
             person_id=person,
             kind=MessageKind.TASK_NOTE,
-            key=f"note:{note.id}",
+            key=_notification_key(note),
             facts=facts | {"group": position},
             urgent=True,
         )
@@ -42,12 +46,23 @@ def notify_of_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
     notify(uow.session, notices, now=uow.now)
 
 
+def dismiss_note_notifications(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
+    """Mark the notifications of a note as read, and cancel those that have not been sent."""
+    people = {holder.person for holder in _concerned_people(uow, task, note)}
+    ids = select(Notification.id).where(Notification.person_id.in_(people), Notification.key == _notification_key(note))
+    dismiss_notifications(uow.session, ids, reason=_SETTLED, now=uow.now)
+
+
+def _notification_key(note: CaseNote) -> str:
+    return f"note:{note.id}"
+
+
 def _concerned_people(uow: UnitOfWork, task: Task, note: CaseNote) -> list[Holder]:
     """Return those who are asked, or else the holders, the earlier writers and whoever did the previous task."""
     session = uow.session
     if note.addressee:
         return capacities_of_any(session, [note.addressee], uow.now)
-    if note.awaits_answer:
+    if note.kind == NoteKind.REQUEST and note.deciders:
         return holders_of_any(session, note.deciders.split(","), uow.now)
     writers = select(CaseNote.author).where(CaseNote.task_id == note.task_id, CaseNote.side != "")
     sender = (

@@ -64,7 +64,7 @@ class Participant:
         return TASK_SIDE in self.sides
 
     def may_read(self, note: CaseNote) -> bool:
-        """Return whether the person may read a note of this task, and its files."""
+        """Return whether the person may read a note of this task."""
         if note.kind in {NoteKind.QUESTION, NoteKind.ANSWER}:
             return self.person in {note.author, note.addressee}
         offices = {note.side, note.shared_with} - {TASK_SIDE}
@@ -80,6 +80,16 @@ class Participant:
     def is_asked_to_decide(self, note: CaseNote) -> bool:
         """Return whether a request for time went to one of the person's positions."""
         return not self.positions.isdisjoint(note.deciders.split(","))
+
+
+def may_withdraw(person: str, note: CaseNote) -> bool:
+    """Return whether a person wrote this comment, question or answer. Notes about time cannot be withdrawn."""
+    return note.author == person and note.kind in {NoteKind.COMMENT, NoteKind.QUESTION, NoteKind.ANSWER}
+
+
+def may_read_content(person: str, note: CaseNote) -> bool:
+    """Return whether a reader of a note gets its text and files. After a withdrawal, only its author does."""
+    return note.author == person or not note.is_withdrawn
 
 
 def participant_in(read: UnitOfWork, task: Task, person: str, positions: Collection[str]) -> Participant:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from engine import NotAuthorized, Task
 from workflows.core.calendar import day_of
-from workflows.deadlines.conversation.commands import checked_text, lock_conversation, save_note
+from workflows.deadlines.conversation.commands import checked_text, lock_conversation, save_note, settle_note
 from workflows.deadlines.conversation.errors import (
     DeadlineIsFixed,
     NewDueDateRefused,
@@ -65,8 +65,8 @@ def request_time(uow: UnitOfWork, task_id: str, until: dt.date | None, cause: Ca
     store_cause(uow, deadline.id, deadline.due, cause)
     saved = save_note(uow, task, note)
     for earlier in task_notes(uow.session, task_id):
-        if earlier.kind == NoteKind.REQUEST and earlier.id != saved.id:
-            earlier.awaits_answer = False
+        if earlier.kind == NoteKind.REQUEST and earlier.awaits_answer and earlier.id != saved.id:
+            settle_note(uow, task, earlier)
     return saved
 
 
@@ -170,7 +170,7 @@ def _save_answer(uow: UnitOfWork, task: Task, request: CaseNote | None, until: d
     kind = NoteKind.GRANT if until else NoteKind.REFUSAL
     note = CaseNote(kind=kind, text=checked_text(text, required=False), side=TASK_SIDE, until=until)
     if request is not None:
-        request.awaits_answer = False
+        settle_note(uow, task, request)
         note.answers_id = request.id
         note.deciders = request.deciders
         note.responsible = request.responsible

@@ -42,12 +42,21 @@ class Extension(StrEnum):
     FIXED = "fixed"  # The holder can only give a cause.
 
 
+class OrderReason(StrEnum):
+    """Why a request for time needs an official order."""
+
+    CYCLE_DATE = "cycle_date"
+    REVIEW_DATE = "review_date"
+    NO_LOCAL_GRANTER = "no_local_granter"
+
+
 @dataclass(frozen=True, slots=True)
 class TimeRule:
     """How a deadline can be extended, and the positions that answer a request."""
 
     extension: Extension
     deciders: frozenset[str] = frozenset()
+    order_reason: OrderReason | None = None
 
 
 class _OpenTask(NamedTuple):
@@ -62,11 +71,16 @@ def time_rule_for(read: UnitOfWork, task: Task, deadline: DeadlineView) -> TimeR
     is_statutory = deadline.basis != task.name if is_custom else may_be_statutory(task)
     if is_statutory or deadline.state is not DeadlineState.RUNNING:
         return TimeRule(Extension.FIXED)
-    is_review_date = not is_custom and task.element_id in _REVIEW_STEPS and read_period(deadline.rule) is None
+    if deadline.rule.startswith("cycle:"):
+        return _by_order(OrderReason.CYCLE_DATE)
+    if not is_custom and task.element_id in _REVIEW_STEPS and read_period(deadline.rule) is None:
+        return _by_order(OrderReason.REVIEW_DATE)
     granters = local_granters(read, task)
-    if deadline.rule.startswith("cycle:") or is_review_date or not granters:
-        return TimeRule(Extension.BY_ORDER, positions_allowed_to("set_due"))
-    return TimeRule(Extension.LOCAL, granters)
+    return TimeRule(Extension.LOCAL, granters) if granters else _by_order(OrderReason.NO_LOCAL_GRANTER)
+
+
+def _by_order(reason: OrderReason) -> TimeRule:
+    return TimeRule(Extension.BY_ORDER, positions_allowed_to("set_due"), reason)
 
 
 def may_be_statutory(task: Task) -> bool:
