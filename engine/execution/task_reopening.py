@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
@@ -46,13 +47,12 @@ _NO_PROGRESS: Final = (
     "instance_suspended",
     "instance_resumed",
 )
-_FIRST_LATER_ENTRY: Final = (
-    select(_HISTORY.kind, _HISTORY.element_id, _HISTORY.actor, _HISTORY.capacity, _HISTORY.at)
+_LATER_ENTRIES: Final = (
+    select(_HISTORY.kind, _HISTORY.element_id, _HISTORY.actor, _HISTORY.capacity, _HISTORY.at, _HISTORY.details)
     .where(
         _HISTORY.instance_id == bindparam("run"), _HISTORY.seq > bindparam("seq"), _HISTORY.kind.not_in(_NO_PROGRESS)
     )
     .order_by(_HISTORY.actor == SYSTEM.id, _HISTORY.seq)  # Prefer a person's action to an automatic one.
-    .limit(1)
 )
 # A task that the system has assigned is not in work yet.
 _STEPS_TAKEN_BY_PEOPLE: Final = select(_HISTORY.element_id).where(
@@ -111,12 +111,18 @@ def find_reopen_obstacle(tx: Transaction, instance_id: int, task_id: int, actor_
     for row in tx.connection.execute(_TASKS, {"tasks": journal["opened_tasks"]}):
         if row.element_id in taken_steps and row.claimed_at and row.assignee not in (None, person):
             return ReopenObstacle(kind="task_claimed", element_id=row.element_id, by=row.assignee, at=row.claimed_at)
-    entry = tx.connection.execute(_FIRST_LATER_ENTRY, since).first()
+    entries = tx.connection.execute(_LATER_ENTRIES, since).all()
+    entry = next((later for later in entries if not _annotates_other_task(later.details, task_id)), None)
     if not entry:
         return None
     return ReopenObstacle(
         kind=entry.kind, element_id=entry.element_id, by=entry.actor, capacity=entry.capacity, at=entry.at
     )
+
+
+def _annotates_other_task(details: str, task_id: int) -> bool:
+    """Return whether an application's audit entry names another task in `of_task`, so that it is no progress."""
+    return json.loads(details).get("of_task") not in (None, str(task_id))
 
 
 def make_reopen_error(task_id: int, obstacle: ReopenObstacle) -> TaskFollowed:

@@ -192,21 +192,21 @@ class LoadedProcess:
         token.mark(READY)
         self._instance.work.append(token)
 
-    def repeat_body(self, part: str, element_id: str) -> None:
+    def repeat_body(self, part: str, element_ids: Sequence[str]) -> None:
         """Run the item of a finished body again. `part` is the state part that the body had.
 
         Raises:
-            StateConflict: The element is no running parallel multi-instance activity, or cannot repeat the item.
+            StateConflict: None of the elements is a running parallel multi-instance activity that can repeat the item.
         """
         wrapper_id, _dot, index = part.rpartition(".")
         wrapper = self._instance.find(wrapper_id)
         if not (
             wrapper is not None
             and isinstance(wrapper.task_spec, MultiInstanceActivity)
-            and wrapper.task_spec.element.id == element_id
+            and wrapper.task_spec.element.id in element_ids
             and wrapper.task_spec.repeat_body(wrapper, int(index))
         ):
-            raise StateConflict(f"Expected {element_id!r} to be able to repeat an item, but it cannot.")
+            raise StateConflict(f"Expected {element_ids[0]!r} to be able to repeat an item, but it cannot.")
 
     def activate(self, ad_hoc: str, element_ids: Sequence[str]) -> None:
         """Start elements in an ad-hoc sub-process, which is identified by its token ID or element ID.

@@ -13,7 +13,7 @@ from engine.store import TaskRow
 
 
 class Repetitions:
-    """Repeat items of parallel multi-instance user tasks."""
+    """Repeat items of parallel multi-instance user tasks and sub-processes."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
@@ -37,6 +37,8 @@ class Repetitions:
         instance.ensure_active()
         part = self._tx.connection.execute(select(TaskRow.part).where(TaskRow.id == int(task.id))).scalar_one()
         instance.record("task_repeated", task.element_id, {"task": task.id, "reason": reason}, by=self._tx.actor)
-        stepper.advance(instance, lambda process: process.repeat_body(part, task.element_id))
+        element = instance.deployed.process.elements.get(task.element_id)
+        activities = [element.id, element.scope] if element else [task.element_id]
+        stepper.advance(instance, lambda process: process.repeat_body(part, activities))
         instance.save()
         self._tx.dispatch()

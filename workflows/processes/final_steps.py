@@ -21,6 +21,7 @@ class Dependent(StrEnum):
 
     AGENDA = "on_agenda"
     NEXT_TASK = "next_task_started"
+    PREPARED = "next_task_prepared"
     RECORD = "record_used"
 
 

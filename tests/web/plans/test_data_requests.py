@@ -271,3 +271,22 @@ def test_the_letter_lists_the_measures_and_the_grid_omits_a_withdrawn_series(pro
     ]
     with province.browser(PLANNER).get(f"/plans/{province.key}/letters/data-request.docx") as letter:
         assert f"ผลผลิตลำไย ({province.offices[province.office]})" in docx_text(letter.data)
+
+
+def test_an_office_corrects_its_reply_until_the_collection_closes(province, task):
+    agency = province.browser(province.agency)
+    reason = {"reason": "พิมพ์ผิด"}
+    confirm(agency, task, send(agency, task, {A24: "1100", B24: "51"} | SOURCE))
+    assert province.browser(PLANNER).post(f"/take-back/task/{task.id}", reason).status_code in {403, 404}
+
+    for number in (1010, 1020):
+        statuses = [agency.post(f"/take-back/task/{task.id}", reason).status_code for _attempt in range(2)]
+        assert statuses == [303, 409]
+        task = province.reply_task()
+        assert fields_of(agency.get(f"/tasks/{task.id}"))[B24] == "51"
+        confirm(agency, task, send(agency, task, {A24: str(number)}))
+        assert province.numbers(1)["2024"] == number
+
+    province.product.act(province.key, "close_collection", {"comment": "ปิดรับ"})
+    refused = agency.post(f"/take-back/task/{task.id}", reason)
+    assert (refused.status_code, "/corrections/" in refused.text) == (409, True)

@@ -83,6 +83,11 @@ def _describe_action(note: CaseNote, addressee: str) -> str:
         return f"{action} · {labels.label(labels.DELAY_CAUSES, note.cause)}"
     if note.kind == NoteKind.GRANT:
         return str(_("gave time until %(date)s", date=date))
-    if note.kind == NoteKind.REFUSAL:
-        return str(_("declined the request for time"))
+    fixed_actions: dict[str, str] = {
+        NoteKind.REFUSAL: _("declined the request for time"),
+        NoteKind.RETURN_REQUEST: _("asked to have the work back"),
+        NoteKind.RETURN: _("gave the work back"),
+    }
+    if note.kind in fixed_actions:
+        return fixed_actions[note.kind]
     return str(_("wrote to both offices")) if note.shared_with else ""

@@ -13,13 +13,13 @@ from typing_extensions import override
 from engine import Task, UnitOfWork
 from web.core.composition import Reading
 from web.core.forms.people_picker import People, people_in
-from web.core.inputs import Flag, Query, RecordId
+from web.core.inputs import RecordId
 from web.core.permissions.partner_masking import partner_mask_for
 from web.core.record_forms import Choice, Day, Form, LongText, Search, Upload
 from web.core.text import labels
 from web.processes.tasks.forms import MAX_REASON_LENGTH
 from workflows.deadlines.conversation.commands import MAX_TEXT_LENGTH, add_comment, ask_colleague
-from workflows.deadlines.conversation.permissions import TASK_SIDE, colleagues_of
+from workflows.deadlines.conversation.permissions import colleagues_of
 from workflows.deadlines.conversation.time_requests import request_time
 from workflows.deadlines.overview import Cause
 from workflows.organization.approvals.commands import Attachment
@@ -28,12 +28,6 @@ from workflows.organization.supervision import is_outside_office
 
 _NOT_MASKED: Final = _l("Personal data in this is not hidden from partners.")
 _SHOWN_IN_FULL: Final = _l("Your colleague sees all of this, including any personal data.")
-
-
-class ThreadQuery(Query):
-    """Whether the user has come to ask for work that they can no longer take back."""
-
-    ask_back = Flag()
 
 
 class TaskActionForm(Form):
@@ -64,11 +58,9 @@ class CommentForm(TaskActionForm):
     attachment = Upload(_l("File"), required=False, hint=_NOT_MASKED)
     readers: Choice[str] = Choice(_l("Who will read it"), radio=True)
 
-    def __init__(self, task: Task, readers: Mapping[str, str], *, request_to_holder: str = "") -> None:
+    def __init__(self, task: Task, readers: Mapping[str, str]) -> None:
         self.own_side = next(iter(readers))
-        super().__init__(
-            task, {"text": request_to_holder, "readers": TASK_SIDE if request_to_holder else self.own_side}
-        )
+        super().__init__(task, {"readers": self.own_side})
         if len(readers) > 1:
             self.change("readers", choices=readers)
         else:
@@ -86,6 +78,16 @@ class CommentForm(TaskActionForm):
     @override
     def questions(self, read: Reading, /) -> list[str]:
         return self.partner_warnings(read, self.text, group("agency", self.shared_with))
+
+
+class ReturnRequestForm(TaskActionForm):
+    """Asks the holder of a task to give the work back."""
+
+    text = LongText(_l("Reason (others read it)"), limit=MAX_TEXT_LENGTH, height=2)
+
+    @override
+    def questions(self, read: Reading, /) -> list[str]:
+        return self.partner_warnings(read, self.text)
 
 
 class QuestionForm(TaskActionForm):

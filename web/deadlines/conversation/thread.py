@@ -102,7 +102,11 @@ class TaskThread:
         entries.sort(key=lambda entry: entry.at)
         count = RECENT_ENTRIES_WITH_CASE if with_case else RECENT_ENTRIES
         earlier = entries[:-count]
-        pinned = [entry for entry in earlier if isinstance(entry, NoteEntry) and entry.note is self.open_request]
+        pinned = [
+            entry
+            for entry in earlier
+            if isinstance(entry, NoteEntry) and entry.note in (self.open_request, self.return_request)
+        ]
         return ThreadEntries([entry for entry in earlier if entry not in pinned], [*pinned, *entries[-count:]])
 
     @lazy_property
@@ -119,6 +123,14 @@ class TaskThread:
         """The request for time that has no answer yet."""
         requests = (note for note in reversed(self.notes) if self.is_open and note.kind == NoteKind.REQUEST)
         return next((note for note in requests if queries.is_unanswered(note, self.task.due_at)), None)
+
+    @lazy_property
+    def return_request(self) -> CaseNote | None:
+        """The latest request to have the work back, while the task is open."""
+        requests = (
+            note for note in reversed(self.notes) if note.kind == NoteKind.RETURN_REQUEST and not note.is_withdrawn
+        )
+        return next(requests, None) if self.is_open else None
 
     @lazy_property
     def rule(self) -> TimeRule:

@@ -8,7 +8,8 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from web.core.composition import Reading, reading
+from engine import NotAuthorized, TaskFollowed
+from web.core.composition import Reading, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -19,6 +20,9 @@ from web.core.text.formatting import long_date
 from web.deadlines.conversation import forms
 from web.deadlines.conversation.entries import describe_notes
 from web.deadlines.conversation.thread import TaskThread, visible_thread
+from web.processes.tasks.completion.reopen import reopen_with_answers
+from web.processes.tasks.completion.reopen_refusals import describe_obstacle
+from workflows.deadlines.conversation import return_requests
 from workflows.deadlines.conversation.commands import answer_question
 from workflows.deadlines.conversation.errors import NoteAlreadyAnswered
 from workflows.deadlines.conversation.models import NoteKind
@@ -34,14 +38,8 @@ set_access_heading(blueprint, "tasks")
 @signed_in
 @describe_route(_l("The conversation on a task"), expect.RUNNING_PLAN_VIEWERS)
 def show(task_id: int) -> str:
-    """Show a task's thread without its form, or a prepared comment that asks for the work back."""
+    """Show a task's thread without its form."""
     with reading() as read:
-        if forms.ThreadQuery().ask_back:
-            thread = _writable_thread(read, task_id)
-            text = _("Please return this to me, because I need to correct it.")
-            form = forms.CommentForm(thread.task, thread.readers, request_to_holder=text)
-            action = url_for(".comment", task_id=task_id)
-            return render_template("conversation/comment.html", thread=thread, form=form, action=action)
         return render_template("conversation/show.html", thread=visible_thread(read, task_id))
 
 
@@ -71,6 +69,49 @@ def ask(task_id: int) -> ResponseReturnValue:
     if form.submit(form.write):
         return _back_to_thread(task_id, _("Your question has been sent."))
     return render_thread_form(task_id, form, "conversation/ask.html")
+
+
+@blueprint.route("/conversations/<int:task_id>/return-request", methods=["GET", "POST"])
+@signed_in
+@describe_route(
+    _l("Ask to have it back"),
+    expect.RUNNING_PLAN_STAFF_AND_SUPERIORS,
+    post=expect.RUNNING_PLAN_STAFF_AND_SUPERIORS.checked,
+)
+def ask_back(task_id: int) -> ResponseReturnValue:
+    """Ask the holder of a task for the work that the user has sent."""
+    with reading() as read:
+        text = _("Please return this to me, because I need to correct it.")
+        form = forms.ReturnRequestForm(_writable_thread(read, task_id).task, {"text": text})
+    if form.submit(lambda uow: return_requests.request_return(uow, form.task.id, form.text)):
+        return _back_to_thread(task_id, _("You have asked to have the work back."))
+    return render_thread_form(task_id, form, "conversation/ask_back.html")
+
+
+@blueprint.post("/conversations/<int:task_id>/return")
+@signed_in
+@describe_route(_l("Give the work back"), expect.RUNNING_PLAN_DRAFTERS)
+def give_back(task_id: int) -> ResponseReturnValue:
+    """Give the work back to the person who has asked for it, or say what prevents that."""
+    with reading() as read:
+        thread = visible_thread(read, task_id)
+        if not thread.reader.is_holder:
+            abort(403)
+        url = thread.url
+        if thread.return_request is None:
+            flash(_("Nobody is asking to have this work back."), "due")
+            return redirect(url, code=303)
+        request_id = thread.return_request.id
+    try:
+        transact(lambda uow: return_requests.give_back(uow, str(task_id), request_id, reopen_with_answers))
+    except TaskFollowed as error:
+        with reading() as read:
+            flash(describe_obstacle(read, thread.task, error), "due")
+    except NotAuthorized:
+        flash(_("The person who asked can no longer reopen their task."), "due")
+    else:
+        flash(_("You have given the work back."), "done")
+    return redirect(url, code=303)
 
 
 @blueprint.route("/conversations/<int:task_id>/time-request", methods=["GET", "POST"])

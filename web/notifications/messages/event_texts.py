@@ -167,6 +167,8 @@ def describe_task_note(facts: Mapping[str, object], _unit: str) -> str:
         "question": _("%(who)s has a question for you.", **values),
         "answer": _("%(who)s has answered your question about “%(task)s”.", **values),
         "grant": _("%(who)s has given time until %(date)s for “%(task)s”.", **values),
+        "return_request": _("%(who)s asks you to give back the work in “%(task)s”.", **values),
+        "return": _("%(who)s has given “%(task)s” back to you.", **values),
         "refusal": _("%(who)s has declined more time for “%(task)s”.", **values),
     }
     if day:

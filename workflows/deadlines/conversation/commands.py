@@ -38,7 +38,7 @@ MAX_NOTES_BY_PERSON: Final = 100
 MAX_NOTES: Final = 500
 """The most notes on one task. A full conversation still accepts answers and grants, so that it can be settled."""
 
-_ALWAYS_ACCEPTED: Final = frozenset({NoteKind.ANSWER, NoteKind.GRANT, NoteKind.REFUSAL})
+_ALWAYS_ACCEPTED: Final = frozenset({NoteKind.ANSWER, NoteKind.GRANT, NoteKind.REFUSAL, NoteKind.RETURN})
 _REPEAT_WINDOW: Final = dt.timedelta(minutes=1)
 _CONTENT: Final = (
     "kind",

@@ -26,6 +26,8 @@ class NoteKind(StrEnum):
     REQUEST = "request"  # The holder gives a cause of delay, and may ask for a later date.
     GRANT = "grant"
     REFUSAL = "refusal"
+    RETURN_REQUEST = "return_request"  # The sender of the work asks to have it back.
+    RETURN = "return"
 
 
 class CaseNote(Base):

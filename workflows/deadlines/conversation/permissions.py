@@ -83,8 +83,13 @@ class Participant:
 
 
 def may_withdraw(person: str, note: CaseNote) -> bool:
-    """Return whether a person wrote this comment, question or answer. Notes about time cannot be withdrawn."""
-    return note.author == person and note.kind in {NoteKind.COMMENT, NoteKind.QUESTION, NoteKind.ANSWER}
+    """Return whether a person wrote this note and may withdraw it. Notes about time and returns of work stay."""
+    return note.author == person and note.kind in {
+        NoteKind.COMMENT,
+        NoteKind.QUESTION,
+        NoteKind.ANSWER,
+        NoteKind.RETURN_REQUEST,
+    }
 
 
 def may_read_content(person: str, note: CaseNote) -> bool:

@@ -28,7 +28,7 @@ def take_back_task(uow: UnitOfWork, task_id: str, reason: str) -> KeptCompletion
     if task.completed_by != uow.actor.id and split_capacity(kept.capacity)[0] not in uow.tasks.groups_of(uow.actor):
         raise NotAuthorized(act="reopen", task_id=task_id)
     if any(_is_prepared(uow, following_id) for following_id in kept.following_task_ids):
-        raise built_on(Dependent.NEXT_TASK)
+        raise built_on(Dependent.PREPARED)
     if uow.reopenings.reopen(task_id, reason=reason).assignee not in (None, uow.actor.id):
         with uow.as_system():
             uow.tasks.release(task_id)

@@ -206,7 +206,7 @@ def test_offices_that_work_side_by_side_do_not_follow_each_other_and_end_the_col
         bodies.engine.complete(task.id, {"summary": "ข้อมูล"}, bodies.product.holder(task.candidate_groups[0]).actor)
 
     assert others
-    assert told.endswith(f"เลขอ้างอิง {first.id}")
+    assert told.endswith(f"เลขอ้างอิง {first.id} ดึงงานกลับ")
     assert text_of(bodies.page(closing).text, "//*[@data-withdrawn]").endswith("ที่รออยู่แล้ว: “ครบทุกหน่วยงาน”")
 
 
@@ -229,3 +229,14 @@ def test_a_withdrawn_task_says_what_has_ended_it(bodies: ReviewStory) -> None:
     for task in (left, desk):
         told = text_of(bodies.page(task).text, "//*[@data-withdrawn]")
         assert ("เปิดรอบผิดปี" in told, admin.name in told) == (True, True), told
+
+
+def test_a_decision_that_cannot_be_reopened_links_to_its_correction(bodies):
+    bodies.open_cycle("TH-52")
+    task = bodies.do("decide_review", {"meeting_no": "1/2569"}, "revise", unit="TH-52")
+    position = task.candidate_groups[0]
+    secretary = bodies.product.browser(bodies.product.holder(position).actor.id, position)
+
+    (link,) = html.fromstring(secretary.get(f"/tasks/{task.id}/take-back").text).xpath("//a[@data-instead]/@href")
+
+    assert ("decision=" in link, secretary.get(link).status_code) == (True, 200)

@@ -11,7 +11,7 @@ from engine import SYSTEM
 from tests.support.budget.action_plans import add_project
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.web import PLANNERS, Office
-from web.processes.tasks.form_drafts.store import find_draft
+from web.processes.tasks.form_drafts.store import find_draft, save_draft
 from workflows.budget.action_plans.process.opening import open_action_plans
 from workflows.install import units_for_cycle
 from workflows.notifications.kinds import MessageKind
@@ -82,10 +82,47 @@ def test_a_list_on_an_agenda_is_asked_back_in_the_thread(product, sent_list):
     refused = take_back(planner, sent_list)
     assert (refused.status_code, "ระเบียบวาระ" in refused.text) == (409, True)
     (link,) = html.fromstring(refused.text).xpath("//a[@data-instead]/@href")
-    action = f"/conversations/{following.id}/comment"
-    assert planner.post(action, fields_of(planner.get(link), action)).status_code == 303
+    assert planner.post(link, {"text": "โปรดส่งเรื่องนี้คืน"}).status_code == 303
 
-    assert "โปรดส่งเรื่องนี้คืน" in signed_in(product, SECRETARY).get(f"/conversations/{following.id}").text
+    secretary = signed_in(product, SECRETARY)
+    assert "โปรดส่งเรื่องนี้คืน" in secretary.get(f"/conversations/{following.id}").text
+    secretary.post(f"/conversations/{following.id}/return")
+    assert product.open(sent_list.business_key) == ["committee_resolution"]
+
+
+def test_the_holder_gives_started_work_back_only_on_request(product, sent_list):
+    planner, secretary = signed_in(product, PLANNER), signed_in(product, SECRETARY)
+    following = product.task(sent_list.business_key, "committee_resolution")
+    give_back = f"/conversations/{following.id}/return"
+    with product.engine.unit_of_work(product.holder(SECRETARY).actor) as uow:
+        uow.tasks.claim(following.id)
+        typed = {"v:meeting_no": ["77/2570"]}
+        save_draft(uow.session, following.id, typed, person_id=uow.actor.id, version=0, force=True, now=uow.now)
+    secretary.post(give_back)
+    (link,) = html.fromstring(take_back(planner, sent_list).text).xpath("//a[@data-instead]/@href")
+    assert planner.get(link).status_code == 200
+    assert planner.post(link, {"text": "ลำดับผิด"}).status_code == 303
+    assert planner.post(give_back).status_code in {403, 404}
+    assert give_back in secretary.get(f"/tasks/{following.id}").text
+
+    assert "77/2570" in secretary.post(give_back, follow_redirects=True).text
+
+    product.engine.run_due()
+    assert product.open(sent_list.business_key) == ["rank"]
+    assert "คืนเรื่อง" in planner.get("/notifications").text
+    assert 'data-note="return"' in planner.get(f"/tasks/{sent_list.id}").text
+
+
+@pytest.mark.parametrize(("about_itself", "status"), [(False, 303), (True, 409)])
+def test_only_the_number_of_its_own_letter_holds_a_task(product, sent_list, about_itself, status):
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        details = {"of_task": sent_list.id if about_itself else "1", "number": "1"}
+        uow.history.attest(sent_list.instance_id, "letter_numbered", details, element_id=None)
+
+    response = take_back(signed_in(product, PLANNER), sent_list)
+
+    assert (response.status_code, "/corrections/" in response.text) == (status, about_itself)
+    assert "return-request" not in response.text
 
 
 def test_a_colleague_in_the_same_position_takes_the_task_back_and_over(product, sent_list):

@@ -35,7 +35,7 @@ def test_the_page_shows_form_history_and_where_it_stands(office: Office) -> None
     page = office.browser("somchai").get(f"/tasks/{task.id}").text
 
     assert "ร่างแผนของ จังหวัดลำปาง" in page
-    assert "ประวัติการดำเนินการ" in page
+    assert 'id="detail-history"' in page
     assert f"/tasks/{task.id}/diagram.bpmn" in page
     assert "ยกร่างแผน" in page
 

@@ -20,9 +20,11 @@ from web.core.permissions.visibility import visible_task
 from web.core.text.translated_names import translated
 from web.core.withdrawals import views as withdrawals
 from web.core.withdrawals.kinds import Entry, Withdrawable
+from web.plans.data_requests.reply_correction import correct_reply
 from web.processes.tasks.completion.reopen_refusals import explain_refusal, later_open_tasks
 from web.processes.tasks.form_drafts import store
 from web.processes.tasks.views import blueprint
+from workflows.plans.data_requests.reply_corrections import find_first_reply
 from workflows.plans.editions.required_files import HOLD_MEETING_STEP
 from workflows.plans.process.take_back import take_back_task
 from workflows.processes.final_steps import Dependent, built_on
@@ -52,6 +54,17 @@ def _visible_id(task_id: str) -> int:
 def _load(read: Reading, task_id: int) -> Entry:
     task = visible_task(read, current_user, str(task_id))
     consequences = [_("The form returns with its answers and its due date.")]
+    if find_first_reply(read, task) and read.reopenings.refusal(task.id, current_user.actor):
+        return Entry(
+            action=_("Reopen the task"),
+            name=translated(task.name),
+            url=url_for("tasks.show", task_id=task.id),
+            done=_("“%(name)s” has been reopened with your input.", name=translated(task.name)),
+            done_url=url_for("tasks.inbox"),
+            withdraw=partial(correct_reply, task),
+            consequences=[*consequences, _("The data that you sent counts until you send other values.")],
+            explain=partial(explain_refusal, task.id),
+        )
     if current_user.person_id in store.draft_authors(
         read.session, [later.id for later in later_open_tasks(read, task)]
     ):
@@ -68,16 +81,19 @@ def _load(read: Reading, task_id: int) -> Entry:
         name=translated(task.name),
         url=url_for("tasks.show", task_id=task.id),
         done=_("“%(name)s” has been reopened with your input.", name=translated(task.name)),
-        withdraw=partial(_reopen, task.id),
+        withdraw=partial(reopen_with_answers, task.id),
         consequences=consequences,
         explain=partial(explain_refusal, task.id),
     )
 
 
-def _reopen(task_id: str, uow: UnitOfWork, reason: str) -> None:
+def reopen_with_answers(task_id: str, uow: UnitOfWork, reason: str) -> None:
+    """Take a task back for the actor, and put the submitted answers into its form."""
+    following = map(uow.tasks.get, uow.reopenings.hold(task_id).following_task_ids)
+    assigned_ids = [later.id for later in following if later.assignee]
     kept = take_back_task(uow, task_id, reason)
     # A task that its diagram assigns to a person is never claimed, so only its draft shows that work has begun.
-    if store.draft_authors(uow.session, kept.following_task_ids) - {uow.actor.id}:
+    if store.draft_authors(uow.session, assigned_ids) - {uow.actor.id}:
         raise built_on(Dependent.NEXT_TASK)
     if kept.memo:
         store.save_draft(uow.session, task_id, kept.memo, person_id=uow.actor.id, version=0, force=True, now=uow.now)

@@ -11,19 +11,29 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import EngineError, Task, TaskFilter, TaskFollowed, TaskState
-from web.core.composition import Reading, directory, reading
+from engine import EngineError, NotAuthorized, Task, TaskFilter, TaskFollowed, TaskState
+from web.core.composition import Reading, composition, current_access, directory, reading, trying
+from web.core.display.instance_labels import AUDIT_ENTRY_LABELS
 from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
 from web.core.withdrawals.kinds import Refusal, take_back_url
+from web.plans.correction_notes.template_globals import correction_url
+from web.processes.tasks.assignees import describe_task_holders
+from web.processes.tasks.page_sections.recorded_decisions import decisions_recorded_by
+from workflows.data.permissions import DataAccess
 from workflows.plans.content.ownership.assigned_parts import PROPOSE
+from workflows.plans.data_requests.queries import request_of_task
 from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.process.take_back import take_back_task
+from workflows.plans.rules.correction_notes import OriginalKind
 from workflows.plans.rules.paper_source import is_from_paper
 from workflows.processes.final_steps import Dependent, FinalReason
 
 _MAX_LINKS: Final = 5
 _MAX_TASKS_READ: Final = 100
+# The obstacles that the holder of the next task can remove.
+_REMOVABLE: Final = ("task_claimed", Dependent.NEXT_TASK, Dependent.AGENDA, Dependent.PREPARED)
 REASONS: Final[Mapping[str, object]] = {
     FinalReason.SIGNED: _l("A signature, a publication or a transfer cannot be undone."),
     FinalReason.SEALED: _l("This step sealed an edition and sent it on. Changes go into a new edition."),
@@ -31,6 +41,7 @@ REASONS: Final[Mapping[str, object]] = {
     FinalReason.RECORDED: _l("This step saved records. Correct or withdraw them on their own page."),
     Dependent.AGENDA: _l("The next step is on the agenda of a meeting. The secretary must remove it first."),
     Dependent.NEXT_TASK: _l("Somebody has started to work on the next step."),
+    Dependent.PREPARED: _l("The next step has pinned remarks or a waiting paper record. These must be removed first."),
     Dependent.RECORD: _l("What this step recorded has been used or changed since."),
     "other_instance": _l("This step has already sent its result to another process."),
     "automatic_step": _l("An automatic step that cannot be undone has followed this task."),
@@ -40,7 +51,11 @@ REASONS: Final[Mapping[str, object]] = {
 
 
 def explain_refusal(task_id: str, error: EngineError) -> Refusal:
-    """Return the reason for the page, with links that ask for the work back if it is too late."""
+    """Return the reason for the page, with links to what the user can do instead."""
+    holding_tasks: list[Task] = []
+    if _is_removable(error):
+        holding_tasks, remaining_error = _try_after_release(task_id)
+        error = remaining_error or error
     with reading() as read:
         task = read.tasks.get(task_id)
         if task.state is TaskState.CANCELLED:
@@ -54,7 +69,8 @@ def explain_refusal(task_id: str, error: EngineError) -> Refusal:
                 "To change these proposals, withdraw the submission. Once the collection has closed, ask a planner."
             )
             return Refusal(advice, [(_("Withdraw the submission"), url)])
-        return Refusal(_describe_obstacle(read, task, error), _ask_back_links(read, task))
+        links = _ask_back_links(read, task, holding_tasks) if _is_removable(error) else _correction_links(read, task)
+        return Refusal(describe_obstacle(read, task, error), links)
 
 
 def later_open_tasks(read: Reading, task: Task) -> list[Task]:
@@ -66,21 +82,53 @@ def later_open_tasks(read: Reading, task: Task) -> list[Task]:
     return [other for other in tasks if task.ended_at and other.created_at >= task.ended_at]
 
 
-def _ask_back_links(read: Reading, task: Task) -> list[tuple[str, str]]:
-    """Link to the threads of other people's later tasks, in which everybody who has worked on the case can write."""
-    person = current_user.person_id
-    if task.completed_by != person:
+def _is_removable(error: EngineError) -> bool:
+    return isinstance(error, TaskFollowed) and error.facts.get("kind") in _REMOVABLE
+
+
+def _try_after_release(task_id: str) -> tuple[list[Task], EngineError | None]:
+    """Return the following tasks that are in the way, and the refusal that would remain if they were released."""
+    with trying() as uow:
+        following = map(uow.tasks.get, uow.reopenings.hold(task_id).following_task_ids)
+        others = [later for later in following if later.ended_at is None and later.assignee != uow.actor.id]
+        assigned = [later for later in others if later.assignee]
+        with uow.as_system():
+            for later in assigned:
+                uow.tasks.release(later.id)
+        try:
+            take_back_task(uow, task_id, "")
+        except (NotAuthorized, TaskFollowed) as error:
+            return assigned or others, error
+        return assigned, None
+
+
+def _ask_back_links(read: Reading, task: Task, holding_tasks: list[Task]) -> list[tuple[str, str]]:
+    if task.completed_by != current_user.person_id:
         return []
-    others = [
-        later
-        for later in later_open_tasks(read, task)
-        if later.assignee not in (None, person) or not later.is_offered_to(person, current_user.actor.groups)
-    ]
+    holders = describe_task_holders(read, holding_tasks, reader=current_user)
     action = _("Ask to have it back")
     return [
-        (f"{action}: {translated(later.name)}", url_for("conversation.show", task_id=later.id, ask_back=1))
-        for later in others[:_MAX_LINKS]
+        (f"{action}: {holders[later.id]}", url_for("conversation.ask_back", task_id=later.id))
+        for later in holding_tasks[:_MAX_LINKS]
     ]
+
+
+def _correction_links(read: Reading, task: Task) -> list[tuple[str, str]]:
+    """Link to the correction of the task's decisions, or else to a correction note and the record's page."""
+    recorded = decisions_recorded_by(read, current_user, task)
+    decisions = [line.versions[-1] for line in recorded.lines if line.can_correct] if recorded else []
+    if len(decisions) > 1:
+        return [(_("Correct the record"), url_for("tasks.show", task_id=task.id))]
+    if decisions:
+        return [(_("Correct the record"), url_for("tasks.ask_correction", task_id=task.id, decision=decisions[0].id))]
+    links = [(_("Add a correction"), correction_url(OriginalKind.TASK, task.id))]
+    request = request_of_task(read.session, task.id)
+    if request and current_access(DataAccess).may_read(request.catalogue):
+        links.append((_("Open the data request"), url_for("data_requests.show", request_id=request.id)))
+    elif task.business_key:
+        subjects = composition().panels.subjects(read, [task.business_key])
+        links += [(subject.title, subject.url or "") for subject in subjects.values()]
+    return [(label, url) for label, url in links if url]
 
 
 def _submission_url(read: Reading, task: Task) -> str:
@@ -100,7 +148,8 @@ def _describe_missing_permission(read: Reading, task: Task) -> str:
     return str(_("Only the position that completed a task can reopen it."))
 
 
-def _describe_obstacle(read: Reading, task: Task, followed: TaskFollowed) -> str:
+def describe_obstacle(read: Reading, task: Task, followed: TaskFollowed) -> str:
+    """Say what prevents reopening. `task` supplies the diagram that names the steps."""
     facts = followed.facts
     kind = str(facts.get("kind") or "")
     if kind in REASONS:
@@ -112,6 +161,6 @@ def _describe_obstacle(read: Reading, task: Task, followed: TaskFollowed) -> str
     element = read.deployments.process(task.definition_id).elements.get(str(facts.get("element_id") or ""))
     step = translated(element.name) if element is not None else ""
     actor_name = directory().names_of(read.session, [actor_id]).get(actor_id, "")
-    action = ": ".join(filter(None, [labels.history_entry_label(kind, actor_id), step]))
+    action = ": ".join(filter(None, [labels.history_entry_label(kind, actor_id, AUDIT_ENTRY_LABELS), step]))
     description = " · ".join(filter(None, [action, actor_name, date_time(acted_at)]))
     return str(_("This can no longer be undone, because it has been acted on: %(what)s.", what=description))

@@ -16,6 +16,8 @@ ROUTES = {
     "conversation.note": ADDS,
     "conversation.request_more_time": ADDS,
     "conversation.give_time": ANSWERS_REQUEST,
+    "conversation.ask_back": ADDS,
+    "conversation.give_back": ANSWERS_REQUEST,
     "conversation.decline": ANSWERS_REQUEST,
     "conversation.reassign": NoOverwrite("It gives an open task to another person, and the draft goes with it."),
     "deadlines.remind_owner": ADDS,

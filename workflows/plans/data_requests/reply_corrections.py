@@ -1,0 +1,59 @@
+"""Asks an office for its data again, so that it can correct its reply while the collection is open."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from sqlalchemy import select, update
+
+from engine import Task, TaskFilter, TaskFollowed, TaskState, UnitOfWork
+from workflows.plans.data_requests.agency_files import find_data_return
+from workflows.plans.models import PlanStep
+from workflows.plans.states import StepState
+from workflows.processes.final_steps import FinalReason
+
+_MAX_OPEN_TASKS: Final = 500
+
+
+def find_first_reply(read: UnitOfWork, task: Task) -> Task | None:
+    """Return the office's first reply in the open collection, if `task` is its latest reply and can be corrected."""
+    data_return = find_data_return(read.session, task)
+    if data_return is None:
+        return None
+    open_tasks = read.tasks.open_in(task.instance_id, limit=_MAX_OPEN_TASKS)
+    asked = [other.candidate_groups for other in open_tasks if other.element_id == task.element_id]
+    if not asked or task.candidate_groups in asked:
+        return None
+    began_at = min(other.created_at for other in open_tasks)
+    steps = select(PlanStep.task_id).filter_by(
+        document_id=data_return.document_id, element_id=task.element_id, groups=",".join(task.candidate_groups)
+    )
+    own_tasks = map(read.tasks.get, read.session.scalars(steps.order_by(PlanStep.id)).all())
+    replies = [own for own in own_tasks if own.state is TaskState.COMPLETED and own.created_at >= began_at]
+    return replies[0] if replies and replies[-1].id == task.id else None
+
+
+def ask_again(uow: UnitOfWork, task: Task, reason: str) -> Task:
+    """Open and return a new task for the office. Its reply counts until it sends the next one.
+
+    Raises:
+        NotAuthorized: The actor may not reopen the task.
+        StateConflict: The collection has closed, or the office has already been asked again.
+    """
+    uow.instances.hold(task.instance_id)
+    uow.tasks.check("reopen", task)
+    first = find_first_reply(uow, task)
+    if first is None:
+        raise TaskFollowed(None, kind=str(FinalReason.RECORDED))
+    uow.repetitions.repeat(first.id, reason=reason)
+    uow.session.execute(update(PlanStep).filter_by(task_id=task.id).values(state=StepState.CANCELLED))
+    own_task = TaskFilter(
+        instance_id=task.instance_id, element_id=task.element_id, candidate_groups=frozenset(task.candidate_groups)
+    )
+    repeated = next(iter(uow.tasks.find(own_task, limit=1)), None)
+    if repeated is None:  # An edited diagram has put another step first.
+        raise TaskFollowed(None, kind=str(FinalReason.RECORDED))
+    if repeated.due_at and task.due_at and repeated.due_at < task.due_at:
+        with uow.as_system():
+            uow.tasks.set_due(repeated.id, task.due_at, reason=reason)
+    return repeated
