@@ -11,13 +11,13 @@ from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.forms.change_commands import submit_change
 from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.organization.staffing.confirmations import confirm_applied, name_of, title_of
+from web.organization.staffing.confirmations import confirm_applied, describe_return, name_of, title_of
 from web.organization.staffing.forms import MAX_REASON_LENGTH
 from web.organization.staffing.permissions import rules_for_current_user
 from web.organization.staffing.staff_members.corrections import undo_appointment_command
 from workflows.organization.approvals.lifecycle import as_requester
 from workflows.organization.models import PositionAppointment
-from workflows.organization.positions.reversals import transfer_origins
+from workflows.organization.positions.reversals import displaced_predecessor, transfer_origins
 from workflows.organization.staffing.term_commands import APPOINTMENT_ENTRY
 
 
@@ -27,6 +27,7 @@ def _appointment(read: Reading, appointment_id: int) -> Entry:
     if not rules.manages(appointment.person_id) or not rules.may_change(appointment):
         abort(403)
     url = url_for("staffing.person", person_id=appointment.person_id)
+    predecessor = displaced_predecessor(read.session, appointment)
 
     def try_out(trial_run: UnitOfWork, reason: str) -> None:
         command = undo_appointment_command(appointment_id, reason)
@@ -50,7 +51,8 @@ def _appointment(read: Reading, appointment_id: int) -> Entry:
             _(
                 "For an appointment that was a mistake. It counts as never made and ends immediately; what was done "
                 "in it stays in the history."
-            )
+            ),
+            *([describe_return(read, predecessor.person_id, predecessor.position)] if predecessor else []),
         ],
         advice=""
         if all(map(rules.may_change, transfer_origins(read.session, appointment)))

@@ -215,3 +215,23 @@ def test_title_and_dates_are_corrected_and_whoever_was_there_before_follows(sess
 
     assert (came.title, came.valid_from, held.valid_to) == ("ผู้ว่าราชการจังหวัด", NOW - 40 * DAY, NOW - 40 * DAY)
     assert {row.what for row in corrections_of(session, session.get_one(Person, second))} == {"title", "valid_from"}
+
+
+@pytest.mark.parametrize("history", ["displaced", "ended", "shortened", "left", "moved"])
+def test_undoing_a_successor_restores_only_a_predecessor_whom_it_displaced(session, history):
+    predecessor = somebody(session)
+    term = hold(session, predecessor, GOVERNOR, NOW - 100 * DAY, NOW + 9 * DAY)
+    if end := {"ended": NOW, "shortened": NOW + DAY}.get(history):
+        end_appointment(session, term.id, end=end, reason="ย้าย", actor=CLERK, now=NOW - DAY)
+    successor = somebody(session, "นายใหม่ มาดี")
+    wrong = appoint_successor(
+        session, person_id=successor, position=GOVERNOR, start=NOW, reason="ย้าย", actor=CLERK, now=NOW
+    )
+    if history == "left":
+        record_departure(session, predecessor, at=NOW, reason="ลาออก", actor=CLERK)
+    if history == "moved":
+        hold(session, predecessor, AGENCY, NOW)
+
+    undo_appointment(session, wrong.id, reason="ผิด", actor=CLERK, now=NOW)
+
+    assert term.valid_to == (NOW + 9 * DAY if history == "displaced" else NOW)

@@ -118,6 +118,11 @@ def end_undone(command: UndoEnd, _result: None) -> None:
     flash(_("The end is undone. %(who)s continues as %(position)s.", who=name, position=title), "done")
 
 
+def describe_return(read: Reading, person_id: str, position: str) -> str:
+    """Say that a person holds a position again."""
+    return str(_("%(who)s continues as %(position)s.", who=name_of(read, person_id), position=title_of(read, position)))
+
+
 def appointment_undone(command: UndoAppointment, result: EarlierPositions) -> None:
     """Flash a message that lists the earlier positions to which the person returns."""
     with reading() as read:
@@ -129,6 +134,8 @@ def appointment_undone(command: UndoAppointment, result: EarlierPositions) -> No
             (result.occupied, _("%(who)s was %(position)s before; somebody else is there by now.")),
         ):
             sentences += [template % {"who": name, "position": title_of(read, position)} for position in positions]
+        if result.predecessor:
+            sentences.append(describe_return(read, result.predecessor, appointment.position))
     flash(" ".join(sentences), "done")
 
 

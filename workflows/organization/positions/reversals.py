@@ -26,7 +26,7 @@ from workflows.organization.positions.appointments import (
 )
 from workflows.organization.positions.corrections import apply_corrections
 from workflows.organization.positions.endings import acted_until, end_term
-from workflows.organization.positions.term_history import TermChangeKind, logging_term_change
+from workflows.organization.positions.term_history import TermChangeKind, logging_term_change, was_ended_once
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
@@ -160,6 +160,8 @@ def undo_appointment(
 ) -> tuple[Sequence[PositionAppointment], Sequence[PositionAppointment]]:
     """Cancel a mistaken appointment. A person who was transferred to it returns to their previous positions.
 
+    The `displaced_predecessor` returns too.
+
     Returns:
         The previous appointments that were resumed, and those whose position is no longer available.
 
@@ -168,7 +170,7 @@ def undo_appointment(
         PeriodRefused: No reason is given.
     """
     enforce_two_person_rule(session, actor, "dismiss", "appoint")
-    origins = transfer_origins(session, get_appointment(session, appointment_id))
+    origins = terms_ended_by_appointment(session, get_appointment(session, appointment_id))
     cancel_appointment(session, appointment_id, reason=reason, actor=actor, now=now)
     unavailable = []
     for origin in origins:
@@ -177,6 +179,31 @@ def undo_appointment(
         except (PositionTaken, OfficeRefused):
             unavailable.append(origin)
     return [origin for origin in origins if origin not in unavailable], unavailable
+
+
+def terms_ended_by_appointment(session: Session, appointment: PositionAppointment) -> Sequence[PositionAppointment]:
+    """Return the appointments that resume when this one is undone."""
+    predecessor = displaced_predecessor(session, appointment)
+    return [*transfer_origins(session, appointment), *([predecessor] if predecessor else [])]
+
+
+def displaced_predecessor(session: Session, appointment: PositionAppointment) -> PositionAppointment | None:
+    """Return the predecessor's appointment if only the naming of this successor ended it.
+
+    The result is None if the predecessor has left or got another position, or if somebody has ended this appointment.
+    """
+    predecessor = direct_predecessor(session, appointment) if appointment.ended_by is None else None
+    if predecessor is None or get_person(session, predecessor.person_id).left_at is not None:
+        return None
+    if (predecessor.ended_by, predecessor.ended_at) != (appointment.recorded_by, appointment.recorded_at):
+        return None
+    later_positions = select(PositionAppointment.id).where(
+        PositionAppointment.person_id == predecessor.person_id,
+        PositionAppointment.id != predecessor.id,
+        PositionAppointment.valid_from >= appointment.valid_from,
+        PositionAppointment.valid_to.is_distinct_from(PositionAppointment.valid_from),
+    )
+    return None if session.scalar(later_positions.limit(1)) or not was_ended_once(session, predecessor) else predecessor
 
 
 def transfer_origins(session: Session, appointment: PositionAppointment) -> Sequence[PositionAppointment]:

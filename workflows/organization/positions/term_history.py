@@ -125,6 +125,16 @@ def logging_term_change(
         )
 
 
+def was_ended_once(session: Session, term: PositionAppointment) -> bool:
+    """Return whether an ended term still had its originally planned end before its last change."""
+    query = select(RegisterCorrection).filter_by(person_id=term.person_id)
+    query = query.where(
+        RegisterCorrection.what.startswith(FOR_AUDITORS), RegisterCorrection.what.contains(f"{_term_key(term)}|")
+    )
+    last_change = session.scalar(query.order_by(RegisterCorrection.id.desc()).limit(1))
+    return last_change is not None and _parse_dates(last_change.before).end == term.was_until
+
+
 def find_term_cut(session: Session, term: ActingOrder | Absence) -> TermCut | None:
     """Return how a term was shortened to the end of an appointment, or None if it has the end that users set."""
     if term.ended_by != SYSTEM.id:

@@ -27,7 +27,11 @@ from workflows.organization.geography import NATION
 from workflows.organization.models import ActingOrder, Person, PositionAppointment, overlaps
 from workflows.organization.positions.appointments import get_person
 from workflows.organization.positions.capacities import Directory, capacities_of, split_capacity
-from workflows.organization.positions.reversals import terms_ended_by_departure, transfer_destinations, transfer_origins
+from workflows.organization.positions.reversals import (
+    terms_ended_by_appointment,
+    terms_ended_by_departure,
+    transfer_destinations,
+)
 from workflows.organization.roles import ADMINISTRATOR, split_group
 from workflows.organization.staff_import.people_matching import differing_fields
 from workflows.organization.staff_import.preview import StaffImportProposal
@@ -182,9 +186,13 @@ class StaffingRules:
         return self.actions(begins=[appointment.position], ends=cancelled or None, gaining=[appointment.person_id])
 
     def undo_appointment_actions(self, appointment: PositionAppointment) -> list[str]:
-        """Return the actions for undoing an appointment, which also restores the position before a transfer."""
-        restored = [row.position for row in transfer_origins(self._session, appointment)]
-        return self.actions(begins=restored or None, ends=[appointment.position], gaining=[appointment.person_id])
+        """Return the actions for undoing an appointment, which also restores the terms that it ended."""
+        restored = terms_ended_by_appointment(self._session, appointment)
+        return self.actions(
+            begins=[term.position for term in restored] or None,
+            ends=[appointment.position],
+            gaining=[term.person_id for term in restored],
+        )
 
     def import_actions(self, proposal: StaffImportProposal) -> list[str]:
         """Return every action that any row of a staff import counts as."""

@@ -33,6 +33,7 @@ from workflows.organization.positions.dates import end_of_day, last_day, start_o
 from workflows.organization.positions.reversals import (
     correct_appointment,
     direct_predecessor,
+    displaced_predecessor,
     transfer_destinations,
     transfer_origins,
     undo_appointment,
@@ -277,6 +278,8 @@ class EarlierPositions:
     restored: Sequence[str]
     # Could not be restored, because somebody else holds them or their office is closed.
     occupied: Sequence[str]
+    # The person who holds the position again.
+    predecessor: str | None = None
 
 
 @dataclass(frozen=True)
@@ -292,6 +295,13 @@ class UndoAppointment(AppointmentCommand[EarlierPositions]):
         super().check(uow)
         if not all(map(StaffingRules(uow).may_change, transfer_origins(uow.session, self.row(uow.session)))):
             raise StaffingRefused
+        if predecessor := displaced_predecessor(uow.session, self.row(uow.session)):
+            StaffingRules(uow).lock_person(predecessor.person_id)
+
+    @override
+    def subjects(self, session: Session, /) -> Collection[str]:
+        predecessor = displaced_predecessor(session, self.row(session))
+        return *super().subjects(session), *([predecessor.person_id] if predecessor else [])
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
@@ -307,7 +317,11 @@ class UndoAppointment(AppointmentCommand[EarlierPositions]):
         note_withdrawal(uow, APPOINTMENT_ENTRY, appointment.id, self.reason)
         if not was_over:
             STAFF_NOTIFIER.get().dismissed(uow, appointment, approver=approver_of_running_change(uow.session))
-        return EarlierPositions([earlier.position for earlier in restored], [earlier.position for earlier in occupied])
+        return EarlierPositions(
+            restored=[term.position for term in restored if term.person_id == appointment.person_id],
+            occupied=[term.position for term in occupied if term.person_id == appointment.person_id],
+            predecessor=next((term.person_id for term in restored if term.person_id != appointment.person_id), None),
+        )
 
 
 @dataclass(frozen=True, slots=True)
