@@ -252,6 +252,7 @@ def _subject_url(message: NotificationMessage) -> str:
     """Return the URL of a message's subject, or of the list of decisions for several results of a meeting."""
     for fact, endpoint, argument in (
         ("subscription", "data_subscriptions.show", "subscription_id"),
+        ("released_year", "delivery_releases.show", "year_id"),
         ("project_change", "project_changes.show", "change_id"),
     ):
         if fact in message.facts and message.facts["group"] in current_user.actor.groups:

@@ -11,6 +11,7 @@ from workflows.budget.ledger.command_support import checked_text, log_year_event
 from workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from workflows.budget.ledger.states import LedgerAction
+from workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
 from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.recording import append_withdrawals, may_report
 from workflows.budget.monitoring.reports.status import reports_in_force
@@ -55,6 +56,7 @@ def withdraw_report(uow: UnitOfWork, report_id: int, reason: str) -> None:
         raise ReportInUse
     reason = checked_text(reason, "reason")
     append_withdrawals(uow, year.id, [report_id], reason)
+    notify_of_outdated_release(uow, year.id, [report_id])
     log_year_event(uow, year.id, LedgerAction.REPORT_WITHDRAWN, " · ".join(filter(None, [project.name, reason])))
     with uow.as_system():
         update_report_tasks(uow, year)

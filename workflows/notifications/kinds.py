@@ -63,6 +63,8 @@ class MessageKind(StrEnum):
 
     `data_subscription` has `group`, the `subscription`, the `name` of its dataset, and whether the refresh `failed`.
 
+    `release_outdated` has `group` and `released_year` (the ID of the budget year).
+
     `own_matter` has `business_key` and `how` (`returned`, or the case's final state). If they are known, it adds `name`
     (the step that caused this), `word` (the label of that step's outcome) and `reason`. A project change adds its ID as
     `project_change` and the requester's `group`.
@@ -109,6 +111,7 @@ class MessageKind(StrEnum):
     PLAN_COMMENT = "plan_comment"
     TASK_NOTE = "task_note"  # a comment, question, request for time or answer on a task concerns the recipient
     DATA_SUBSCRIPTION = "data_subscription"  # a subscribed dataset has changes to review, or cannot be read
+    RELEASE_OUTDATED = "release_outdated"  # a progress report was withdrawn after its public release
     OWN_MATTER = "own_matter"  # a case that the recipient started was returned or has ended
     TAKEN_BACK = "taken_back"  # someone else withdrew, reassigned or released the recipient's task
     ACTED_FOR = "acted_for"  # an acting order names the recipient, or covers the recipient's position
@@ -181,6 +184,7 @@ OFFICE_HOUR_KINDS: Final = frozenset(
         MessageKind.PLAN_CUT,
         MessageKind.TASK_NOTE,
         MessageKind.DATA_SUBSCRIPTION,
+        MessageKind.RELEASE_OUTDATED,
     }
 )
 """Reminders and work events. At night or on a non-working day, they wait for the next working morning."""

@@ -21,6 +21,7 @@ from workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_i
 from workflows.budget.monitoring.visits.commands import NewVisit, record_visit
 from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
 from workflows.core.database.entry_notes.models import EntryNote
+from workflows.notifications.models import Notification
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import add_unit
 
@@ -84,6 +85,21 @@ def test_an_officer_cannot_withdraw_what_others_wrote_or_built_on(office):
     assert is_refused(agency, f"report/{own}")
     for entry, status in ((f"report/{planners}", 403), (f"report/{foreign}", 404), ("statement/1", 404), ("x/1", 404)):
         assert agency.post(f"/take-back/{entry}", {"reason": REASON}).status_code == status
+
+
+def test_planners_are_told_to_release_again_after_a_published_report_is_withdrawn(office):
+    (published,) = office.report("road", by="agency", percent=40)
+    run(office, publish_year_progress, 1)
+    office.asked("2027-06-01")
+    (later,) = office.report("road", by="agency", percent=50)
+    agency, planner = office.browser("agency"), office.browser("planner")
+
+    for report_id, count in ((later, 0), (published, 1)):
+        assert agency.post(f"/take-back/report/{report_id}", {"reason": REASON}).status_code == 303
+        notices = office.rows(Notification, Notification.kind == "release_outdated")
+        assert [notice.person_id for notice in notices].count(office.actor("planner").id) == count
+
+    assert "ตรวจสอบตัวเลขแล้วเผยแพร่อีกครั้ง" in planner.get("/notifications").text
 
 
 def test_a_mistaken_day_of_completion_is_no_deadline(office):

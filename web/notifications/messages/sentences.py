@@ -406,6 +406,12 @@ def _case_update(facts: Mapping[str, object], _unit: str) -> str:
     return f"{sentence} ({step})" if step else str(sentence)
 
 
+def _release_outdated(_facts: Mapping[str, object], _unit: str) -> str:
+    return str(
+        _("The public site may still show a withdrawn progress report. Check the figures and release them again.")
+    )
+
+
 def _account_link_sent(facts: Mapping[str, object], _unit: str) -> str:
     return str(
         _(
@@ -438,6 +444,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.PLAN_CUT: describe_budget_cut,
     MessageKind.TASK_NOTE: describe_task_note,
     MessageKind.PLAN_COMMENT: describe_content_comment,
+    MessageKind.RELEASE_OUTDATED: _release_outdated,
     MessageKind.OWN_MATTER: _case_update,
     MessageKind.TAKEN_BACK: describe_removed_tasks,
     MessageKind.ACTED_FOR: describe_substitution,

@@ -22,6 +22,7 @@ from workflows.budget.ledger.years import load_project_row, open_year
 from workflows.budget.monitoring.progress_sheet.imports import SheetRecord, lock_scope, split_scope
 from workflows.budget.monitoring.progress_sheet.matching import RowTargets
 from workflows.budget.monitoring.releases.commands import unpublish_year_progress
+from workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
 from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.recording import withdraw_reports
 from workflows.budget.monitoring.reports.status import reports_in_force
@@ -95,3 +96,4 @@ class UndoProgressImport(UndoByWithdrawal):
             if not uow.session.scalar(select(BudgetYear.id).filter_by(id=year.id).where(year_is_in_use())):
                 unpublish_year_progress(uow, year.id)
         withdraw_reports(uow, record.year_id, record.reports, self.reason or UNDO_REASON)
+        notify_of_outdated_release(uow, record.year_id, record.reports)

@@ -1,0 +1,39 @@
+"""Tells the planners when a public release may show a withdrawn report. The release itself never changes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from sqlalchemy import select
+
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.monitoring.releases.queries import current_release
+from workflows.budget.monitoring.reports.models import ProgressReport
+from workflows.core.database.command_context import Context
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
+from workflows.organization.positions.capacities import holders_of_any
+from workflows.organization.structure.installation_scope import planner_of
+
+
+def notify_of_outdated_release(uow: Context, year_id: int, report_ids: Collection[int]) -> None:
+    """Ask the planners to release again if one of these reports preceded the release. They are told once a release."""
+    release = current_release(uow.session, year_id)
+    if release is None:
+        return
+    published = select(ProgressReport.id).where(
+        ProgressReport.id.in_(report_ids), ProgressReport.recorded_at <= release.recorded_at
+    )
+    if uow.session.scalar(published.limit(1)) is None:
+        return
+    year = uow.session.get_one(BudgetYear, year_id)
+    position = planner_of(year.unit)
+    facts = {"as": "concerned", "group": position, "released_year": year.id}
+    people = sorted({holder.person for holder in holders_of_any(uow.session, [position], uow.now)})
+    notices = [
+        Notice(
+            person_id=person, kind=MessageKind.RELEASE_OUTDATED, key=f"release:{release.id}", facts=facts, urgent=True
+        )
+        for person in people
+    ]
+    notify(uow.session, notices, now=uow.now)
