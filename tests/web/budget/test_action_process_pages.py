@@ -55,6 +55,8 @@ def test_an_implausible_envelope_is_saved_only_after_confirmation(office):
     plan = planner.post(NEW, fields_of(planner.get(NEW), NEW) | {"v:envelope_TH55": "250,000,000"}).location
     url = f"/action-plans/{office.rows(Document)[0].id}/envelope"
 
+    tenth = planner.post(url, fields_of(planner.get(url), url) | {"v:envelope": "25,000,000"})
+    assert "25,000,000" in html.fromstring(tenth.text).xpath("string(//*[@data-questions])")
     asked = planner.post(url, fields_of(planner.get(url), url) | {"v:envelope": "250,000,000,000"})
 
     assert "250,000,000,000" in html.fromstring(asked.text).xpath("string(//*[@data-questions])")

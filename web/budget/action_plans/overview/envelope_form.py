@@ -15,6 +15,7 @@ from web.core.record_forms import Checkbox, EditForm, Money
 from web.core.task_forms import Field
 from web.core.task_forms.values import Wrong
 from web.core.text.value_messages import INVALID_AMOUNT
+from workflows.core.money import format_baht, is_implausible
 from workflows.core.typed_values.numbers import parse_baht
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.storage.cache import get_working_content
@@ -38,6 +39,19 @@ class Envelope(Money[int | None]):
     @override
     def schema_field(self, numbers: Iterator[int], name_prefix: str) -> Field:
         return replace(super().schema_field(numbers, name_prefix), parse=read_envelope)
+
+    @override
+    def questions(self, value: int | None, stored: int | None, row_name: str, /) -> list[str]:
+        """Ask about a missing zero too."""
+        if value and stored and is_implausible(stored, value):
+            question = _(
+                "%(name)s: %(amount)s baht is far below the %(known)s baht on record. Check the number of zeros.",
+                name=self.label,
+                amount=format_baht(value),
+                known=format_baht(stored),
+            )
+            return [question]
+        return super().questions(value, stored, row_name)
 
 
 class EnvelopeForm(EditForm[Document]):
