@@ -39,7 +39,8 @@ def check_headers(answer: TestResponse, *, secure: bool) -> None:
     assert not [word for value in policy.values() for word in value.split() if word in FORBIDDEN_IN_POLICY], what
     assert headers["X-Content-Type-Options"] == "nosniff", what
     assert headers["Referrer-Policy"] in {"same-origin", "no-referrer"}, what
-    is_check_in = answer.status_code == 200 and answer.request.path.endswith("/door")  # it scans QR codes
+    # The check-in desk scans QR codes, also while it shows the errors of its form for walk-ins.
+    is_check_in = (answer.status_code, answer.request.path.rpartition("/")[2]) in {(200, "door"), (422, "walk-ins")}
     features = ("camera=(self)", *FEATURES[1:]) if is_check_in else FEATURES
     assert all(feature in headers["Permissions-Policy"] for feature in features), what
     assert headers["Cross-Origin-Opener-Policy"] == "same-origin", what
