@@ -10,6 +10,8 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.core.composition import current_or_new_reading
+from web.core.display.correction_notes import describe_correction
 from web.core.text.formatting import clock_time, number, short_date, weekday_date
 from web.core.text.labels import BODIES, FORUM_NOTES, label
 from web.public.output_masking import public_on_purpose
@@ -83,6 +85,15 @@ def forum_facts(forum: Forum) -> list[tuple[str, str]]:
     where = " · ".join(filter(None, [forum.place, _("can be joined online") if forum.is_online else ""]))
     notes = ((str(FORUM_NOTES[name]), public_on_purpose(text, "forum_notes")) for name, text in forum.notes.items())
     return [fact for fact in ((_("Day and time"), when), (_("Where it is"), where), *notes) if fact[1]]
+
+
+def forum_corrections(forum: Forum) -> list[str]:
+    """Describe the notes on a forum's invitation."""
+    with current_or_new_reading() as read:
+        texts = [f"{_('The forum')} · {describe_correction(read, note)}" for note in forum.corrections]
+    if forum.has_private_correction and not forum.is_over:
+        texts.append(_("The invitation has been corrected. Please ask the provincial office before you attend."))
+    return texts
 
 
 def format_public_amount(satang: int) -> str:

@@ -129,7 +129,10 @@ def _parts(read: Reading, plan: public_queries.PublicPlan, *, in_full: bool) -> 
             NoticeSection(_("How far the plan has come"), tuple(stages)),
         ]
     if round_ and (forum := public_queries.find_forum(read, round_)) and not forum.is_over:
-        parts.append(NoticeSection(_("The forum"), tuple(labels.forum_facts(forum)), is_labelled=True))
+        facts = labels.forum_facts(forum)
+        if labels.forum_corrections(forum):
+            facts.insert(0, (_("Note"), _("A correction is on the website.")))
+        parts.append(NoticeSection(_("The forum"), tuple(facts), is_labelled=True))
     return [part for part in parts if part.rows]
 
 

@@ -203,3 +203,12 @@ def test_a_clusters_planners_get_the_task_of_an_agency_without_staff(database_ur
         office.submit(AddAgencyPlan(document_id=office.document_id, office="TH-55-A2", reference="แผนทางหลวง"))
         office.submit(RaiseObjection(agency_plan_id=1, reason="ซ้ำซ้อน", due_on=ago(-5)), by="governor")
         assert office.task("answer_objection").candidate_groups == (office.positions["planner"],)
+
+
+def test_the_grid_shows_a_correction_of_the_signature(office):
+    submit_projects(office, until="sign_submission")
+    link = f"/corrections/completed_task/{office.task('sign_submission').id}"
+    office.play_to("record_letter")
+    assert office.browser("governor").post(link, {"correction": "ยอดรวมคลาดเคลื่อน"}).status_code == 303
+
+    assert "ยอดรวมคลาดเคลื่อน" in office.browser("planner").get(f"{office.url}/screening").text

@@ -3,10 +3,13 @@
 from contextlib import closing
 
 import pytest
+from sqlalchemy import select
 
 from tests.support.plans.paper_records import NAMES, LoneOffice
+from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.support.product import Product
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
-from workflows.plans.models import Decision, PaperRecord
+from workflows.plans.models import Decision, PaperRecord, PlanStep
 from workflows.plans.process.correction_notes.commands import add_correction
 from workflows.plans.process.correction_notes.related import corrections_of_sealed_file
 
@@ -79,3 +82,15 @@ def test_an_administrator_corrects_only_the_entries_of_administrators(office):
         assert admin.get(f"/corrections/audit_entry/{key}").status_code == 404
     added = admin.post(f"/corrections/audit_entry/{case}-{entry.seq}", {"correction": NOTE})
     assert "data-correction-note" in admin.get(added.location).text
+
+
+def test_the_screener_reads_a_note_on_the_signature(database_url, tmp_path):
+    with closing(Product(database_url, tmp_path)) as product:
+        story = ReviewStory(product, tmp_path / "files")
+        story.open_cycle("TH-52")
+        story.to_review("TH-52")
+        with product.engine.unit_of_work(product.holder("governor@TH-52").actor) as uow:
+            task_id = uow.session.scalar(select(PlanStep.task_id).filter_by(element_id="sign_submission"))
+            add_correction(uow, "completed_task", task_id, NOTE)
+
+        assert NOTE in story.page(story.task("screen", plan="TH-52")).text

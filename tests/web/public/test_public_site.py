@@ -190,8 +190,20 @@ def test_of_an_uploaded_plan_only_the_book_is_public_and_nothing_that_is_for_the
         in signer.get(f"/tasks/{product.task(LAMPANG, 'sign_invitation').id}").text
     )
 
+    correction = f"/corrections/completed_task/{product.task(LAMPANG, 'sign_invitation').id}"
     product.act(LAMPANG, "sign_invitation", {}, "sign")
     attach(FileRole.PLAN, b"later")
+    for note in ("ย้ายไปศาลาประชาคม", "passcode QRSTU"):
+        assert signer.post(correction, {"correction": note}).status_code == 303
+
+    for url in (HOME, f"{ROUND}/forum"):
+        venue, access = read(product, url, "//*[@data-correction-note]")
+        assert ("ศาลาประชาคม" in venue, "QRSTU" in access) == (True, False)
+    opinion = next(
+        task for task in product.engine.tasks(process_id="consultation") if task.element_id == "give_opinion"
+    )
+    invitee = product.browser(product.holder(min(opinion.candidate_groups)).actor.id)
+    assert "QRSTU" in invitee.get(f"/tasks/{opinion.id}").text
 
     assert served() == [(PDF + b"plan", False)]
     assert read(product, f"{ROUND}/draft", "//li//strong | //main/p[last()]") == [

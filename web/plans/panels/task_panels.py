@@ -23,6 +23,7 @@ from sqlalchemy.orm import Session
 
 from engine import Task
 from web.core.composition import Reading, composition
+from web.core.display.correction_notes import correction_texts
 from web.core.permissions.visibility import sight
 from web.core.task_forms import Option
 from web.core.task_forms.checks import QUESTIONS, field_warning
@@ -31,6 +32,7 @@ from web.core.task_forms.translation import translated_option
 from web.core.task_panels.registry import Panels, TaskSubject
 from web.core.task_panels.slots import Contribution
 from web.core.text.translated_names import translated
+from web.plans.correction_notes.template_globals import public_plan_corrections
 from web.plans.panels.asked_offices import asked_offices_panel, outstanding_offices_panel, passed_deadline_panel
 from web.plans.panels.consultation_opinions import opinions_for_reader
 from web.plans.panels.late_inputs import accepted_inputs_panel, addendum_sender
@@ -66,9 +68,11 @@ from workflows.plans.handover.seal_on_send import find_pending_return, has_newer
 from workflows.plans.models import Opinion
 from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.queries.consultation_opinions import list_round_opinions
+from workflows.plans.queries.letters import read_invitation_details
 from workflows.plans.queries.registers import inputs_to
 from workflows.plans.review.national_review import list_intake_statuses
 from workflows.plans.review.remark_answers import remarks_to_answer
+from workflows.plans.rules.correction_notes import OriginalKind, corrected_keys
 from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
 from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.states import FileRole, InputState
@@ -99,6 +103,7 @@ def register(panels: Panels) -> None:
     panels.contribute(draft_link_panel, order=1, details=[])
     panels.contribute(opinion_answers_panel, order=1, details=["remarks"])
     panels.contribute(task_edition_panel, order=3, details=["documents", "proof"])
+    panels.contribute(corrections_panel, order=4, details=[])
     panels.contribute(return_reason_panel, order=5, details=[])
     panels.contribute(returned_invitation_panel, order=6, details=[])
     panels.contribute(accepted_opinions_panel, order=6, details=["remarks"])
@@ -251,6 +256,20 @@ def task_edition_panel(read: Reading, task: Task) -> Contribution | None:
     context = {"view": view, "decided": decided, "has_dossier": bool(deciding_body(task))}
     title = _("The edition of this task: edition %(number)s", number=decided.number)
     return Contribution("plans/slots/decided.html", context, str(title))
+
+
+def corrections_panel(read: Reading, task: Task) -> Contribution | None:
+    """Return the panel with the notes on the invitation that a task answers, or on the signed plan that it reviews."""
+    is_invitee = (task.process_id, task.element_id) == GIVE_OPINION_STEP
+    is_reviewer = task.process_id == NATIONAL_REVIEW_PROCESS and task.ended_at is None
+    view = _plan_view(read, task) if is_reviewer else None
+    if not (is_invitee or view) or not any(corrected_keys(read.session).values()):
+        return None
+    if view is None:
+        texts = correction_texts(OriginalKind.TASK, read_invitation_details(read, task.instance_id).signing_task_id)
+    else:
+        texts = public_plan_corrections(get_document(read.session, view.page.summary.plan_key))
+    return Contribution("plans/slots/corrections.html", {"texts": texts}) if texts else None
 
 
 def return_reason_panel(read: Reading, task: Task) -> Contribution | None:

@@ -16,6 +16,7 @@ from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
+from workflows.core.database.entry_notes.models import EntryNote
 from workflows.core.fiscal_years import fiscal_year
 from workflows.core.personal_data.masking import PUBLIC, PUBLIC_VENUE
 from workflows.imports.readers.values.areas import thai_area_name
@@ -35,8 +36,9 @@ from workflows.plans.content.public_editions import find_public_content, public_
 from workflows.plans.content.storage.images import sealed_images
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import IS_ADMITTED, Consultation, Cycle, Decision, Document, Edition, Opinion, PlanFile
-from workflows.plans.queries.letters import read_invitation_details
+from workflows.plans.queries.letters import invitation_of
 from workflows.plans.queries.skipped_decisions import CONSULT_STEP, skips_for_keys
+from workflows.plans.rules.correction_notes import OriginalKind, corrections_for
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, PlanLevel
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
@@ -126,6 +128,9 @@ class Forum(NamedTuple):
     is_online: bool
     is_over: bool
     notes: Mapping[str, str]
+    corrections: Sequence[EntryNote] = ()
+    # A correction that may tell how to join online is only for invitees.
+    has_private_correction: bool = False
 
 
 class ReleasedOpinion(NamedTuple):
@@ -353,8 +358,13 @@ def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
     day = consultation.held_on or consultation.meeting_date
     if day is None or consultation.window_opens_at is None or not (consultation.held_on or _is_running(round_)):
         return None
-    is_as_scheduled = consultation.process_instance_id and day == consultation.meeting_date
-    time = read_invitation_details(read, str(consultation.process_instance_id)).time if is_as_scheduled else None
+    invitation = invitation_of(read, consultation)
+    corrections = corrections_for(read.session, OriginalKind.TASK, invitation.signing_task_id)
+    public_corrections = [
+        note
+        for note in corrections
+        if consultation.channel != "online" and not _ONLINE_ACCESS_DETAILS.search(note.reason)
+    ]
     is_online = consultation.channel in {"online", "hybrid"}
     place = (
         ""
@@ -364,11 +374,13 @@ def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
     is_over = consultation.held_on is not None or day < day_of(read.now)
     return Forum(
         day=day,
-        time=time,
+        time=invitation.time if day == consultation.meeting_date else None,
         place=PUBLIC_VENUE.mask(place),
         is_online=is_online,
         is_over=is_over,
         notes=forum_notes_of(read.session, round_)[0],
+        corrections=public_corrections,
+        has_private_correction=len(public_corrections) < len(corrections),
     )
 
 
