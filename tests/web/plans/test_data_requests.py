@@ -283,7 +283,7 @@ def test_an_office_corrects_its_reply_until_the_collection_closes(province, task
         statuses = [agency.post(f"/take-back/task/{task.id}", reason).status_code for _attempt in range(2)]
         assert statuses == [303, 409]
         task = province.reply_task()
-        assert fields_of(agency.get(f"/tasks/{task.id}"))[B24] == "51"
+        assert fields_of(agency.get(f"/tasks/{task.id}")).items() >= ({B24: "51"} | SOURCE).items()
         confirm(agency, task, send(agency, task, {A24: str(number)}))
         assert province.numbers(1)["2024"] == number
 

@@ -141,6 +141,12 @@ class TaskForm:
         """
         return BoundForm(self.schema, self._build_controls(self._parse_inputs(variables, typed, answered=True), {}))
 
+    def inputs_of(self, variables: Mapping[str, object]) -> RawInputs:
+        """Return the inputs that fill the form with a finished task's answers."""
+        form_state = self._parse_inputs(variables, None, answered=True)
+        of_widgets = {name: texts for state in form_state.widgets.values() for name, texts in state.inputs.items()}
+        return {**form_state.inputs, **of_widgets}
+
     def values_so_far(self, variables: Mapping[str, object], typed: RawInputs | None) -> dict[str, object]:
         """Return the values that can be parsed from an unsubmitted form, without validating it."""
         return self._visible_values(self._parse_inputs(variables, typed))

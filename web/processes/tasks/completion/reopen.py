@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
+from engine import Task, UnitOfWork
 from web.core.composition import Reading, reading
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -20,11 +20,12 @@ from web.core.permissions.visibility import visible_task
 from web.core.text.translated_names import translated
 from web.core.withdrawals import views as withdrawals
 from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.plans.data_requests.reply_correction import correct_reply
 from web.processes.tasks.completion.reopen_refusals import explain_refusal, later_open_tasks
 from web.processes.tasks.form_drafts import store
+from web.processes.tasks.form_drafts.unsent_answers import submitted_variables
+from web.processes.tasks.page import read_form
 from web.processes.tasks.views import blueprint
-from workflows.plans.data_requests.reply_corrections import find_first_reply
+from workflows.plans.data_requests.reply_corrections import ask_again, find_first_reply
 from workflows.plans.editions.required_files import HOLD_MEETING_STEP
 from workflows.plans.process.take_back import take_back_task
 from workflows.processes.final_steps import Dependent, built_on
@@ -61,7 +62,7 @@ def _load(read: Reading, task_id: int) -> Entry:
             url=url_for("tasks.show", task_id=task.id),
             done=_("“%(name)s” has been reopened with your input.", name=translated(task.name)),
             done_url=url_for("tasks.inbox"),
-            withdraw=partial(correct_reply, task),
+            withdraw=partial(_correct_reply, task),
             consequences=[*consequences, _("The data that you sent counts until you send other values.")],
             explain=partial(explain_refusal, task.id),
         )
@@ -85,6 +86,14 @@ def _load(read: Reading, task_id: int) -> Entry:
         consequences=consequences,
         explain=partial(explain_refusal, task.id),
     )
+
+
+def _correct_reply(task: Task, uow: UnitOfWork, reason: str) -> None:
+    """Ask an office for its data again, with its reply as the draft."""
+    repeated = uow.tasks.get(ask_again(uow, task, reason).id)
+    if form := read_form(uow, repeated):
+        inputs = form.inputs_of({**repeated.variables, **(submitted_variables(uow, task) or {})})
+        store.save_draft(uow.session, repeated.id, inputs, person_id=uow.actor.id, version=0, force=True, now=uow.now)
 
 
 def reopen_with_answers(task_id: str, uow: UnitOfWork, reason: str) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping
+from contextlib import suppress
 from typing import Final
 
 from flask import url_for
@@ -18,13 +19,14 @@ from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
 from web.core.withdrawals.kinds import Refusal, take_back_url
-from web.plans.correction_notes.template_globals import correction_url
 from web.processes.tasks.assignees import describe_task_holders
 from web.processes.tasks.page_sections.recorded_decisions import decisions_recorded_by
 from workflows.data.permissions import DataAccess
 from workflows.plans.content.ownership.assigned_parts import PROPOSE
 from workflows.plans.data_requests.queries import request_of_task
 from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.process.correction_notes.errors import OriginalNotFound
+from workflows.plans.process.correction_notes.originals import correctable_original
 from workflows.plans.process.take_back import take_back_task
 from workflows.plans.rules.correction_notes import OriginalKind
 from workflows.plans.rules.paper_source import is_from_paper
@@ -121,7 +123,11 @@ def _correction_links(read: Reading, task: Task) -> list[tuple[str, str]]:
         return [(_("Correct the record"), url_for("tasks.show", task_id=task.id))]
     if decisions:
         return [(_("Correct the record"), url_for("tasks.ask_correction", task_id=task.id, decision=decisions[0].id))]
-    links = [(_("Add a correction"), correction_url(OriginalKind.TASK, task.id))]
+    links: list[tuple[str, str]] = []
+    with suppress(OriginalNotFound):
+        original = correctable_original(read, current_user.actor, OriginalKind.TASK, task.id)
+        note_url = url_for("corrections.add", original_kind=original.kind, original_key=original.key)
+        links.append((_("Add a correction"), note_url))
     request = request_of_task(read.session, task.id)
     if request and current_access(DataAccess).may_read(request.catalogue):
         links.append((_("Open the data request"), url_for("data_requests.show", request_id=request.id)))
