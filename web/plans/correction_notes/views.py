@@ -65,7 +65,7 @@ class CorrectionNoteForm(Form):
 
 @blueprint.route("/<original_kind>/<original_key>", methods=["GET", "POST"])
 @signed_in
-@describe_route(_l("Add a correction"), expect.ANY_USER.not_found)
+@describe_route(_l("Add a correction"), expect.NO_SAMPLE_RECORD)
 def add(original_kind: str, original_key: str) -> ResponseReturnValue:
     """Add a note to a record of the user's position. A note on a paper record goes to a second person first."""
     with reading() as read:

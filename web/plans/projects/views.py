@@ -47,6 +47,7 @@ from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.projects.batches import SavedStep
 from workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
 from workflows.plans.content.projects.summaries import ProjectSummary
+from workflows.plans.content.storage.working_copy import get_writable_plan
 
 _ONLY_SETS = ContentObject.kind == Kind.PROJECT_SET
 
@@ -220,6 +221,7 @@ def change_set(cycle: str, unit: str) -> Response:
     removes = form.act == "remove"
 
     def rename_or_remove(uow: UnitOfWork) -> None:
+        get_writable_plan(uow, space.key)
         project_set = space.content.items.get(uid) or abort(404)
         if removes:
             commands.remove(uow, space.key, uid, revision=revision)

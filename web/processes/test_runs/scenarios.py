@@ -82,7 +82,7 @@ class ScenarioAction(Action):
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/keep")
 @requires_role(ADMINISTRATOR)
-@describe_route(_l("Save your test run as a scenario"), expect.RECORD_ADMINS)
+@describe_route(_l("Save your test run as a scenario"), expect.RECORD_ADMINS.conflict)
 def keep_scenario(draft_id: int) -> Response | tuple[str, int]:
     """Save the current test run and its result as a named scenario."""
     form = ScenarioForm(instance="scenario")
