@@ -298,7 +298,7 @@ def test_the_owner_closes_a_remark_with_edition_and_proof(drafting: Product) -> 
     assert "ปิดข้อสังเกตแล้ว ตอบไว้ในฉบับที่ 1" in answer.text
     assert "หน้า 42 เพิ่มค่าฐานแล้ว" in answer.text
     came_from = {"Referer": f"http://localhost{LAMPANG}?tab=observations"}
-    late = {"edition": "1", "proof": "คำตอบที่มาทีหลัง"}
+    late = {"edition": "1", "answer": "คำตอบที่มาทีหลัง"}
     again = browser.post(f"{LAMPANG}/observations/{observation}/close", late, headers=came_from)
     assert "คำตอบที่มาทีหลัง</textarea>" in again.text
     assert "มีผู้ปิดข้อสังเกตนี้ไปก่อนแล้ว" in again.text
