@@ -9,6 +9,7 @@ from decimal import Decimal
 import pytest
 from lxml import html
 from openpyxl import load_workbook
+from sqlalchemy import select
 
 from engine import TaskFilter
 from tests.support.imports.list_files import workbook
@@ -23,6 +24,7 @@ from tests.support.plans.writing_pages import AGRI, DUE, PROJECTS, Window, plan
 from tests.support.product import Product
 from workflows.imports.models import StoredImport
 from workflows.plans.content.assignments.assign_parts import assignable_offices
+from workflows.plans.content.models import ContentAssignment
 from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind, Link, Party, YearValue
@@ -250,14 +252,21 @@ def test_columns_are_said_once_and_remembered_for_the_office(drafting: Product) 
     assert (forest.body.name, {one.year: one.actual for one in forest.body.values}) == ("พื้นที่ป่า", {2024: 12.5, 2025: 13})
 
 
-@pytest.mark.parametrize("page", [f"{PROJECTS}?set=s", f"{LAMPANG}/content/i"], ids=["set", "part"])
-def test_an_older_form_does_not_replace_a_colleagues_assignment(drafting: Product, page: str) -> None:
+def _recall_form(planner, page: str) -> OpenForm:
+    (link,) = html.fromstring(planner.get(page).text).xpath("//@href[contains(., '/take-back/part_assignment/')]")
+    return OpenForm(planner, link, "reason")
+
+
+@pytest.mark.parametrize(
+    ("page", "uid"), [(f"{PROJECTS}?set=s", "s"), (f"{LAMPANG}/content/i", "i")], ids=["set", "part"]
+)
+def test_an_older_form_does_not_replace_a_colleagues_assignment(drafting: Product, page: str, uid: str) -> None:
     agency(drafting)
     plan(drafting, Item(uid="i", body=Issue(name="น้ำ")), Item(uid="s", body=ProjectSet(name="ชุดเกษตร")))
     planner = drafting.browser(PLANNER)
     older = OpenForm(planner, page, "v:position")
     assert [older.send(DUE | {"v:note": "ขอสองหน้า"}).status_code for _twice in range(2)] == [303, 303]
-    recall = OpenForm(planner, page, "position", containing="take-back")
+    recall = _recall_form(planner, page)
 
     refused = older.send(DUE | {"v:note": "ขอห้าหน้า"})
 
@@ -268,8 +277,11 @@ def test_an_older_form_does_not_replace_a_colleagues_assignment(drafting: Produc
     assert (
         OpenForm(planner, page, "v:position").send(DUE | {"v:position": other, "instead_of": AGRI}).status_code == 303
     )
-    assert recall.send().status_code == 409
-    assert OpenForm(planner, page, "position", containing="take-back")["position"] == other
+    assert recall.send({"reason": "มอบหมายผิด"}).status_code == 404
+    assert planner.post(f"{LAMPANG}/content/take-back", {"uid": uid, "position": AGRI}).status_code == 409
+    assert _recall_form(planner, page).action != recall.action
+    with drafting.engine.reading() as read:
+        assert read.session.scalars(select(ContentAssignment.position)).all() == [other]
 
 
 def test_an_older_form_does_not_rename_a_set_again(drafting: Product) -> None:
