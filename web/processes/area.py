@@ -48,7 +48,7 @@ AREA: Final = WebArea(
             order=20,
             keywords="inbox awaiting signature รอลงนาม งานค้าง",
             redirects_to=("processes.new_matter", "processes.start"),
-            blueprints=("confirmations",),
+            blueprints=("confirmations", "conversation"),
             template="tasks/inbox.html",
         ),
         NavigationPage(

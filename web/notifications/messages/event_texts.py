@@ -158,20 +158,17 @@ def describe_content_comment(facts: Mapping[str, object], _unit: str) -> str:
 def describe_task_note(facts: Mapping[str, object], _unit: str) -> str:
     """Say who wrote which kind of note, without quoting it."""
     day = as_day(facts["day"]) if facts.get("day") else None
-    values = {
-        "who": text(facts, "by_name") or _("Colleague"),
-        "task": text(facts, "name"),
-        "date": weekday_date(day) if day else "",
-    }
+    values = {"who": text(facts, "by_name") or _("Colleague"), "task": text(facts, "name")}
     sentences = {
         "question": _("%(who)s has a question for you.", **values),
         "answer": _("%(who)s has answered your question about “%(task)s”.", **values),
-        "grant": _("%(who)s has given time until %(date)s for “%(task)s”.", **values),
         "return_request": _("%(who)s asks you to give back the work in “%(task)s”.", **values),
         "return": _("%(who)s has given “%(task)s” back to you.", **values),
         "refusal": _("%(who)s has declined more time for “%(task)s”.", **values),
     }
     if day:
+        values["date"] = weekday_date(day)
+        sentences["grant"] = _("%(who)s has given time until %(date)s for “%(task)s”.", **values)
         sentences["request"] = _("%(who)s asks for time until %(date)s for “%(task)s”.", **values)
     return str(sentences.get(text(facts, "how")) or _("%(who)s has written about “%(task)s”.", **values))
 
