@@ -45,7 +45,7 @@ def test_pages_of_personal_data_are_accessible_and_within_the_width(site: str, p
         phone.goto(f"{site}{address}")
         found += [f"{address}: {told}" for told in flaws(phone)]
     phone.get_by_role("button", name="ลบชื่อบุคคลนี้ออก").click()
-    expect(phone.get_by_text("โปรดระบุเหตุผล")).to_be_visible()
+    expect(phone.get_by_text("ข้อผิดพลาด: โปรดระบุเหตุผล")).to_be_visible()
     found += [f"refused: {told}" for told in flaws(phone)]
 
     assert found == []
