@@ -34,7 +34,7 @@ def test_it_is_open_exactly_to_the_roles_that_can_open_a_setting(office):
 def test_every_setting_has_a_description_and_links_back(office):
     admin = office.browser("admin")
 
-    links = html.fromstring(admin.get("/setup").text).xpath("//ul[@class='places']//a")
+    links = html.fromstring(admin.get("/setup").text).xpath("//ul[@class='places'][1]//a")
 
     assert len(links) == len(SETTINGS)
     for link in links:
