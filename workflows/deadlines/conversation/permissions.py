@@ -24,7 +24,7 @@ from workflows.core.database.read_cache import once_per_reading
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.organization.custom_cases import is_custom_case
 from workflows.organization.geography import containing_units, province_of
-from workflows.organization.people_search import Among
+from workflows.organization.people_search import Among, Others
 from workflows.organization.positions.capacities import Directory, split_capacity
 from workflows.organization.roles import READ_ONLY_ROLES, split_group, superiors_of, unit_of
 from workflows.organization.supervision import (
@@ -148,11 +148,17 @@ def are_colleagues(asker: str, other: str) -> bool:
 
 
 def colleagues_of(person: str, position: str) -> Among:
-    """Return the criteria of a search for the people whom a person can ask."""
+    """Return the criteria of a search for the people whom a person can ask.
+
+    An agency sees its own people and the provincial office. It finds others only by full name or email address, so
+    that a task's pages do not name the other partners.
+    """
     unit = split_group(position)[1]
     if not is_local(position):
         return Among(groups=(position, body_of(position)), without=(person,))
     province = None if _is_invited(position) else province_of(unit)
+    if province and is_outside_office(position):
+        return Among(units=(unit, province), others=Others.BY_NAME, without=(person,))
     return Among(units=(unit,), areas=(province,) if province else (), without=(person,))
 
 
