@@ -33,10 +33,6 @@ ALLOWED = {
         "workflows/plans/documents/rendering/pdf.py",
         "starts programs",
     ): "our own typesetter, without a shell; texts go to it in a file",
-    (
-        "web/core/http/cookies.py",
-        "weak hash",
-    ): "as HMAC, which needs no resistance to collisions; Flask signs its cookies so",
     ("web/core/display/qr_codes.py", "raw markup"): "an SVG that the QR library draws from modules; holds no text",
     (
         "web/organization/accounts/invites/views.py",

@@ -154,16 +154,17 @@ def test_the_forms_of_a_head_say_alone_only_where_a_second_person_is_missing(two
 
     def hints() -> list[int]:
         pages = [governor.get(f"{page}?term={holding}") for page, holding in terms]
+        pages += [governor.get(f"/take-back/appointment/{holding}") for _page, holding in terms]
         return [
             one.text.count(ALONE) for one in (*pages, *(who.get(f"/positions/{AGENCY}") for who in (governor, head)))
         ]
 
-    assert hints() == [0, 0, 0, 0]
+    assert hints() == [0, 0, 0, 0, 0, 0]
     with two.engine.unit_of_work() as uow:
         for holding in uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == SECOND)):
             holding.valid_to = uow.now
-    assert hints() == [3, 0, 2, 3], (
-        "days, end and leaving outside; nothing inside; appointing, ending; the head's order"
+    assert hints() == [2, 0, 1, 0, 2, 3], (
+        "days and end outside, not inside; undoing outside, not inside; appointing, ending; the head's order"
     )
     governor.post(terms[0][0], {"act": "go_on", "which": str(terms[0][1])})
     assert days(two, terms[0][1]) == (FIRST_DAY, LAST_DAY)

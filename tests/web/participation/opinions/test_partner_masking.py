@@ -185,7 +185,7 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
     drafting.act(PLAN, "sign_invitation", {}, "sign")
     partner, task = taken(drafting, PLAN, "give_opinion")
     (address,) = fetch_texts(partner, f"/tasks/{task}", "//article//a[contains(@class, 'btn-primary')]/@href")
-    assert fetch_texts(partner, address, "//*[@id='projects']//h3") == ["โครงการ สร้างฝาย"]
+    assert fetch_texts(partner, address, "//*[@id='projects']//h3") == ["สร้างฝาย"]
 
     drafting.act(PLAN, "give_opinion", {"opinions": [{"text": "ขอถนน"}]})
     drafting.act(PLAN, "hold_meeting", {"held_on": drafting.day(), "summary": "สรุป"})
