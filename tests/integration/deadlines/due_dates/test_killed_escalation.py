@@ -31,7 +31,7 @@ def test_killed_at_any_moment_no_rung_is_lost_or_told_twice(clockwork: Clockwork
     clockwork.deploy()
     with clockwork.driver.engine.unit_of_work() as uow:
         for number in range(CLOCKS):
-            uow.instances.start("p", {"unit": "TH-52"}, f"run {number}")
+            uow.instances.start("p", {"unit": "TH-52"}, f"FY2571-NEW/TH-52/{number}")  # A plan reaches NESDC.
     due = clockwork.clock_of_any().due
     now = moment_of(due.date().replace(day=due.day + 7), OFFICE_OPENS)
     rng = random.Random(20260119)
