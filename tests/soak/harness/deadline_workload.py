@@ -85,7 +85,8 @@ class DeadlineWorkload:
                 office = self.random.choice(self._offices)
                 days = self.random.randint(6, 30)
                 variables = {"whose": office.tells[0][0], "unit": office.unit, "due": f"working-days:{days}"}
-                begun[int(uow.instances.start("soak_step", variables, office.unit).id)] = office, days
+                plan_key = f"FY2571-NEW/{office.unit}"  # Only a plan escalates to NESDC.
+                begun[int(uow.instances.start("soak_step", variables, plan_key).id)] = office, days
             clocks = TaskDeadline.__table__.c
             new = select(clocks.id, clocks.task_id, clocks.instance_id).where(clocks.id > self._last)
             rows = uow.session.execute(new.order_by(clocks.id)).all()
