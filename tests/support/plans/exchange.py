@@ -88,7 +88,9 @@ class Installation:
         self.order(contents)
         assert texts(self.page("/exchange/progress"), "//*[@hx-get]//progress")
         self.run_worker()
-        (link,) = texts(self.page("/exchange"), "//*[@data-issued]/li[1]//a/@href")
+        (link,) = texts(
+            self.page("/exchange"), "//*[@data-issued]/li[1]//a[not(contains(@href, '/corrections/'))]/@href"
+        )
         return self.planner.get(link).data
 
     def seal(self, data):
