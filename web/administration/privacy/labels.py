@@ -149,6 +149,7 @@ TABLE_LABELS: Final[dict[str, LazyString]] = {
     "clock_clock": _l("Due dates"),
     "clock_event": _l("Changes of due dates, and reminders"),
     "arrival_event": _l("Pending new-task notifications"),
+    "entry_note": _l("Withdrawals and corrections"),
     "case_note": _l("Notes on tasks"),
     "case_file": _l("Files of notes on tasks"),
     "deadline_cause": _l("Causes of delay"),
