@@ -218,7 +218,7 @@ def test_every_kind_of_note_has_a_notification_and_an_email(product):
     request = send(AGENCY, HEAD, "asks for time until Friday 20", request_time, task.id, LATER, Cause.STAFF)
     send(HEAD, AGENCY, "has declined", decline_time, task.id, request)
     send(HEAD, AGENCY, "has given time until Friday 20", grant_time, task.id, LATER)
-    assert kinds == set(NoteKind)
+    assert kinds == set(NoteKind) - {NoteKind.RETURN_REQUEST, NoteKind.RETURN}  # test_taking_back.py has these.
 
 
 @pytest.mark.parametrize("kind", ["comment", "question"])

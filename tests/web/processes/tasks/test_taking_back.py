@@ -103,6 +103,7 @@ def test_the_holder_gives_started_work_back_only_on_request(product, sent_list):
     assert planner.get(link).status_code == 200
     assert planner.post(link, {"text": "ลำดับผิด"}).status_code == 303
     assert planner.post(give_back).status_code in {403, 404}
+    assert "ขอให้ส่งเรื่องในงาน" in secretary.get("/notifications", follow_redirects=True).text
     assert give_back in secretary.get(f"/tasks/{following.id}").text
 
     assert "77/2570" in secretary.post(give_back, follow_redirects=True).text
@@ -110,6 +111,7 @@ def test_the_holder_gives_started_work_back_only_on_request(product, sent_list):
     product.engine.run_due()
     assert product.open(sent_list.business_key) == ["rank"]
     assert "คืนเรื่อง" in planner.get("/notifications").text
+    assert "ให้ท่านแล้ว" in planner.get("/notifications", follow_redirects=True).text
     assert 'data-note="return"' in planner.get(f"/tasks/{sent_list.id}").text
 
 
