@@ -119,7 +119,7 @@ def test_the_same_figures_notify_nobody_again(s, decision):
     if decision == "undo":
         browser, url = s.product.browser(s.actor.id), f"/imports/{s.all(StoredImport.id)[0]}/undo"
         (form,) = html.fromstring(browser.get(url).text).xpath("//main//form")
-        browser.post(url, dict(form.form_values()))
+        browser.post(url, dict(form.form_values(), reason="ตารางผิด"))
         assert s.all(StoredImport.state) == ["undone"]
     if decision == "decline":
         s.do(commands.decline, *s.previews())
