@@ -266,7 +266,7 @@ def test_whoever_decides_has_the_remarks_before_them(year: Year, task: str) -> N
 
 
 def test_no_remark_is_carried_on_without_a_reason(year: Year) -> None:
-    assert "โปรดระบุเหตุผล" in text_at_xpath(year.seen["no reason"], "//*[@data-error-summary]")
+    assert "โปรดกรอก “เหตุผลที่ยังไม่ตอบในฉบับนี้”" in text_at_xpath(year.seen["no reason"], "//*[@data-error-summary]")
 
 
 def test_the_announcement_names_the_remarks_that_stay_open_and_the_next_year_has_them(year: Year) -> None:
