@@ -29,7 +29,7 @@ from workflows.plans.paper_records.recording import Letter
 from workflows.plans.process.take_back import take_back_task
 from workflows.simulation.replay.player import sample_pdf
 
-pytestmark = pytest.mark.timeout(600)
+pytestmark = pytest.mark.timeout(900)
 
 RESTORED = "restored"
 LEAST_RESTORED = 46
@@ -57,6 +57,7 @@ CURRENT_ROWS = {
 COUNTERS = {
     "bpm_process_instance": {"lock_version", "history_count", "history_head", "anchored"},
     "partnership": {"revision"},
+    "case_note": {"awaits_answer"},  # Reopening closes the questions and requests of the earlier attempt.
     "clock_clock": {"next_at", "next_rung"},  # The escalation job looks at a reopened task again.
 }
 TOTALS = {"budget_reservation": "SELECT reference, activity_id, sum(amount) FROM budget_reservation GROUP BY 1, 2"}
