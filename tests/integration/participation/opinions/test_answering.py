@@ -237,13 +237,15 @@ def test_an_older_page_neither_renames_nor_reassigns_a_topic_unseen(hearing):
 
 def test_an_older_page_does_not_recall_a_topic_from_another_office(hearing):
     desk = OpinionRegisterClient(hearing)
-    page = desk.open(f"/topics/{group_opinions(hearing, 'ฝาย', enter_opinions(hearing, 'ขอฝาย'))}")
+    path = f"/topics/{group_opinions(hearing, 'ฝาย', enter_opinions(hearing, 'ขอฝาย'))}"
+    page = desk.open(path)
     first, second = page.xpath("//*[@name='v:position']/option[@value!='']/@value")[:2]
     due = {"v:due": hearing.day(3).isoformat(), "v:due:day": []}
     older = desk.send(page, "/office", **due, **{"v:position": first})
     desk.send(older, "/office", **due, **{"v:position": second})
 
-    refused = desk.send(older, "/back", 409)
+    desk.send(older, "/back", 409)
 
-    assert refused.xpath("//*[@name='position']/@value") == [second]
-    assert desk.send(refused, "/back").xpath("//*[@name='position']") == []
+    current = desk.open(path)
+    assert current.xpath("//*[@name='position']/@value") == [second]
+    assert desk.send(current, "/back").xpath("//*[@name='position']") == []
