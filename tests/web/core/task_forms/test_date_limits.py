@@ -250,7 +250,7 @@ def test_a_body_resolves_after_what_came_before_and_not_in_the_future(bodies: Re
     assert "หลังวันนี้ วันสุดท้ายที่ระบุได้คือ วันจันทร์ที่ 23 มีนาคม 2569" in marked(on("regional_review", 24))
     assert "เป็นวันหยุด (วันมาฆบูชา)" in on("regional_review", 3).text
     assert on("regional_review", 10).status_code == 303
-    correction = html.fromstring(bodies.page(regional).text).xpath("//a[contains(@href, '/correction')]/@href")[0]
+    correction = html.fromstring(bodies.page(regional).text).xpath("//a[contains(@href, '/correction?')]/@href")[0]
     below = correction.removeprefix(f"/tasks/{regional.id}")
     standing = fields_of(bodies.page(regional, below), r"decision=\d+") | {"v:reason": "พิมพ์ผิด"}
     assert "วันที่ส่งแผน" in marked(
