@@ -13,32 +13,46 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from web.budget.layout import TABS
+from web.core.composition import current_access
 from web.core.search.sources import SearchRequest
 from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages, view
+from web.core.text.areas import area_name, find_area
 from web.core.text.translated_names import translated
 from web.core.text.years import format_year
 from web.plans.search import searched_plans
 from web.plans.subpages import own_plans, reads_draft
 from workflows.budget.ledger.lines import year_is_in_use
 from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
 from workflows.organization.geography import NATION
 from workflows.plans.states import is_action_key
 
 
+def _searched_unit(search: SearchRequest) -> str | None:
+    """Return the user's own unit. National staff get the unit that their search names, if they may read its budget."""
+    words = search.terms.words
+    # The English name of a province has up to four words.
+    names = (" ".join(words[start : start + length]) for length in (4, 3, 2, 1) for start in range(len(words)))
+    named = next(filter(None, map(find_area, names)), None)
+    if named and position_unit() == NATION and current_access(BudgetAccess).may_read(named):
+        return named
+    return position_unit() if own_area(search) else None
+
+
 def _current_year(search: SearchRequest) -> SubpageTarget | None:
-    """Return the running fiscal year of the user's unit, or else its latest one."""
-    if own_area(search) is None:
+    """Return the running fiscal year of the searched unit, or else its latest one."""
+    unit = _searched_unit(search)
+    if unit is None:
         return None
     order = (BudgetYear.fiscal_year != fiscal_year(day_of(search.read.now)), BudgetYear.fiscal_year.desc())
-    years = select(BudgetYear).where(BudgetYear.unit == position_unit(), year_is_in_use())
+    years = select(BudgetYear).where(BudgetYear.unit == unit, year_is_in_use())
     year = search.read.session.scalar(years.order_by(*order).limit(1))
-    return (
-        SubpageTarget({"year_id": year.id}, _("Fiscal year %(year)s", year=format_year(year.fiscal_year)))
-        if year
-        else None
-    )
+    if year is None:
+        return None
+    name = _("Fiscal year %(year)s", year=format_year(year.fiscal_year))
+    return SubpageTarget({"year_id": year.id}, f"{name} · {area_name(unit)}")
 
 
 def _all_units(_search: SearchRequest) -> SubpageTarget | None:
@@ -116,7 +130,7 @@ SUBPAGES: Final = (
             template="budget/projects.html",
         ),
         Subpage("budget.history", "budget", template="budget/history.html"),
-        Subpage("budget.entry", "budget", template="budget/entry.html"),
+        Subpage("budget.entry", "budget allotment letter หนังสือแจ้งจัดสรร", template="budget/entry.html"),
         Subpage("budget_statements.upload", "import Excel นำเข้ายอดเบิกจ่าย", template="budget/statements/upload.html"),
         Subpage(
             "budget_statements.comparison",

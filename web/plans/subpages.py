@@ -69,7 +69,7 @@ SUBPAGES: Final = (
     subpages(
         Subpage(
             "plans.plan",
-            "print download plan book PDF Word พิมพ์เล่มแผน ดาวน์โหลด",
+            "print download plan book official project forms PDF Word Excel แบบฟอร์มโครงการ พิมพ์เล่มแผน ดาวน์โหลด",
             title=_l("Editions and files"),
             arguments={"tab": "documents"},
         ),

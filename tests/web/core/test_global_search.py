@@ -253,6 +253,8 @@ def test_an_odd_search_gets_a_message(site, query, message):
         (PLANNER, "project results", "evaluation.year"),
         (ADMIN, "tweak outgoing mail settings", "deliveries.index"),
         (ADMIN, "อยากตั้งค่าอีเมล", "deliveries.index"),
+        ("nesdc@TH", "Lampang budget request", "budget.overview"),
+        (ADMIN, "erase name", "privacy.index"),
         (ADMIN, "locked out", "users.index"),
         (PLANNER, "record project visit", "budget.projects"),
         (PLANNER, "move money between projects", "project_changes.new"),
