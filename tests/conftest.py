@@ -19,7 +19,7 @@ from hypothesis.internal.conjecture import providers
 from engine import open_database, upgrade
 from tests.support.environment.settings_isolation import hide_machine_settings
 from tests.support.speedups.compilation_cache import install_compilation_caches, keep_templates_in
-from tests.support.speedups.database_cache import migrate_empty_files_once, servers
+from tests.support.speedups.database_cache import folder_of_run, migrate_empty_files_once, servers
 from tests.support.speedups.large_pages import LARGE_PAGES, gather_in_large_pages
 from tests.support.speedups.quick_storage import UNSYNCED, SingleConnectionPostgres, keep_temporary_files_in_memory
 from tests.support.speedups.sampling import IN_FULL
@@ -106,10 +106,9 @@ def cheap_hashes() -> Iterator[None]:
 
 
 @pytest.fixture(scope="session", autouse=True)
-def shared_folder(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
+def shared_folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """What all workers of this run, and their commands, have in common: the compiled templates."""
-    own = tmp_path_factory.getbasetemp()
-    folder = (own.parent if hasattr(request.config, "workerinput") else own) / "shared"
+    folder = folder_of_run(tmp_path_factory) / "shared"
     folder.mkdir(exist_ok=True)
     keep_templates_in(folder)
     return folder

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.pages.browser import served
 from tests.support.pages.task_targets.clicks import Clicks, NotCompleted
-from tests.support.pages.task_targets.demo_run import demo_run, load_demo
+from tests.support.pages.task_targets.demo_run import copy_of_demo, demo_run
 from tests.support.pages.task_targets.pages import TaskPages, is_signature
 from tests.support.pages.task_targets.scripts import every_task, name_of, shipped_tasks
 
@@ -26,10 +26,9 @@ def sign_from_notification(pages, task, outcome):
     return [f"{name_of(task)}: taps {counted.clicks} > {MOST_TAPS}"] if counted.clicks > MOST_TAPS else []
 
 
-def test_every_shipped_task_meets_the_targets(phone, tmp_path):
-    load_demo(tmp_path)
+def test_every_shipped_task_meets_the_targets(phone, tmp_path_factory):
     found = []
-    with demo_run(tmp_path) as run, served(run.app) as address:
+    with demo_run(copy_of_demo(tmp_path_factory)) as run, served(run.app) as address:
         pages = TaskPages(run, phone, address)
 
         def visit(task, scene):

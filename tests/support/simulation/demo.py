@@ -11,7 +11,7 @@ import tempfile
 from contextlib import closing, contextmanager
 from unittest.mock import patch
 
-from tests.support.speedups.database_cache import copy_cached_folder
+from tests.support.speedups.database_cache import copy_cached_folder, folder_of_run
 from web.cli.serve.application import make_application
 from web.core.config.settings import Settings
 from web.core.demo_clock import DemoClock
@@ -49,7 +49,7 @@ def _load(folder):
 def demo_app(tmp_path_factory):
     """Yield the application on its own copy of the demo data."""
     folder = tmp_path_factory.mktemp("demo")
-    copy_cached_folder(tmp_path_factory.getbasetemp() / "loaded-demo", _load, to=folder)
+    copy_cached_folder(folder_of_run(tmp_path_factory) / "loaded-demo", _load, to=folder)
     app = make_application(_settings(folder))
     with closing(app.extensions["saanphaen"].engine):
         yield app

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import fcntl
+import os
 import shutil
 import tempfile
 import threading
@@ -43,6 +44,12 @@ def fill_once(url: str, name: Hashable, fill: Callable[[], None]) -> None:
     fill()
     assert not file.with_name(f"{file.name}-wal").exists(), "it is still open"
     _filled[before] = file.read_bytes()
+
+
+def folder_of_run(tmp_path_factory) -> Path:
+    """Return the temporary folder that all workers of this run share."""
+    own = tmp_path_factory.getbasetemp()
+    return own.parent if "PYTEST_XDIST_WORKER" in os.environ else own
 
 
 def copy_cached_folder(shared: Path, make: Callable[[Path], None], *, to: Path) -> None:

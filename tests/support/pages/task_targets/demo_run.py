@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 from unittest.mock import patch
 
-from tests.support.speedups.database_cache import copy_cached_folder
+from tests.support.speedups.database_cache import copy_cached_folder, folder_of_run
 from web import create_app
 from web.core.config.settings import Settings
 from web.core.demo_clock import DemoClock
@@ -108,9 +108,9 @@ def load_demo(folder):
 
 
 def copy_of_demo(tmp_path_factory):
-    """Return a new folder with the demo, which a worker loads only once."""
+    """Return a new folder with the demo, which a test run loads only once."""
     folder = tmp_path_factory.mktemp("demo")
-    copy_cached_folder(tmp_path_factory.getbasetemp() / "december-demo", load_demo, to=folder)
+    copy_cached_folder(folder_of_run(tmp_path_factory) / "december-demo", load_demo, to=folder)
     return folder
 
 
