@@ -100,7 +100,7 @@ AREA: Final = WebArea(
             about=_l("Let other systems use the API"),
             section=SETUP,
             order=260,
-            keywords="tokens keys integration เชื่อมต่อระบบ โทเคน",
+            keywords="access tokens keys revoke integration เชื่อมต่อระบบ โทเคน",
             template="service_accounts/index.html",
         ),
         NavigationPage(

@@ -171,7 +171,7 @@ SUBPAGES: Final = (
             "transfer cancel move money funds between projects ย้ายเงิน โอนเงินระหว่างโครงการ โอนเปลี่ยนแปลง",
             template="project_changes/form.html",
         ),
-        Subpage("plan_indicators.index", "KPI targets", template="monitoring/indicators/index.html"),
+        Subpage("plan_indicators.index", "KPI targets missed behind", template="monitoring/indicators/index.html"),
         Subpage("monitoring.promises", "commitments คำมั่น", template="monitoring/overview/promises.html"),
         Subpage("delivery_releases.show", "publish", template="monitoring/releases/show.html"),
         Subpage("year_end.show", "carry-over กันเงินเหลื่อมปี", template="monitoring/year_end/show.html"),
