@@ -15,8 +15,8 @@ from sqlalchemy import select
 from web.budget.layout import TABS
 from web.core.composition import current_access
 from web.core.search.sources import SearchRequest
-from web.core.search.subpages import Subpage, SubpageTarget, own_area, position_unit, subpages, view
-from web.core.text.areas import area_name, find_area
+from web.core.search.subpages import Subpage, SubpageTarget, named_area, own_area, position_unit, subpages, view
+from web.core.text.areas import area_name
 from web.core.text.translated_names import translated
 from web.core.text.years import format_year
 from web.plans.search import searched_plans
@@ -32,11 +32,8 @@ from workflows.plans.states import is_action_key
 
 def _searched_unit(search: SearchRequest) -> str | None:
     """Return the user's own unit. National staff get the unit that their search names, if they may read its budget."""
-    words = search.terms.words
-    # The English name of a province has up to four words.
-    names = (" ".join(words[start : start + length]) for length in (4, 3, 2, 1) for start in range(len(words)))
-    named = next(filter(None, map(find_area, names)), None)
-    if named and position_unit() == NATION and current_access(BudgetAccess).may_read(named):
+    named = named_area(search)
+    if named and current_access(BudgetAccess).may_read(named):
         return named
     return position_unit() if own_area(search) else None
 
@@ -182,6 +179,7 @@ SUBPAGES: Final = (
             template="evaluation/show.html",
         ),
         view("budget.projects", _l("Record a site visit"), "projects visits photographs ลงพื้นที่ตรวจเยี่ยมโครงการ"),
+        view("budget.projects", _l("Release leftover money"), "free savings contract เงินเหลือจ่าย"),
         locate=_current_year,
     ),
     subpages(
@@ -191,7 +189,9 @@ SUBPAGES: Final = (
             names=(*(page.label for tab in TABS for page in (tab, *tab.subpages)), _l("Site visits")),
         ),
         Subpage(
-            "plans.index", "action plan ranking screening proposals จัดลำดับ กลั่นกรอง ข้อเสนอโครงการ", title=_l("Plans")
+            "plans.index",
+            "action plan ranking screening proposals download book PDF จัดลำดับ กลั่นกรอง ข้อเสนอโครงการ",
+            title=_l("Plans"),
         ),
         locate=_all_units,
     ),

@@ -11,14 +11,16 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.search.sources import SearchRequest
-from web.core.search.subpages import Subpage, SubpageTarget, subpages, view
+from web.core.search.subpages import Subpage, SubpageTarget, named_area, subpages, view
 from web.core.text.translated_names import translated
 from web.plans.search import searched_plans
 from web.plans.working_copy import plan_url_arguments, reads_working_copy
 from workflows.plans.access.edition_access import Reader
 from workflows.plans.models import Cycle, Document
 from workflows.plans.search.scope import VisiblePlan
-from workflows.plans.states import is_action_key
+from workflows.plans.states import DocumentState, is_action_key
+
+_NOT_SUBMITTED: Final = {DocumentState.PLANNED, DocumentState.DRAFTING, DocumentState.CANCELLED}
 
 
 def own_plans(search: SearchRequest) -> list[VisiblePlan]:
@@ -38,6 +40,15 @@ def _development_plan(search: SearchRequest) -> VisiblePlan | None:
 def _newest_plan(search: SearchRequest) -> SubpageTarget | None:
     plan = _development_plan(search)
     return SubpageTarget(plan_url_arguments(plan.key), translated(plan.title)) if plan else None
+
+
+def _named_or_own_plan(search: SearchRequest) -> SubpageTarget | None:
+    """Return the newest plan that the named unit has submitted, or else the user's own newest plan."""
+    unit = named_area(search)
+    for plan in searched_plans(search).values():
+        if plan.unit == unit and not is_action_key(plan.key) and plan.state not in _NOT_SUBMITTED:
+            return SubpageTarget(plan_url_arguments(plan.key), translated(plan.title))
+    return _newest_plan(search)
 
 
 def _working_copy(search: SearchRequest) -> SubpageTarget | None:
@@ -69,10 +80,14 @@ SUBPAGES: Final = (
     subpages(
         Subpage(
             "plans.plan",
-            "print download plan book official project forms PDF Word Excel แบบฟอร์มโครงการ พิมพ์เล่มแผน ดาวน์โหลด",
+            "print download whole plan book official project forms PDF Word Excel compare versions changes "
+            "แบบฟอร์มโครงการ พิมพ์เล่มแผน ดาวน์โหลด",
             title=_l("Editions and files"),
             arguments={"tab": "documents"},
         ),
+        locate=_named_or_own_plan,
+    ),
+    subpages(
         Subpage("papers.letters", "letterhead submission invitation หัวหนังสือ หัวกระดาษ", template="papers/letters.html"),
         Subpage("plans.plan", "timeline", title=_l("History"), arguments={"tab": "history"}),
         view("plans.plan", _l("Evidence"), tab="proof"),

@@ -255,6 +255,7 @@ def test_an_odd_search_gets_a_message(site, query, message):
         (ADMIN, "อยากตั้งค่าอีเมล", "deliveries.index"),
         ("nesdc@TH", "Lampang budget request", "budget.overview"),
         (ADMIN, "erase name", "privacy.index"),
+        (PLANNER, "leftover money", "budget.projects"),
         (ADMIN, "locked out", "users.index"),
         (PLANNER, "record project visit", "budget.projects"),
         (PLANNER, "move money between projects", "project_changes.new"),

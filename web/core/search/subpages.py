@@ -19,9 +19,9 @@ from web.core.permissions.route_guards import opens
 from web.core.search.page_words import SearchablePageText, page_routes, read_searchable_text, read_view_text
 from web.core.search.pages import is_navigation_match
 from web.core.search.sources import Result, SearchRequest, SearchSource
-from web.core.text.areas import area_name
+from web.core.text.areas import area_name, find_area
 from workflows.core.search.terms import Rank
-from workflows.organization.geography import clusters, provinces
+from workflows.organization.geography import NATION, clusters, provinces
 from workflows.organization.roles import split_group
 
 # The access table describes a province's records. These roles do the same work in a cluster.
@@ -76,6 +76,16 @@ def own_area(_search: SearchRequest) -> SubpageTarget | None:
     """Return the user's own province or cluster."""
     unit = position_unit()
     return SubpageTarget({"unit": unit}, area_name(unit)) if unit in provinces() or unit in clusters() else None
+
+
+def named_area(search: SearchRequest) -> str | None:
+    """Return the area that a search by national staff names. Other users' pages open for their own unit."""
+    if position_unit() != NATION:
+        return None
+    words = search.terms.words
+    # The English name of a province has up to four words.
+    names = (" ".join(words[start : start + length]) for length in (4, 3, 2, 1) for start in range(len(words)))
+    return next(filter(None, map(find_area, names)), None)
 
 
 def _find(
