@@ -13,6 +13,7 @@ from typing import Any, ClassVar, Final, Self
 from flask import abort, request
 from flask_babel import LazyString
 from flask_login import current_user
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import UnitOfWork
@@ -106,6 +107,10 @@ class Importer(ABC):
     def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:
         """Return why a file cannot be read, and the remedy."""
         return describe_unreadable_spreadsheet(error, name)
+
+    def undo_figures(self, _session: Session, _stored: StoredImport, /) -> Mapping[str, str]:
+        """Return the formatted totals that the preview of an `UndoByWithdrawal` compares, by their labels."""
+        return {}
 
     def undo_warnings(self, _read: Reading, _stored: StoredImport, /) -> list[tuple[str, str]]:
         """Return a sentence and a link for each use of the import that an undo leaves unchanged."""

@@ -95,11 +95,12 @@ def confirmation_page(importer: Importer, import_id: int, form: UndoForm | None 
         url=importer.url(import_id),
         done=_("The import has been undone."),
         withdraw=lambda uow, _reason: command.apply(uow),
+        figures=lambda session: importer.undo_figures(session, session.get_one(StoredImport, import_id)),
         consequences=[
             _("The changes below are made together. Other work stays as it is, and you can import the file again.")
         ],
     )
-    if isinstance(command, UndoByWithdrawal) and not preview.refusal:  # Only these undos open or end tasks.
+    if isinstance(command, UndoByWithdrawal) and not preview.refusal:  # Only these undos change totals and tasks.
         preview = preview_withdrawal(entry)
     action = url_for("imports.undo", import_id=import_id)
     return render_template(

@@ -1,51 +1,60 @@
-"""Lets an appointment be taken back. The two-person rule decides whether that waits for an administrator."""
+"""Lets an appointment or its end be taken back, under the two-person rule."""
 
 from __future__ import annotations
 
-from typing import Final
+from typing import Any, Final
 
 from flask import abort, url_for
 from flask_babel import gettext as _
 
 from engine import UnitOfWork
 from web.core.composition import Reading
+from web.core.error_pages.user_messages import user_message
 from web.core.forms.change_commands import submit_change
 from web.core.withdrawals.kinds import Entry, Withdrawable
 from web.organization.staffing.confirmations import confirm_applied, describe_return, name_of, title_of
-from web.organization.staffing.forms import MAX_REASON_LENGTH
+from web.organization.staffing.forms import MAX_REASON_LENGTH, staffing_field_error
 from web.organization.staffing.permissions import rules_for_current_user
 from web.organization.staffing.staff_members.corrections import undo_appointment_command
+from workflows.core.database.entry_notes.errors import NothingToWithdraw
 from workflows.organization.approvals.lifecycle import as_requester
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.reversals import displaced_predecessor, transfer_origins
-from workflows.organization.staffing.term_commands import APPOINTMENT_ENTRY
+from workflows.organization.staffing.preview import StaffingCommand
+from workflows.organization.staffing.term_commands import APPOINTMENT_ENTRY, TERM_END_ENTRY, UndoEnd
 
 
-def _appointment(read: Reading, appointment_id: int) -> Entry:
+def _changeable_appointment(read: Reading, appointment_id: int) -> PositionAppointment:
     appointment = read.session.get(PositionAppointment, appointment_id) or abort(404)
     rules = rules_for_current_user(read)
     if not rules.manages(appointment.person_id) or not rules.may_change(appointment):
         abort(403)
+    return appointment
+
+
+def _try_out(trial_run: UnitOfWork, command: StaffingCommand[Any]) -> None:
+    with as_requester(trial_run):
+        command.check(trial_run)
+        command.differences(trial_run)
+
+
+def _submit(command: StaffingCommand[Any], back: str) -> None:
+    confirm_applied(command, submit_change(command, back=back))
+
+
+def _appointment(read: Reading, appointment_id: int) -> Entry:
+    appointment = _changeable_appointment(read, appointment_id)
+    rules = rules_for_current_user(read)
     url = url_for("staffing.person", person_id=appointment.person_id)
     predecessor = displaced_predecessor(read.session, appointment)
-
-    def try_out(trial_run: UnitOfWork, reason: str) -> None:
-        command = undo_appointment_command(appointment_id, reason)
-        with as_requester(trial_run):
-            command.check(trial_run)
-            command.differences(trial_run)
-
-    def submit(reason: str) -> None:
-        command = undo_appointment_command(appointment_id, reason)
-        confirm_applied(command, submit_change(command, back=url))
 
     return Entry(
         action=_("Undo the appointment"),
         name=f"{name_of(read, appointment.person_id)} · {title_of(read, appointment.position)}",
         url=url,
         done="",
-        withdraw=try_out,
-        submit=submit,
+        withdraw=lambda uow, reason: _try_out(uow, undo_appointment_command(appointment_id, reason)),
+        submit=lambda reason: _submit(undo_appointment_command(appointment_id, reason), url),
         approval_actions=rules.undo_appointment_actions(appointment),
         consequences=[
             _(
@@ -61,4 +70,28 @@ def _appointment(read: Reading, appointment_id: int) -> Entry:
     )
 
 
-WITHDRAWABLE: Final = (Withdrawable(APPOINTMENT_ENTRY, _appointment),)
+def _term_end(read: Reading, appointment_id: int) -> Entry:
+    appointment = _changeable_appointment(read, appointment_id)
+    url = url_for("staffing.person", person_id=appointment.person_id)
+    return Entry(
+        action=_("Undo the end of term"),
+        name=f"{name_of(read, appointment.person_id)} · {title_of(read, appointment.position)}",
+        url=url,
+        done="",
+        withdraw=lambda uow, reason: _try_out(uow, UndoEnd(appointment_id, reason)),
+        submit=lambda reason: _submit(UndoEnd(appointment_id, reason), url),
+        approval_actions=rules_for_current_user(read).undo_end_actions(appointment),
+        consequences=[
+            _(
+                "The position continues as if nobody had ended it; a move that started with it is undone, too. "
+                "Work that others have claimed stays with them."
+            )
+        ],
+        reason_limit=MAX_REASON_LENGTH,
+        describe_error=(lambda error: staffing_field_error(error)[1])
+        if appointment.ended_by
+        else (lambda _error: user_message(NothingToWithdraw)),
+    )
+
+
+WITHDRAWABLE: Final = (Withdrawable(APPOINTMENT_ENTRY, _appointment), Withdrawable(TERM_END_ENTRY, _term_end))

@@ -20,6 +20,7 @@ from web.plans.correction_notes.template_globals import install_correction_notes
 from web.plans.correction_notes.views import blueprint as corrections_blueprint
 from web.plans.cycles import blueprint as cycles_blueprint
 from web.plans.cycles.cancellation import CANCELLABLE
+from web.plans.cycles.undo_reschedule import RESCHEDULING
 from web.plans.data_requests.task_page import install_panels as install_data_requests_panels
 from web.plans.data_requests.views import blueprint as data_requests_blueprint
 from web.plans.documents import blueprint as documents_blueprint
@@ -71,7 +72,7 @@ def _install_plans_panels(panels: Panels) -> None:
 
 
 AREA: Final = WebArea(
-    withdrawable=(*CANCELLABLE, *WITHDRAWABLE),
+    withdrawable=(RESCHEDULING, *CANCELLABLE, *WITHDRAWABLE),
     blueprints=(
         plans_blueprint,
         cycles_blueprint,

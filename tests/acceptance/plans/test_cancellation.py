@@ -5,7 +5,7 @@ from __future__ import annotations
 from importlib import import_module
 
 import pytest
-from sqlalchemy import text, update
+from sqlalchemy import select, text, update
 
 from engine import NotAuthorized
 from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS
@@ -13,7 +13,7 @@ from tests.support.plans.approval_steps import announce, approve, screen, stuck
 from workflows.organization.positions.capacities import Directory
 from workflows.organization.roles import CYCLE_MANAGER
 from workflows.plans.errors import CancellationTooLate, ClusterInputSent, CycleRefused, NotCancellable
-from workflows.plans.models import Cycle, Document, PlanStep
+from workflows.plans.models import Cycle, CycleDue, Document, PlanStep
 from workflows.plans.process.cancellation import cancel_cycle, cancel_plan
 from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
 from workflows.plans.queries.board import board
@@ -168,3 +168,30 @@ def test_a_cluster_that_starts_again_receives_the_input_sent_meanwhile(story):
 
     story.do("decide_review", MEETING, "revise", unit="NU1")
     assert [row["projects"] for row in story.task("consolidate", "NU1").variables["inputs"]] == ["ฝาย"]
+
+
+def test_a_cycle_that_a_cancellation_has_closed_reopens_for_that_plan(story):
+    def circular_and_calendar():
+        with story.engine.reading() as read:
+            cycle = get_cycle(read.session, story.cycle)
+            dates = read.session.execute(select(CycleDue.step, CycleDue.original_due, CycleDue.due).filter_by(unit=""))
+            return cycle.circular_number, cycle.circular_date, set(dates)
+
+    story.open_cycle("TH-50", "TH-52")
+    story.do("decide_review", MEETING, "no_change", unit="TH-50", comment="ยังเหมาะสม")
+    story.do("sign_unchanged", LETTER, unit="TH-50")
+    before = circular_and_calendar()
+    for _attempt in range(2):
+        cancel(story, "TH-52")
+        story.engine.run_due()
+        assert cycle_state(story) == "closed"
+        with pytest.raises(CycleRefused):
+            start_again(story, "NU1")
+        story.clock.advance(days=400)
+        start_again(story, "TH-52")
+
+    assert (story.open("TH-52"), story.open("TH-50"), circular_and_calendar()) == (["decide_review"], [], before)
+    screen(story, "TH-52")
+    approve(story)
+    announce(story, "TH-52")
+    assert (cycle_state(story), story.document("TH-50").state) == ("closed", "unchanged")

@@ -56,6 +56,7 @@ def test_confirmed_shares_follow_the_lines_from_bill_to_act(office):
     assert "บันทึกไว้แล้ว" in planner.get(imported(planner, "act", ACT)).text
     corrected = imported(planner, "act", BILL)
     assert planner.post(f"{act}/undo", {}).status_code == 409
+    assert "data-figures" in planner.get(f"{corrected}/undo").text
     submit(planner, f"{corrected}/undo", "undo", reason="ผิดไฟล์")
     assert position(office).total.act == 12_500_000_25
     with office.engine.unit_of_work() as uow:

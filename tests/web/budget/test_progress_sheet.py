@@ -86,6 +86,7 @@ def test_undoing_the_registration_withdraws_the_public_release(office):
     url = imported(office, FIRST)
     (previewed,) = html.fromstring(office.client.get("/budget/1/public").text).xpath("//*[@name='previewed']/@value")
     assert office.client.post("/budget/1/public", {"previewed": previewed}).status_code == 303
+    assert "data-figures" in office.client.get(f"{url}/undo").text
     assert submit(office, f"{url}/undo") == 303
     with office.engine.reading() as read:
         assert released_years(read.session, "TH-55") == []

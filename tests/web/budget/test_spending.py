@@ -80,6 +80,7 @@ def test_repeated_older_corrected_and_undone_imports(office):
     corrected = import_report(planner, paid="41")
     for url, before in ((corrected, [15, 51]), (first, [15, 50]), (older, [15])):
         assert paid(office) == before
+        assert "data-figures" in planner.get(f"{url}/undo").text
         submit(planner, f"{url}/undo", {"reason": "ผิดไฟล์"})
     assert (paid(office), query(office, load_spending_targets).at(DAY).percent) == ([], 87)
     assert upload(planner, report_file(day="6 มีนาคม 2590")).status_code == 422

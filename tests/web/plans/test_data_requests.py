@@ -212,6 +212,10 @@ def test_an_owner_corrects_a_number_and_another_office_disputes_one(province):
     assert all("69" in note for note in texts_at_xpath(page, "//td//*[@data-note]"))
     assert planner.get(texts_at_xpath(page, "//*[@data-note]/a/@href")[0]).status_code == 200
 
+    province.add("ผู้บาดเจ็บ", {"2025": 57}, by_owner=True)
+    (correction,) = texts_at_xpath(planner.get("/data/requests/1"), "//*[@data-note='revised']")
+    assert "57" in correction
+
 
 def test_unusual_numbers_are_judged_by_history_and_marked(province):
     province.add("เข้าพัก", {"2023": 77}, unit="ร้อยละ")

@@ -12,6 +12,7 @@ from typing import Any, Final, Self
 from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import UnitOfWork
@@ -19,6 +20,7 @@ from web.budget.layout import load_writable_year
 from web.budget.ledger.entry_form import INCLUDES_TRANSFERS
 from web.budget.statements import labels
 from web.budget.statements.comparison import StatementComparison, statement_label
+from web.budget.withdrawals.figures import year_figures
 from web.core.composition import Reading
 from web.core.forms.date_ranges import UNTIL_TODAY
 from web.core.inputs import Parameter, QueryOrAction
@@ -81,6 +83,10 @@ class BudgetImporter(TableImporter):
     @override
     def for_scope(cls, read: Reading, scope: str, /) -> Self:
         return cls(read, int(scope))
+
+    @override
+    def undo_figures(self, session: Session, _stored: StoredImport, /) -> dict[str, str]:
+        return year_figures(self.year_id, session)
 
     @override
     def url(self, import_id: int | None = None, /) -> str:

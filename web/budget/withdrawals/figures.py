@@ -13,8 +13,10 @@ from web.budget.ledger.labels import AMOUNTS
 from web.budget.monitoring.reports.labels import project_status
 from web.core.text.formatting import long_date
 from workflows.budget.ledger.balances import BudgetPosition, load_year_position
+from workflows.budget.monitoring.national.figures import latest_report
 from workflows.budget.monitoring.releases.queries import current_release
 from workflows.budget.monitoring.reports.queries import all_progress
+from workflows.organization.geography import NATION
 
 _COMPARED_AMOUNTS: Final = ("bill", "act", "allotted", "budget", "reserved", "committed", "paid", "carried", "lapsed")
 
@@ -22,6 +24,17 @@ _COMPARED_AMOUNTS: Final = ("bill", "act", "allotted", "budget", "reserved", "co
 def year_figures(year_id: int, session: Session) -> dict[str, str]:
     """Return a year's totals by their labels."""
     return _amounts(load_year_position(session, year_id).total)
+
+
+def report_figures(scope: str, fiscal_year: int, session: Session) -> dict[str, str]:
+    """Return the totals of a unit, or of all units, in the Comptroller General's latest report."""
+    report = latest_report(session, scope, fiscal_year)
+    units = [figures for unit, figures in report.units.items() if scope in {unit, NATION}] if report else []
+    return {
+        _amount_label(name): amount(sum(getattr(figures, name) for figures in units))
+        for name in ("budget", "committed", "paid")
+        if units
+    }
 
 
 def project_figures(year_id: int, project_id: int, today: dt.date, session: Session) -> dict[str, str]:
@@ -43,4 +56,8 @@ def release_reminder(session: Session, year_id: int) -> list[str]:
 
 
 def _amounts(money: BudgetPosition) -> dict[str, str]:
-    return {f"{AMOUNTS[name]} ({_('baht')})": amount(getattr(money, name)) for name in _COMPARED_AMOUNTS}
+    return {_amount_label(name): amount(getattr(money, name)) for name in _COMPARED_AMOUNTS}
+
+
+def _amount_label(name: str) -> str:
+    return f"{AMOUNTS[name]} ({_('baht')})"

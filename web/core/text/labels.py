@@ -18,6 +18,7 @@ from engine import SYSTEM
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from workflows.core.calendar import Unit
+from workflows.deadlines.conversation.return_requests import GIVEN_BACK_REASON
 from workflows.organization.translations.catalogue import has_thai
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.review.agendas import AGENDAS_MERGED_AUDIT_KIND, MERGE_REASON
@@ -381,6 +382,11 @@ def history_entry_label(
             else str(_("A decision was withdrawn"))
         )
     return label(kinds, kind)
+
+
+def shown_reason(reason: object) -> str:
+    """Return a typed reason unchanged, and the automatic reason for giving work back in the reader's language."""
+    return str(_("The recipient gave the work back on request") if reason == GIVEN_BACK_REASON else reason or "")
 
 
 def is_left_by_caller(reason: object) -> bool:

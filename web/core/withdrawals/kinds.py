@@ -13,6 +13,7 @@ from engine import EngineError, UnitOfWork
 from web.core.composition import Reading
 from web.core.withdrawals.notes import shown_notes
 from workflows.core.database.entry_notes.commands import MAX_REASON
+from workflows.core.errors import DomainError
 
 _EXTENSION: Final = "withdrawable_kinds"
 
@@ -44,10 +45,11 @@ class Entry:
         advice: What the user can do instead if it is too late.
         done_url: The page that follows the withdrawal, if it is not `url`.
         reason_limit: The length of the longest reason.
-        submit: Submits a withdrawal that a second person may have to approve, and shows its own message. `withdraw`
+        submit: Submits a withdrawal that needs a further confirmation or a second person's approval. `withdraw`
             then serves only the preview.
         approval_actions: The actions of the two-person rule that the withdrawal counts as.
         explain: Words a conflict or a missing permission that the engine reports.
+        describe_error: Words an error of the domain, or returns an empty string for the usual message.
     """
 
     action: str
@@ -65,6 +67,7 @@ class Entry:
     submit: Callable[[str], None] | None = None
     approval_actions: Sequence[str] = ()
     explain: Callable[[EngineError], Refusal] | None = None
+    describe_error: Callable[[DomainError], str] = lambda _error: ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -61,7 +61,7 @@ def preview_withdrawal(entry: Entry) -> Preview:
         status = http_status_for_error(error)
         if status not in {HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY}:
             raise
-        return Preview(refusal=describe_form_refusal(error, status))
+        return Preview(refusal=entry.describe_error(error) or describe_form_refusal(error, status))
 
 
 def _describe_tasks(uow: UnitOfWork, *event_types: type[engine.events.TaskEvent]) -> list[str]:

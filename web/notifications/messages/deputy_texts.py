@@ -21,6 +21,7 @@ from web.core.display.provenance import describe_provenance_for_staff
 from web.core.display.skipped_tasks import skipped_by_label
 from web.core.permissions.partner_masking import partner_mask_for
 from web.core.text.formatting import date_time, long_date, period
+from web.core.text.labels import shown_reason
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from workflows.core.form_values import number, text
@@ -218,7 +219,7 @@ def describe_account_change(facts: Mapping[str, object], _unit: str) -> str:
         last_day = dt.datetime.fromisoformat(str(facts["until"])) - dt.timedelta.resolution
         sentences.append(_("Last day in service: %(date)s", date=long_date(last_day)))
     if facts.get("reason"):
-        sentences.append(_("The reason given: “%(reason)s”", reason=facts["reason"]))
+        sentences.append(_("The reason given: “%(reason)s”", reason=shown_reason(facts["reason"])))
     if facts.get("approved_by") != facts.get("by"):
         sentences.append(_("%(who)s has approved it.", who=facts.get("approved_by_name")))
     return " ".join([*sentences, _("If you did not ask for this, tell your superior or an auditor immediately.")])

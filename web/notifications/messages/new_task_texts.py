@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.formatting import format_due_date
+from web.core.text.labels import shown_reason
 from web.core.text.truncation import truncate
 from workflows.notifications.kinds import NewTaskCause
 from workflows.notifications.messages import NotificationMessage
@@ -91,4 +92,4 @@ def with_task_count(text: str, count: int) -> str:
 
 def reason_of(facts: Mapping[str, object]) -> str:
     """Return the reason that was given for reassigning or returning a task."""
-    return str(facts.get("reason") or "").strip()
+    return shown_reason(facts.get("reason")).strip()

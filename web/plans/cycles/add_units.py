@@ -27,7 +27,9 @@ from workflows.install import units_for_cycle
 from workflows.plans.errors import CycleOutdated, CycleRefused
 from workflows.plans.models import Cycle
 from workflows.plans.process.join_open_cycle import ensure_joinable, proposed_dates
+from workflows.plans.schedule.cancelled_records import restartable_plans
 from workflows.plans.schedule.cycles import get_cycle, participating_units, units_of
+from workflows.plans.states import CycleState
 
 
 class JoiningQuery(Query):
@@ -95,6 +97,8 @@ def _joinable(read: Reading, code: str) -> Joinable:
     refusal = "" if country.regions else _("All provinces and clusters are in this cycle.")
     try:
         ensure_joinable(read, cycle)
+        if cycle.state == CycleState.CLOSED:
+            country = country.without(country.codes - restartable_plans(read.session, cycle).keys())
     except CycleRefused:
         refusal = _("This cycle is closed or paused. Units can join only a cycle that is under way.")
     except CycleOutdated:

@@ -54,8 +54,8 @@ def _effect_on_cycle(read: Reading, plan: Document) -> str:
         return str(_("Its cycle is cancelled too, and the fiscal year can be started again."))
     other_plans = (Document.cycle_id == plan.cycle_id, Document.id != plan.id)
     if read.session.scalar(select(exists().where(*other_plans, Document.state.not_in(FINAL_STATES)))):
-        return str(_("The other plans continue. This plan can be started again until the cycle closes."))
-    return str(_("All other plans have ended, so the cycle closes and this plan cannot be started again."))
+        return str(_("The other plans continue. This plan can be started again."))
+    return str(_("All other plans have ended, so the cycle closes. It reopens if this plan is started again."))
 
 
 def _what_is_kept() -> str:

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.core.composition import Reading, directory, reading
+from web.core.composition import Reading
 from web.core.forms.confirm_questions import Questions, read_answers
 from web.core.forms.date_ranges import DUE_DATE_LIMITS, DateRange, limit_years_from_today
 from web.core.inputs import Code, Many
@@ -20,13 +20,11 @@ from web.core.task_forms import Field, FieldType
 from web.core.task_forms.checks import Check
 from web.core.task_forms.date_limits import TODAY
 from web.core.text import labels
-from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
 from workflows.core.errors import DomainError
 from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
-from workflows.plans.process.undo_reschedule import ConsequenceKind, DateFollowed, ReschedulingConsequence
 from workflows.plans.schedule.cycles import CABINET_VERBS, ENDING_BODIES
 from workflows.plans.schedule.local_calendar import local_calendar_steps
 from workflows.plans.states import CycleKind
@@ -198,31 +196,3 @@ class ReschedulingForm(Form):
         self.bound, questions = read_answers(self._task_form(read), {}, self.submission())
         self.values = {key: field.to_value(self.bound.values.get(key)) for key, field in self.fields.items()}
         return questions
-
-
-class WithdrawalForm(Form):
-    """The rescheduling to undo."""
-
-    name_prefix = "v:"
-
-    reissue = Choice[str](_l("Reschedule"))
-    reason = LongText(_l("Reason"), limit=2000, hint=_REASON_HINT)
-
-    @override
-    def show_refusal(self, error: DomainError) -> None:
-        if isinstance(error, DateFollowed):
-            self._status = HTTPStatus.UNPROCESSABLE_ENTITY
-            with reading() as read:
-                self.add_error("reissue", _refusal_message(read, error.followed))
-        else:
-            super().show_refusal(error)
-
-
-def _refusal_message(read: Reading, consequence: ReschedulingConsequence) -> str:
-    actor_name = directory().names_of(read.session, [consequence.by or ""]).get(consequence.by or "", "")
-    facts = {"name": translated(consequence.name), "who": actor_name, "when": date_time(consequence.at)}
-    if consequence.event_kind is ConsequenceKind.ANOTHER_DATE:
-        return str(_("This can no longer be undone: the date was rescheduled on %(when)s. %(who)s", **facts).strip())
-    if consequence.event_kind is ConsequenceKind.DONE:
-        return str(_("This can no longer be undone: “%(name)s” was finished on %(when)s. %(who)s", **facts).strip())
-    return str(_("This can no longer be undone: the inputs of “%(name)s” were closed on %(when)s.", **facts))

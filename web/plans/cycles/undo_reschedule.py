@@ -1,95 +1,117 @@
-"""The pages that undo a rescheduling ("reissue") in a planning cycle's calendar.
+"""Undoes a rescheduling ("reissue") in a planning cycle's calendar, on the page that takes entries back.
 
-The first submission is rolled back with `NotShown`, and its effects are shown for confirmation. Undoing is refused with
-`DateFollowed` once the new date has been acted on.
+Restoring a date can move many tasks and close an intake, so the user also confirms the list of these effects.
 """
 
 from __future__ import annotations
 
 from functools import partial
+from typing import Final
 
-from flask import flash, redirect, render_template, url_for
+from flask import abort, flash, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading, reading
-from web.core.forms.confirm_effects import NotShown, Question, told_effects, transact_with_what_follows
-from web.core.forms.confirm_questions import Questions, confirmation_context
-from web.core.inputs import Code, Query
+from web.core.composition import Reading, directory, reading
+from web.core.forms.confirm_effects import Question, transact_with_what_follows
+from web.core.inputs import Code, QueryOrAction
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.text.formatting import short_date
+from web.core.text.formatting import date_time, short_date
 from web.core.text.translated_names import translated
-from web.plans.cycles.forms import WithdrawalForm
+from web.core.withdrawals.kinds import Entry, Withdrawable
+from web.core.withdrawals.views import take_back, take_back_page
 from web.plans.cycles.rescheduling import load_reschedulable_cycle
-from web.plans.cycles.views import blueprint
+from web.plans.cycles.views import blueprint, calendar
+from workflows.core.errors import DomainError
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling
 from workflows.plans.process.action_preview import rescheduling_effects
 from workflows.plans.process.undo_reschedule import (
+    ConsequenceKind,
+    DateFollowed,
     latest_reschedulings,
     undo_rescheduling,
 )
-from workflows.plans.queries import CyclePage
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 
-class WithdrawalQuery(Query):
-    """The rescheduling that a link selects."""
+class SelectedRescheduling(QueryOrAction):
+    """The rescheduling that a link or a form selects."""
 
-    reissue = Code()
+    linked = Code(name="reissue")
+    posted = Code(name="v:reissue")
 
 
 @blueprint.get("/<code>/calendar/withdraw")
 @signed_in
 @describe_route(_l("Form for undoing a schedule change"), expect.CYCLE_MANAGERS)
-def withdraw(code: str) -> str:
-    """Show the form for choosing the rescheduling to undo, and the reason."""
-    with reading() as read:
-        cycle, page = load_reschedulable_cycle(read, code)
-        return _page(page, _form(read, cycle, page))
+def withdraw(code: str) -> str | tuple[str, int]:
+    """Show what undoing a rescheduling will change, or the calendar if none is selected."""
+    rescheduling_id = _find_latest_id(code, SelectedRescheduling().linked)
+    return take_back_page(RESCHEDULING.name, rescheduling_id) if rescheduling_id else calendar(code)
 
 
 @blueprint.post("/<code>/calendar/withdraw")
 @signed_in
 @describe_route(_l("Undo a date change"), expect.CYCLE_MANAGERS.checked)
-def withdraw_submit(code: str) -> str | tuple[str, int] | Response:
-    """Preview the effects of undoing a rescheduling, or undo it once that is confirmed."""
+def withdraw_submit(code: str) -> tuple[str, int] | Response:
+    """Preview the effects of undoing a rescheduling, or undo it once that is confirmed. Any refusal has status 422."""
+    rescheduling_id = _find_latest_id(code, SelectedRescheduling().posted)
+    if rescheduling_id is None:
+        flash(_("This item no longer exists. Check the current status."), "due")
+        return calendar(code), 422
+    response = take_back(RESCHEDULING.name, rescheduling_id, input_name="v:reason")
+    return (response[0], 422) if isinstance(response, tuple) else response
+
+
+def _find_latest_id(code: str, selected: str) -> int | None:
     with reading() as read:
-        cycle, page = load_reschedulable_cycle(read, code)
-        form = _form(read, cycle, page)
-
-    def undo(uow: UnitOfWork) -> None:
-        undo_rescheduling(uow, code, int(form.reissue), reason=form.reason)
-
-    try:
-        saved = form.submit(
-            undo,
-            run=lambda act: transact_with_what_follows(act, further=partial(rescheduling_effects, code), always=True),
-        )
-    except NotShown as unseen:
-        with reading() as read:
-            effects = told_effects(read, unseen.effects)
-            question = Question(_("Undo a schedule change"), _("Undo the schedule change"))
-            confirmation = render_template(
-                "confirm.html", question=question, shown=effects, **confirmation_context(form.bound, Questions())
-            )
-            return confirmation, 409 if effects.changed else 200
-    if saved is None:
-        return _page(page, form), form.status
-    flash(_("The change has been undone and the previous date restored."), "done")
-    return redirect(url_for("cycles.calendar", code=code), code=303)
+        cycle, _page = load_reschedulable_cycle(read, code)
+        changes = latest_reschedulings(read.session, cycle)
+        return next((change.id for change, _date in changes if str(change.id) == selected), None)
 
 
-def _form(read: Reading, cycle: Cycle, page: CyclePage) -> WithdrawalForm:
+def _load(read: Reading, rescheduling_id: int) -> Entry:
+    rescheduling = read.session.get(CycleRescheduling, rescheduling_id)
+    if rescheduling is None or rescheduling.withdraws is not None:
+        abort(404)
+    date = read.session.get_one(CycleDue, rescheduling.due_id)
+    code = read.session.get_one(Cycle, date.cycle_id).code
+    _cycle, page = load_reschedulable_cycle(read, code)
     titles = {unit.unit: translated(unit.title) for unit in page.units}
-    changes = latest_reschedulings(read.session, cycle)
-    choices = {str(change.id): _describe_change(change, date, titles.get(date.unit, "")) for change, date in changes}
-    form = WithdrawalForm({"reissue": WithdrawalQuery().reissue})
-    form.change("reissue", choices=choices)
-    return form
+    url = url_for("cycles.calendar", code=code)
+
+    def undo(uow: UnitOfWork, reason: str) -> None:
+        undo_rescheduling(uow, code, rescheduling_id, reason=reason)
+
+    def submit(reason: str) -> None:
+        transact_with_what_follows(
+            partial(undo, reason=reason),
+            further=partial(rescheduling_effects, code),
+            question=Question(_("Undo a schedule change"), _("Undo the schedule change"), back=url),
+            always=True,
+        )
+
+    return Entry(
+        action=_("Undo the schedule change"),
+        name=_describe_change(rescheduling, date, titles.get(date.unit, "")),
+        url=url,
+        done=_("The change has been undone and the previous date restored."),
+        withdraw=undo,
+        submit=submit,
+        consequences=[
+            _(
+                "The previous date is restored, provided nobody has acted on the new one. "
+                "Both stay in the schedule history."
+            ),
+            _("You will see the affected tasks before anything changes."),
+        ],
+        reason_limit=2000,
+        describe_error=_describe_error,
+    )
 
 
 def _describe_change(rescheduling: CycleRescheduling, date: CycleDue, unit: str) -> str:
@@ -98,5 +120,18 @@ def _describe_change(rescheduling: CycleRescheduling, date: CycleDue, unit: str)
     return " · ".join(filter(None, (translated(CALENDAR_NAMES.get(date.step, date.step)), unit, str(days))))
 
 
-def _page(page: CyclePage, form: WithdrawalForm) -> str:
-    return render_template("cycles/withdraw.html", cycle=page.summary, form=form)
+def _describe_error(error: DomainError) -> str:
+    if not isinstance(error, DateFollowed):
+        return ""
+    consequence = error.followed
+    with reading() as read:
+        actor_name = directory().names_of(read.session, [consequence.by or ""]).get(consequence.by or "", "")
+    facts = {"name": translated(consequence.name), "who": actor_name, "when": date_time(consequence.at)}
+    if consequence.event_kind is ConsequenceKind.ANOTHER_DATE:
+        return str(_("This can no longer be undone: the date was rescheduled on %(when)s. %(who)s", **facts).strip())
+    if consequence.event_kind is ConsequenceKind.DONE:
+        return str(_("This can no longer be undone: “%(name)s” was finished on %(when)s. %(who)s", **facts).strip())
+    return str(_("This can no longer be undone: the inputs of “%(name)s” were closed on %(when)s.", **facts))
+
+
+RESCHEDULING: Final = Withdrawable("rescheduling", _load)

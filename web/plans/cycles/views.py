@@ -103,7 +103,7 @@ def restart_url(code: str, unit: str | None = None) -> str:
     """Return the URL of the form that starts a cancelled cycle or plan again, or "" if the user cannot do that."""
     with current_or_new_reading() as read:
         cycle = get_cycle(read.session, code)
-        if cycle.state == CycleState.CLOSED or not may_manage(read, code):
+        if not may_manage(read, code):
             return ""
         if cycle.state != CycleState.CANCELLED:
             return url_for("cycles.ask_joining", code=code, unit=unit)

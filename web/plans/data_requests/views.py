@@ -30,6 +30,7 @@ from workflows.plans.data_requests.grid import load_grid
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.data_requests.queries import (
     PAGE_SIZE,
+    current_values,
     disputed_numbers,
     readable_request,
     recent_requests,
@@ -59,12 +60,14 @@ def show(request_id: int) -> str:
     """Show a request's answered and missing figures."""
     with reading() as read:
         data_request = _readable_request_or_404(read, request_id)
+        rows = load_grid(read.session, data_request)
         is_open = data_request.closed_at is None and data_request.task_id is not None
         return render_template(
             "data/requests/show.html",
             asked=data_request,
             office=get_unit(read.session, data_request.office).name_th,
-            tables=build_period_tables(load_grid(read.session, data_request)),
+            tables=build_period_tables(rows),
+            current=current_values(read.session, data_request, rows),
             answers={key: CellAnswer.from_stored(text) for key, text in data_request.answers.items()},
             disputed=disputed_numbers(read.session, data_request),
             note_text=note_text,

@@ -17,6 +17,7 @@ from engine import HistoryEntry
 from web.core.composition import Reading
 from web.core.display.instance_history import iter_history_entries
 from web.core.text import labels
+from web.core.text.labels import shown_reason
 from web.core.text.translated_names import translated
 from web.plans.plan_page.history import PlanEvent
 from workflows.core.database.entry_notes.queries import notes_of
@@ -147,7 +148,7 @@ def migration_events(entries: Sequence[HistoryEntry], step_names: Mapping[str, s
             text=str(labels.HISTORY_KINDS[entry.kind]),
             actor=entry.actor,
             capacity=entry.capacity,
-            comment=text(entry.details, "reason"),
+            comment=shown_reason(text(entry.details, "reason")),
             remarks=[
                 _("From version %(old)s to version %(new)s", old=entry.details["from"], new=entry.details["to"]),
                 *(
@@ -203,6 +204,6 @@ def _reopenings_oldest_first(entries: Iterable[HistoryEntry], step_names: Mappin
                 text=str(_("Reopened or withdrawn: %(step)s", step=step_names[task_id])),
                 actor=entry.actor,
                 capacity=entry.capacity,
-                comment=text(entry.details, "reason"),
+                comment=shown_reason(text(entry.details, "reason")),
                 is_major=True,
             )

@@ -180,7 +180,9 @@ def _describe_entry(entry: HistoryEntry, lookups: _HistoryLookups) -> HistoryRow
     if entry.kind not in _MANUAL_ACTION_DESCRIBERS:
         title = excerpt.text(title)
     outcome = excerpt.text(lookups.describe_skip(entry) or labels.outcome_word(entry.details, step))
-    comment = "" if has_internal_reason else str(entry.details.get("comment") or entry.details.get("reason") or "")
+    comment = (
+        "" if has_internal_reason else labels.shown_reason(entry.details.get("comment") or entry.details.get("reason"))
+    )
     details = _describe_details(entry, lookups, excerpt)
     if excerpt.is_cut:
         url = url_for("processes.download_data", instance_id=entry.instance_id, entry=entry.seq)

@@ -16,7 +16,7 @@ import structlog
 from flask_babel import gettext as _
 from markupsafe import Markup
 
-from engine import EngineError, Task, TaskAlreadyClaimed, TaskFilter, TaskState
+from engine import EngineError, NotAuthorized, Task, TaskAlreadyClaimed, TaskFilter, TaskState
 from web.core.composition import Reading, composition, directory, evaluate
 from web.core.display.acting_orders import describe_acting_assignee
 from web.core.display.diagrams import Step, steps_of
@@ -60,6 +60,7 @@ from workflows.organization.roles import unit_of
 from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.access.partner_masking import PartnerMask
+from workflows.plans.data_requests.reply_corrections import find_first_reply
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import HOLD_MEETING_STEP
 from workflows.plans.handover.shown_content import (
@@ -519,7 +520,8 @@ def _read_form_or_none(read: Reading, task: Task) -> TaskForm | None:
 def _can_reopen(read: Reading, user: SignedIn, task: Task) -> bool:
     if task.state is not TaskState.COMPLETED or task.completed_by != user.person_id:
         return False
-    return read.reopenings.refusal(task.id, user.actor) is None
+    refusal = read.reopenings.refusal(task.id, user.actor)
+    return refusal is None or (not isinstance(refusal, NotAuthorized) and find_first_reply(read, task) is not None)
 
 
 def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | None:

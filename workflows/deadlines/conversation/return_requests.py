@@ -15,7 +15,7 @@ from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASK_SIDE
 from workflows.organization.positions.capacities import Directory
 
 # "The recipient gave the work back on request". The request's text stays out of the audit log, so it can be erased.
-_REASON: Final = "ผู้รับงานส่งเรื่องคืนตามคำขอ"
+GIVEN_BACK_REASON: Final = "ผู้รับงานส่งเรื่องคืนตามคำขอ"
 
 
 def request_return(uow: UnitOfWork, task_id: str, text: str) -> CaseNote:
@@ -64,7 +64,7 @@ def give_back(uow: UnitOfWork, task_id: str, request_id: int, reopen: Callable[[
         with uow.acting_as(uow.actor if task.candidate_groups else SYSTEM):
             uow.tasks.release(task.id)
     with uow.acting_as(Actor(request.author, request.capacity, positions)):
-        reopen(sent_id, uow, _REASON)
+        reopen(sent_id, uow, GIVEN_BACK_REASON)
     note = CaseNote(kind=NoteKind.RETURN, text="", side=office_of(min(positions)), addressee=request.author)
     save_note(uow, uow.tasks.get(sent_id), note)
 

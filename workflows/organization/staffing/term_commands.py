@@ -52,6 +52,7 @@ from workflows.organization.units import get_unit
 if TYPE_CHECKING:
     from engine import UnitOfWork
 APPOINTMENT_ENTRY: Final = "appointment"
+TERM_END_ENTRY: Final = "term_end"
 
 
 def term_fields(appointment: PositionAppointment) -> dict[str, object]:
@@ -256,6 +257,8 @@ class UndoEnd(AppointmentCommand[None]):
 
     kind: ClassVar[str] = "undo_end_of_term"
 
+    reason: str = ""
+
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         super().check(uow)
@@ -269,6 +272,7 @@ class UndoEnd(AppointmentCommand[None]):
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
         undo_appointment_end(uow.session, self.holding, actor=uow.actor, now=uow.now)
+        note_withdrawal(uow, TERM_END_ENTRY, self.holding, self.reason)
 
 
 @dataclass(frozen=True, slots=True)

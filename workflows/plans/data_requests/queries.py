@@ -11,10 +11,11 @@ from sqlalchemy.orm import Session
 
 from workflows.core.database.ids import is_valid_id
 from workflows.data.decisions import disagreements
-from workflows.data.models import Series, SeriesValue
+from workflows.data.models import Batch, Series, SeriesValue, is_current
 from workflows.data.permissions import DataAccess
-from workflows.data.states import VersionKind
+from workflows.data.states import Channel, VersionKind
 from workflows.organization.models import Unit
+from workflows.plans.data_requests.grid import GridRow
 from workflows.plans.data_requests.models import DataRequest
 
 PAGE_SIZE: Final = 50
@@ -45,6 +46,23 @@ def disputed_numbers(session: Session, request: DataRequest) -> dict[tuple[int, 
         for disagreement in disagreements(session, measure_id)
         if (number := disagreement.candidates[0].number) is not None
     }
+
+
+def current_values(session: Session, request: DataRequest, rows: Sequence[GridRow]) -> dict[str, SeriesValue]:
+    """Return the values that the catalogue now uses for a request's cells, by the cells' keys."""
+    if not request.answers:
+        return {}
+    rows_by_series = {row.series.id: row for row in rows if row.series}
+    if rows_by_measure := {row.measure.id: row for row in rows if row.series is None}:
+        # The reply itself has created the series of a measure that had no values.
+        replies = select(Batch.id).filter_by(channel=Channel.REQUEST, reference=str(request.id))
+        created = select(Series.id, Series.measure_id).join(SeriesValue, SeriesValue.series_id == Series.id)
+        created = created.where(Series.measure_id.in_(rows_by_measure), SeriesValue.batch_id.in_(replies))
+        rows_by_series |= {series.id: rows_by_measure[series.measure_id] for series in session.execute(created)}
+    periods = {period for row in rows for period in row.periods}
+    query = select(SeriesValue).where(SeriesValue.series_id.in_(rows_by_series), SeriesValue.period.in_(periods))
+    values = session.scalars(query.where(is_current()))
+    return {rows_by_series[value.series_id].key(value.period): value for value in values}
 
 
 def requests_of_plan(session: Session, plan_key: str) -> Sequence[tuple[DataRequest, str]]:

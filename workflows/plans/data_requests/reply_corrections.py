@@ -1,4 +1,4 @@
-"""Asks an office for its data again, so that it can correct its reply while the collection is open."""
+"""Asks an office for its data or opinion again, so that it can correct its reply while the collection is open."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from sqlalchemy import select, update
 
 from engine import Task, TaskFilter, TaskFollowed, TaskState, UnitOfWork
 from workflows.plans.data_requests.agency_files import find_data_return
+from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.models import PlanStep
 from workflows.plans.states import StepState
 from workflows.processes.final_steps import FinalReason
@@ -17,8 +18,9 @@ _MAX_OPEN_TASKS: Final = 500
 
 def find_first_reply(read: UnitOfWork, task: Task) -> Task | None:
     """Return the office's first reply in the open collection, if `task` is its latest reply and can be corrected."""
-    data_return = find_data_return(read.session, task)
-    if data_return is None:
+    is_reply = (task.process_id, task.element_id) == GIVE_OPINION_STEP or find_data_return(read.session, task)
+    document_id = read.session.scalar(select(PlanStep.document_id).filter_by(task_id=task.id)) if is_reply else None
+    if document_id is None:
         return None
     open_tasks = read.tasks.open_in(task.instance_id, limit=_MAX_OPEN_TASKS)
     asked = [other.candidate_groups for other in open_tasks if other.element_id == task.element_id]
@@ -26,7 +28,7 @@ def find_first_reply(read: UnitOfWork, task: Task) -> Task | None:
         return None
     began_at = min(other.created_at for other in open_tasks)
     steps = select(PlanStep.task_id).filter_by(
-        document_id=data_return.document_id, element_id=task.element_id, groups=",".join(task.candidate_groups)
+        document_id=document_id, element_id=task.element_id, groups=",".join(task.candidate_groups)
     )
     own_tasks = map(read.tasks.get, read.session.scalars(steps.order_by(PlanStep.id)).all())
     replies = [own for own in own_tasks if own.state is TaskState.COMPLETED and own.created_at >= began_at]
@@ -34,7 +36,7 @@ def find_first_reply(read: UnitOfWork, task: Task) -> Task | None:
 
 
 def ask_again(uow: UnitOfWork, task: Task, reason: str) -> Task:
-    """Open and return a new task for the office. Its reply counts until it sends the next one.
+    """Open and return a new task for the office. The records of its earlier reply stay as they are.
 
     Raises:
         NotAuthorized: The actor may not reopen the task.

@@ -22,7 +22,7 @@ from workflows.plans.errors import CancellationTooLate, ClusterInputSent, CycleR
 from workflows.plans.models import ClusterInput, Cycle, Document, PaperRecord, PlanStep
 from workflows.plans.models.exchange import IssuedFile
 from workflows.plans.process.irreversible_steps import is_irreversible
-from workflows.plans.process.join_open_cycle import ensure_joinable, review_instance_id
+from workflows.plans.process.join_open_cycle import ADOPT_CRITERIA_STEP, ensure_joinable, review_instance_id
 from workflows.plans.review.cancelled_cycles import lock_separate_reviews
 from workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mark_plan_cancelled
 from workflows.plans.schedule.cycle_permissions import may_cancel
@@ -31,8 +31,6 @@ from workflows.plans.states import InputState, ReviewStage, StepState
 
 HAS_OBJECTIONS: Final = Hook[Callable[[Session, Collection[int]], bool]]("plans_have_objections")
 """Returns whether a governor has objected to an agency's plan within one of these action plans."""
-# This step only copies a circular that was issued elsewhere.
-_ADOPT_CRITERIA_STEP: Final = "adopt_criteria"
 
 
 def cancel_cycle(uow: UnitOfWork, code: str, reason: str) -> None:
@@ -121,7 +119,7 @@ def _ensure_nothing_issued(uow: UnitOfWork, of_plans: ColumnElement[bool], of_st
     completions = session.execute(
         select(func.min(PlanStep.task_id), PlanStep.outcome)
         .where(of_steps, PlanStep.state == StepState.DONE, ~PlanStep.discarded)
-        .where(PlanStep.element_id != _ADOPT_CRITERIA_STEP, PlanStep.outcome.is_distinct_from(DecisionOutcome.RETURN))
+        .where(PlanStep.element_id != ADOPT_CRITERIA_STEP, PlanStep.outcome.is_distinct_from(DecisionOutcome.RETURN))
         .group_by(PlanStep.process_id, PlanStep.element_id, PlanStep.outcome)
     ).all()
     tasks = uow.tasks.named([task_id for task_id, _outcome in completions])

@@ -34,7 +34,7 @@ from workflows.plans.review.decision_sources import (
 )
 from workflows.plans.schedule import cycles
 from workflows.plans.signing.decision_authority import ensure_review_recorded, one_plan_per_position
-from workflows.plans.states import DecisionSubject, DocumentState, PlanLevel
+from workflows.plans.states import CycleState, DecisionSubject, DocumentState, PlanLevel
 
 HandlerResult = Mapping[str, object] | None
 
@@ -83,7 +83,8 @@ class Handlers:
     def set_calendar(self, context: HandlerContext) -> HandlerResult:
         """Store the calendar from the criteria, and return it with its dates moved off holidays."""
         cycle = _get_cycle(context)
-        cycles.set_calendar(context.session, cycle, mapping(context.variables.get("criteria")).get("calendar"))
+        if cycle.state != CycleState.CLOSED:  # A cycle that reopens for a cancelled plan keeps its calendar.
+            cycles.set_calendar(context.session, cycle, mapping(context.variables.get("criteria")).get("calendar"))
         return {"calendar": cycles.calendar_rows(context.session, cycle)}
 
     def record_criteria(self, context: HandlerContext) -> HandlerResult:

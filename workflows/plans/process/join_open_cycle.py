@@ -1,7 +1,8 @@
 """Adds provinces and clusters (units) to a planning cycle that is already open.
 
 A cycle is `ISSUED` once its circular, the official letter with the planning criteria, has gone out. Units that join
-after that start their plans at once, with their own due dates. A cancelled plan starts again in the same way.
+after that start their plans at once, with their own due dates. A cancelled plan starts again in the same way,
+even if its cycle has closed.
 """
 
 from __future__ import annotations
@@ -13,10 +14,12 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import InstanceState
+from engine import InstanceState, TaskFilter
 from workflows.core.calendar import end_of
 from workflows.core.form_values import as_day, day, rows, text
 from workflows.organization.geography import NATION
+from workflows.organization.roles import CYCLE_MANAGER
+from workflows.organization.structure.installation_scope import planner_of, served_unit_code
 from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
 from workflows.plans.models import Cycle, CycleDue, Document
 from workflows.plans.review.national_review import awaited_plan
@@ -32,6 +35,8 @@ from workflows.processes.calendar_steps import CalendarStep
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+# This step only copies a circular that was issued elsewhere.
+ADOPT_CRITERIA_STEP: Final = "adopt_criteria"
 # The names of the BPMN messages to the cycle's process and to the national review.
 UNITS_JOINED: Final = "units-joined"
 PLANS_JOINED: Final = "plans-joined"
@@ -49,7 +54,7 @@ def proposed_dates(session: Session, cycle: Cycle, now: dt.datetime) -> list[dic
 
     Before the circular is issued the list is empty, because all units then start together.
     """
-    if cycle.state != CycleState.ISSUED:
+    if cycle.state not in {CycleState.ISSUED, CycleState.CLOSED}:
         return []
     cycle_dates = _dates_by_step(cycles.calendar_rows(session, cycle))
     today = as_day(now)
@@ -67,10 +72,13 @@ def ensure_joinable(read: UnitOfWork, cycle: Cycle) -> None:
     """Check that more units can join a cycle.
 
     Raises:
-        CycleRefused: The cycle is closed, ended or paused.
+        CycleRefused: The cycle is ended or paused, or is closed and has no plan that can start again.
         CycleOutdated: The cycle runs on process versions that do not support adding units.
     """
     instance = read.instances.get(str(cycle.process_instance_id))
+    has_closed = cycle.state == CycleState.CLOSED and instance.state is InstanceState.COMPLETED
+    if has_closed and restartable_plans(read.session, cycle) and review_instance_id(read, cycle) is None:
+        return
     if cycle.state == CycleState.CLOSED or instance.state is not InstanceState.ACTIVE:
         raise CycleRefused(f"Expected a cycle under way, but {cycle.code} is {instance.state}.", cycle=cycle.code)
     if cycle.state != CycleState.ISSUED:
@@ -104,6 +112,9 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
     members = cycles.units_of(session, cycle)
     if not units or not cycles.participating_units(session, cycle).isdisjoint(unit.unit for unit in units):
         raise CycleRefused(f"Expected units that are not in {code} yet, but got {audit_entry['units']}.", cycle=code)
+    if cycle.state == CycleState.CLOSED:
+        _reopen_cycle(uow, cycle, units, calendar)
+        return
     if cycle.state != CycleState.ISSUED:
         cycles.add_units(session, cycle, units, joining=0)
         return
@@ -116,6 +127,43 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
     _set_unit_dates(session, cycle, [unit.unit for unit in units], _dates_by_step(calendar), today=as_day(uow.now))
     with as_cycle_manager(uow, cycle):
         _start_plans(uow, cycle, cycles.open_plans(session, cycle, new_members), awaited_units)
+
+
+def _reopen_cycle(uow: UnitOfWork, cycle: Cycle, units: Sequence[cycles.UnitOfCycle], calendar: object) -> None:
+    """Start cancelled plans in a new instance of a closed cycle's process. The circular and the calendar still apply.
+
+    Raises:
+        NotAuthorized: The actor may not adopt the criteria, which is done again in their name.
+        CycleRefused: A unit has no cancelled plan, or an edited diagram needs further steps before the plans start.
+    """
+    session = uow.session
+    unit_codes = [unit.unit for unit in units]
+    cancelled = restartable_plans(session, cycle)
+    if not cancelled.keys() >= set(unit_codes):
+        raise CycleRefused(f"Expected units with cancelled plans, but got {unit_codes}.", cycle=cycle.code)
+    for plan in cancelled.values():  # The new national review must not wait for the plans that stay out.
+        plan.review_stage = ReviewStage.FINAL
+    cycles.add_units(session, cycle, units, joining=0)
+    _set_unit_dates(session, cycle, unit_codes, _dates_by_step(calendar), today=as_day(uow.now))
+    served_unit = served_unit_code(session)
+    variables = {
+        "cycle": cycle.code,
+        "kind": cycle.kind,
+        "fiscal_year": cycle.fiscal_year,
+        "calendar": cycles.calendar_rows(session, cycle),
+        "circular": {"number": cycle.circular_number, "date": cycle.circular_date},
+        "announced": True,
+        "recorders": [CYCLE_MANAGER if served_unit == NATION else planner_of(served_unit)],
+    }
+    process_id = uow.instances.get(str(cycle.process_instance_id)).process_id
+    with as_cycle_manager(uow, cycle):
+        instance = uow.instances.start(process_id, variables, cycle.code)
+    cycle.process_instance_id = int(instance.id)
+    circular = {"document_number": cycle.circular_number, "document_date": cycle.circular_date}
+    for task in uow.tasks.find(TaskFilter(instance_id=instance.id, element_id=ADOPT_CRITERIA_STEP), limit=1):
+        uow.tasks.complete(task.id, {**circular, "calendar": variables["calendar"]})
+    if cycle.state != CycleState.ISSUED:
+        raise CycleRefused(f"Expected {cycle.code} to start its plans at once, but it did not.", cycle=cycle.code)
 
 
 def _start_plans(uow: UnitOfWork, cycle: Cycle, plans: Sequence[Document], awaited_units: Collection[str]) -> None:

@@ -151,7 +151,14 @@ def test_a_move_beyond_the_own_province_is_taken_back_by_who_heads_both(drafting
     browser = drafting.browser(HEAD)
     refused = browser.get(browser.post(PAGE, go_on).location).text
     there = holders(drafting, "agency@TH-51-AGRI")
-    drafting.browser(ADMIN).post(PAGE, go_on)
+    admin = drafting.browser(ADMIN)
+    undo = f"/take-back/term_end/{holding.id}"
+    assert "ผู้ที่ดูแลทั้งสองหน่วยงาน" in browser.get(undo).text
+    assert undo in admin.get(f"{PAGE}?term={holding.id}").text
+    assert admin.post(undo, {"reason": ""}).status_code == 422
+    assert admin.post(undo, {"reason": "ย้ายผิดคน"}).status_code == 303
+    assert "ย้ายผิดคน" in admin.get(f"{PAGE}?term={holding.id}").text
+    assert "data-refusal" in admin.get(undo).text
 
     assert moved.status_code == 303
     assert "ผู้ที่ดูแลทั้งสองหน่วยงาน" in refused

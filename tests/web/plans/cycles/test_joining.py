@@ -4,13 +4,20 @@ from __future__ import annotations
 
 import datetime as dt
 
+import pytest
 from lxml import html
+from sqlalchemy import select
 
 from tests.support.deadlines.calendar_forms import new_cycle
 from tests.support.pages.form_users import FormUsers, Page, text_at_xpath
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import CYCLE, desk, rows
+from workflows.budget.action_plans.process.opening import open_action_plans
 from workflows.core.form_values import as_day
+from workflows.install import units_for_cycle
+from workflows.plans.models import Document
+from workflows.plans.process.cancellation import cancel_plan
+from workflows.plans.schedule.cycles import get_cycle
 
 ADDRESS = f"/cycles/{CYCLE}/units"
 ERRORS = "//*[@data-error-summary]"
@@ -65,3 +72,28 @@ def test_a_region_joins_by_one_tick_and_only_what_was_shown_is_added(product: Pr
     own = clerks.read(NESDC, f"/cycles/{CYCLE}/calendar").xpath("//tr[starts-with(@id, 'due-work_plan-')]//summary")
     assert [line.text for line in own] == ["17 หน่วยงานที่เข้ารอบภายหลัง"]
     assert not clerks.read(NESDC, ADDRESS).xpath("//*[@id='area-NORTH']")
+
+
+@pytest.mark.parametrize("is_action_plan", [False, True])
+def test_a_closed_cycle_offers_only_its_cancelled_plans(product: Product, is_action_plan: bool) -> None:
+    code = CYCLE
+    with product.engine.unit_of_work(product.holder(NESDC).actor) as uow:
+        if is_action_plan:
+            code = open_action_plans(uow, 2571, units_for_cycle(uow.session, ["TH-50", "TH-52"], uow.now), envelopes={})
+    first_steps = product.open(f"{code}/TH-52")
+    with product.engine.unit_of_work(product.holder(NESDC).actor) as uow:
+        plans = uow.session.scalars(select(Document).filter_by(cycle_id=get_cycle(uow.session, code).id)).all()
+        for plan in sorted(plans, key=lambda plan: plan.unit == "TH-52"):
+            cancel_plan(uow, plan.plan_key, "เปิดผิด")
+            if plan.unit != "TH-52":
+                plan.state = "unchanged"  # This stands in for a plan that has run to its end.
+    product.engine.run_due()
+    with product.engine.reading() as read:
+        assert get_cycle(read.session, code).state == "closed"
+
+    clerks = FormUsers(product)
+    (link,) = clerks.read(NESDC, f"/plans/{code}/TH-52").xpath("//a[@data-start-again]/@href")
+    asked = clerks.read(NESDC, link)
+    assert asked.xpath("//input[@name='unit']/@value") == ["TH-52"]
+    clerks.send(NESDC, clerks.send(NESDC, asked, "/units#will"), "/units#will")
+    assert product.open(f"{code}/TH-52") == first_steps

@@ -113,6 +113,11 @@ def test_the_holder_gives_started_work_back_only_on_request(product, sent_list):
     assert "คืนเรื่อง" in planner.get("/notifications").text
     assert "ให้ท่านแล้ว" in planner.get("/notifications", follow_redirects=True).text
     assert 'data-note="return"' in planner.get(f"/tasks/{sent_list.id}").text
+    secretary.post("/preferences/language", {"language": "en"})
+    for url in (f"/tasks/{following.id}?detail=all", f"/plans/{sent_list.business_key}?tab=history"):
+        page = secretary.get(url).text
+        assert "gave the work back on request" in page
+        assert "ส่งเรื่องคืนตามคำขอ" not in page
 
 
 @pytest.mark.parametrize(("about_itself", "status"), [(False, 303), (True, 409)])

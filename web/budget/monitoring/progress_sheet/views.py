@@ -14,11 +14,13 @@ from flask import Blueprint, abort, request, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.budget.layout import load_readable_year, load_writable_year
+from web.budget.withdrawals.figures import year_figures
 from web.core.composition import Reading, current_access, reading
 from web.core.forms.date_ranges import UNTIL_TODAY
 from web.core.http.downloads import download_sheet
@@ -117,6 +119,10 @@ class SheetImporter(TableImporter):
     @override
     def for_scope(cls, read: Reading, scope: str, /) -> Self:
         return cls(read, *imports.split_scope(scope))
+
+    @override
+    def undo_figures(self, session: Session, _stored: StoredImport, /) -> dict[str, str]:
+        return year_figures(self.year_id, session) if self.year_id else {}
 
     @override
     def url(self, import_id: int | None = None, /) -> str:

@@ -11,6 +11,7 @@ from typing import Any, Final, Self
 from flask import Blueprint, abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
@@ -19,6 +20,7 @@ from web.budget.layout import load_readable_year
 from web.budget.ledger.reader_roles import READERS
 from web.budget.monitoring.spending import page
 from web.budget.monitoring.spending.forms import SLOTS, TargetsForm
+from web.budget.withdrawals.figures import report_figures
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_files
@@ -80,6 +82,10 @@ class SpendingImporter(Importer):
     @override
     def for_scope(cls, _read: Reading, scope: str, /) -> Self:
         return cls(scope)
+
+    @override
+    def undo_figures(self, session: Session, stored: StoredImport, /) -> dict[str, str]:
+        return report_figures(self.scope, outcome_of(stored)["fiscal_year"], session)
 
     @override
     def url(self, import_id: int | None = None, /) -> str:

@@ -172,7 +172,6 @@ def _approval_hints(
     }
     if appointment is not None:
         actions[CORRECT] = rules.actions(begins=[appointment.position], ends=[appointment.position])
-        actions[UNDO_END] = rules.undo_end_actions(appointment)
     return {form: " ".join(names) for form, names in actions.items()}
 
 

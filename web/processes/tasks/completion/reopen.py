@@ -25,8 +25,9 @@ from web.processes.tasks.form_drafts import store
 from web.processes.tasks.form_drafts.unsent_answers import submitted_variables
 from web.processes.tasks.page import read_form
 from web.processes.tasks.views import blueprint
+from workflows.participation.opinions.process.handlers import discard_written_opinions
 from workflows.plans.data_requests.reply_corrections import ask_again, find_first_reply
-from workflows.plans.editions.required_files import HOLD_MEETING_STEP
+from workflows.plans.editions.required_files import GIVE_OPINION_STEP, HOLD_MEETING_STEP
 from workflows.plans.process.take_back import take_back_task
 from workflows.processes.final_steps import Dependent, built_on
 
@@ -56,6 +57,10 @@ def _load(read: Reading, task_id: int) -> Entry:
     task = visible_task(read, current_user, str(task_id))
     consequences = [_("The form returns with its answers and its due date.")]
     if find_first_reply(read, task) and read.reopenings.refusal(task.id, current_user.actor):
+        if (task.process_id, task.element_id) == GIVE_OPINION_STEP:
+            consequences.append(_("Your opinions count again only if you send them before the meeting is recorded."))
+        else:
+            consequences.append(_("The data that you sent counts until you send other values."))
         return Entry(
             action=_("Reopen the task"),
             name=translated(task.name),
@@ -63,7 +68,7 @@ def _load(read: Reading, task_id: int) -> Entry:
             done=_("“%(name)s” has been reopened with your input.", name=translated(task.name)),
             done_url=url_for("tasks.inbox"),
             withdraw=partial(_correct_reply, task),
-            consequences=[*consequences, _("The data that you sent counts until you send other values.")],
+            consequences=consequences,
             explain=partial(explain_refusal, task.id),
         )
     if current_user.person_id in store.draft_authors(
@@ -89,10 +94,15 @@ def _load(read: Reading, task_id: int) -> Entry:
 
 
 def _correct_reply(task: Task, uow: UnitOfWork, reason: str) -> None:
-    """Ask an office for its data again, with its reply as the draft."""
+    """Ask an office for its data or opinion again, with its reply as the draft."""
     repeated = uow.tasks.get(ask_again(uow, task, reason).id)
+    answers = submitted_variables(uow, task)
+    if (task.process_id, task.element_id) == GIVE_OPINION_STEP:
+        if answers is None:  # Without the answers, the stored opinions cannot be identified.
+            raise built_on(Dependent.RECORD)
+        discard_written_opinions(uow.session, repeated.variables, answers)
     if form := read_form(uow, repeated):
-        inputs = form.inputs_of({**repeated.variables, **(submitted_variables(uow, task) or {})})
+        inputs = form.inputs_of({**repeated.variables, **(answers or {})})
         store.save_draft(uow.session, repeated.id, inputs, person_id=uow.actor.id, version=0, force=True, now=uow.now)
 
 

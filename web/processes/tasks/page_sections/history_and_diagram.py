@@ -145,7 +145,9 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
         has_reason = entry.kind in {"task_cancelled", _ASSIGNED} or (
             entry.kind == "instance_repaired" and entry.actor != SYSTEM.id
         )
-        comment = str(entry.details.get("reason" if is_system_repair or has_reason else "comment") or message_comment)
+        comment = labels.shown_reason(
+            entry.details.get("reason" if is_system_repair or has_reason else "comment") or message_comment
+        )
         lines.append(
             HistoryLine(
                 at=entry.at,

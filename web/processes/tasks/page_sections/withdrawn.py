@@ -15,6 +15,7 @@ from engine import SYSTEM, EventKind, HistoryEntry, HistoryFilter, Task, TaskSta
 from web.core.composition import Reading, directory
 from web.core.display.instance_history import iter_history_entries
 from web.core.permissions.partner_masking import hidden_office_label, hides_entry_author
+from web.core.text.labels import shown_reason
 from web.core.text.translated_names import translated
 from web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions
 from workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
@@ -42,7 +43,7 @@ def why_withdrawn(read: Reading, task: Task) -> str:
         return ""
     withdrawal, before, after = _entries_around_withdrawal(read, task)
     reason = withdrawal.details.get("reason") if withdrawal is not None else None
-    reason_text = _("The reason given: “%(reason)s”", reason=reason) if reason else ""
+    reason_text = _("The reason given: “%(reason)s”", reason=shown_reason(reason)) if reason else ""
     if after is not None and (after.kind, after.at, after.details.get("reason")) == (_REOPENED, task.ended_at, reason):
         return f"{_describe_reopening(read, task, after)} {reason_text}".strip()
     if reopening := _describe_reopening_elsewhere(read, task, reason):

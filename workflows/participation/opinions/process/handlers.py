@@ -204,17 +204,7 @@ def _close_round(context: HandlerContext) -> HandlerResult:
 
 
 def _undo_opinions(context: HandlerContext) -> None:
-    """Delete the opinions that an office has just given, or raise `TaskFollowed` if staff have worked on them."""
-    count = sum(bool(text(row, "text")) for row in rows(mapping(context.variables.get("given")).get("opinions")))
-    office = text(mapping(context.variables.get("participant")), "name")
-    given = select(Opinion).filter_by(
-        consultation_id=_locked_round(context).id, way=OpinionChannel.INVITED, channel=BEFORE, speaker=office
-    )
-    opinions = context.session.scalars(given).all() if count else ()
-    if len(opinions) != count or not all(map(_is_untouched, opinions)):
-        raise built_on(Dependent.RECORD)
-    for opinion in opinions:
-        context.session.delete(opinion)
+    discard_written_opinions(context.session, context.variables, mapping(context.variables.get("given")))
 
 
 def _undo_minutes(context: HandlerContext) -> None:
@@ -288,6 +278,25 @@ def store_written_opinions(
         if text(row, "text")
     ]
     add_opinions(session, round_, new_opinions)
+
+
+def discard_written_opinions(session: Session, variables: Mapping[str, object], answers: Mapping[str, object]) -> None:
+    """Delete the opinions in an office's answers, or raise `TaskFollowed` if staff have worked on them.
+
+    `variables` are those of the office's step, which name the `consultation` and the `participant`.
+    """
+    round_ = round_of(session, number(variables, "consultation") or 0)
+    lock_round(session, round_)
+    count = sum(bool(text(row, "text")) for row in rows(answers.get("opinions")))
+    office = text(mapping(variables.get("participant")), "name")
+    given = select(Opinion).filter_by(
+        consultation_id=round_.id, way=OpinionChannel.INVITED, channel=BEFORE, speaker=office
+    )
+    opinions = session.scalars(given).all() if count else ()
+    if len(opinions) != count or not all(map(_is_untouched, opinions)):
+        raise built_on(Dependent.RECORD)
+    for opinion in opinions:
+        session.delete(opinion)
 
 
 def store_meeting_opinions(session: Session, round_: Round, opinions: object, now: dt.datetime) -> None:
