@@ -165,7 +165,8 @@ if TYPE_CHECKING:
         written_decisions,
     )
     from engine.execution.calendar import IsoCalendar
-    from engine.execution.host_session import attest, before_commit, make_final, process_of
+    from engine.execution.excluded_users import excluded_users, set_excluded_users
+    from engine.execution.host_session import attest, before_commit, element_of, make_final, process_of
     from engine.execution.subjects import describe_subjects
     from engine.execution.task_keywords import find_task_by
     from engine.feel import (
@@ -403,7 +404,9 @@ __all__ = [
     "differences",
     "downgrade",
     "element_instance_id",
+    "element_of",
     "events",
+    "excluded_users",
     "expressions_in",
     "file_name",
     "find_subjects",
@@ -428,6 +431,7 @@ __all__ = [
     "read_anchors",
     "read_decisions",
     "read_variables",
+    "set_excluded_users",
     "sought_words",
     "sqlite3",
     "touched_parts",

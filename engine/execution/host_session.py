@@ -12,10 +12,11 @@ from sqlalchemy import Connection
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine.bpmn.model import Process
-from engine.errors import InvalidArgument
+from engine.bpmn.model import Element, Process
+from engine.errors import InvalidArgument, ProcessNotFound
 from engine.events import Event, InstanceEvent, TaskEvent
 from engine.ports import Actor
+from engine.views import Task
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,6 +74,16 @@ def process_of(session: Session, event: InstanceEvent) -> Process:
     return find_process(int(event.instance_id))
 
 
+def element_of(session: Session, task: Task) -> Element | None:
+    """Return a task's step from the cached diagram, or None if the session's engine does not have that step."""
+    if not isinstance(session, HostSession) or session.find_version is None:
+        return None
+    try:
+        return session.find_version(task.definition_id).elements.get(task.element_id)
+    except ProcessNotFound:
+        return None
+
+
 def before_commit(session: Session, key: Hashable, follow_up: Callable[[Any], None]) -> None:
     """Schedule engine operations from a handler or listener, which cannot call them while a step is running.
 
@@ -113,9 +124,11 @@ class HostSession(Session):
         *,
         read_only: bool = False,
         find_process: Callable[[int], Process] | None = None,
+        find_version: Callable[[int], Process] | None = None,
     ) -> None:
         self._joined = connection
         self.find_process = find_process
+        self.find_version = find_version
         self.info = {"now": now, "read_only": read_only}  # Reading this does not initialise the session.
 
     def __getattr__(self, name: str) -> Any:

@@ -115,9 +115,16 @@ class Transaction:
         """The session for the application's own rows in this transaction. It is created on first use."""
         if self._session is None:
             self._session = HostSession(
-                self.connection, self.now, read_only=self.read_only, find_process=self.process_of
+                self.connection,
+                self.now,
+                read_only=self.read_only,
+                find_process=self.process_of,
+                find_version=self._version,
             )
         return self._session
+
+    def _version(self, definition_id: int) -> Process:
+        return self.models.get(self.connection, definition_id).process
 
     def process_of(self, instance_id: int) -> Process:
         """Return the diagram that an instance runs."""

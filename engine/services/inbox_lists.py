@@ -41,10 +41,11 @@ from engine.services.index_hints import exists_per_row, hide_selectivity, in_by_
 from engine.services.search import SearchTerms
 from engine.store import DefinitionRow, TaskCandidateRow, TaskRow, UtcDateTime
 from engine.store.prepared import Prepared
-from engine.store.task import DONE, NEVER, NO_ASSIGNEE, OPEN
+from engine.store.task import DONE, EXCLUDED, NEVER, NO_ASSIGNEE, OPEN
 
 TASK_COLUMNS: Final = TaskRow.__table__.c
 _CANDIDATE: Final = TaskCandidateRow.__table__.c
+_EXCLUSION: Final = TaskCandidateRow.__table__.alias("exclusion").c
 _DEFINITION: Final = DefinitionRow.__table__.c
 _COMPLETED_TASK: Final = TaskRow.__table__.alias("mine")
 _LATE_TASK: Final = TaskRow.__table__.alias("came")
@@ -376,7 +377,7 @@ def _select_held(shape: QueryShape) -> Select[Any]:
 def _select_held_by(shape: QueryShape, name: Any, holder: Any) -> Select[Any]:
     """Return an ordered query for one candidate's tasks that have the specified assignee."""
     query = select(_CANDIDATE.due_at, _CANDIDATE.task_id).where(
-        _CANDIDATE.candidate == name, _CANDIDATE.assignee == holder
+        _CANDIDATE.candidate == name, _CANDIDATE.assignee == holder, _is_not_excluded()
     )
     if shape.starts:
         query = query.where(_CANDIDATE.due_at >= _datetime_parameter("due_from"))
@@ -405,13 +406,23 @@ def _select_held_by(shape: QueryShape, name: Any, holder: Any) -> Select[Any]:
     return query.order_by(_CANDIDATE.due_at, _CANDIDATE.task_id)
 
 
+def _is_not_excluded() -> ColumnElement[bool]:
+    """Return the condition that the application does not keep the user from a candidate row's task."""
+    excluded = select(_EXCLUSION.task_id).where(
+        _EXCLUSION.candidate == literal_column(f"'{EXCLUDED}'"), _EXCLUSION.assignee == _PERSON
+    )
+    return _CANDIDATE.task_id.not_in(excluded)
+
+
 def _waiting_conditions(shape: QueryShape, *, scans_whole_list: bool = False) -> list[Any]:
     """Return the conditions for open tasks that someone else has claimed, or that only others can claim.
 
     SQLite evaluates the conditions in this order, so the least selective one comes last.
     """
     names = [bindparam(f"name_{index}", type_=Text()) for index in range(shape.names)]
-    claimable = select(_CANDIDATE.task_id).where(_CANDIDATE.candidate.in_(names), _CANDIDATE.assignee == NO_ASSIGNEE)
+    claimable = select(_CANDIDATE.task_id).where(
+        _CANDIDATE.candidate.in_(names), _CANDIDATE.assignee == NO_ASSIGNEE, _is_not_excluded()
+    )
     if scans_whole_list:  # The whole list is scanned, so the tasks that the user can claim are collected once.
         can_claim = in_precomputed_set(TASK_COLUMNS.id, claimable)
     else:

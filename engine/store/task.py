@@ -24,6 +24,7 @@ NAMED = text("words IS NOT NULL")
 NO_ASSIGNEE: Final = ""
 """The placeholder assignee of an unclaimed task."""
 
+EXCLUDED: Final = "!"  # In such a candidate row, `assignee` names a person whose lists omit the task.
 ANYBODY: Final = "*"
 """The placeholder candidate of a task that names no candidates."""
 

@@ -372,6 +372,7 @@ def _sample_facts(read: Reading, kind: MessageKind) -> dict[str, object]:
         MessageKind.PLAN_CUT: {"name": project},
         MessageKind.TASK_NOTE: {"how": "comment"},
         MessageKind.PLAN_COMMENT: {"name": project, "note": _("Please check the budget.")},
+        MessageKind.PROCESS_NOTICE: {"name": project, "text": _("Please check the budget.")},
         MessageKind.OWN_MATTER: {"how": "returned"},
         MessageKind.TAKEN_BACK: {"how": "withdrawn"},
     }

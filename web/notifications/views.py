@@ -52,7 +52,7 @@ from workflows.notifications.messages import (
     mark_all_read,
     mark_read,
 )
-from workflows.organization.authority import administers
+from workflows.organization.authority import administers, appointing_positions
 from workflows.organization.roles import ADMIN
 from workflows.plans.queries.acting_steps import last_task_done_in_capacity
 from workflows.plans.tracking.decision_notifications import NextAction
@@ -293,7 +293,10 @@ def _substitute_url(message: NotificationMessage) -> str:
 
 def _position_url(facts: Mapping[str, object]) -> str:
     """Return the URL of the position that a message concerns, or of the incidents if there is no such position."""
-    if "away" in facts or (facts.get("unsignable") and facts["group"] not in {ADMIN, facts["position"]}):
+    may_appoint = facts.get("excluded") and facts["group"] in appointing_positions(str(facts["position"]))
+    if "away" in facts or (
+        facts.get("unsignable") and not may_appoint and facts["group"] not in {ADMIN, facts["position"]}
+    ):
         return url_for("staffing.offices")
     if "absence" in facts or (facts.get("unsignable") and facts["group"] == facts["position"]):
         return url_for("staffing.away")

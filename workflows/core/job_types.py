@@ -7,10 +7,18 @@ from __future__ import annotations
 
 from typing import Final
 
+from workflows.core.process_ids import PLAN_PROCESSES
+
 EXTERNAL_PREFIX: Final = "external."
 """The prefix that an office's job types need in a shipped process."""
 RESERVED_PREFIX: Final = "saanphaen."
 """The prefix of every new built-in job type."""
+NOTIFY: Final = "saanphaen.notify"
+"""Sends the header `text` to the positions in the input `recipients`. It works in every process."""
+PLAN_FACTS: Final = "saanphaen.plan_facts"
+"""Sets the variable `PLAN_TOTAL` to the baht that the plan requests. It works in `PLAN_FACTS_PROCESSES`."""
+PLAN_TOTAL: Final = "plan_total"
+PLAN_FACTS_PROCESSES: Final = PLAN_PROCESSES
 
 # Never extend this list: an office may be using any name that is not in it.
 _UNPREFIXED_BUILT_IN_TYPES: Final = frozenset(

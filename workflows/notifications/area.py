@@ -10,6 +10,7 @@ from workflows.imports.subscription_notices import SUBSCRIPTION_NOTIFIER, Subscr
 from workflows.notifications.acting_orders import notify_of_early_end, notify_of_moved_end, notify_of_order
 from workflows.notifications.approval_requests import ProposalNotices, notify_of_request, withdraw_request_notices
 from workflows.notifications.new_tasks import TaskEventRecorder
+from workflows.notifications.new_tasks.exclusions import track_exclusions
 from workflows.notifications.new_tasks.unassignable import notify_vacated_positions
 from workflows.notifications.staff_departures import notify_of_dismissal, notify_of_service_change
 from workflows.notifications.subscriptions import dismiss_refresh_notice, notify_of_refresh
@@ -29,6 +30,7 @@ if TYPE_CHECKING:
 def _listeners() -> list[Ordered[EventListener]]:
     return [
         Ordered(20, TaskEventRecorder()),
+        Ordered(25, track_exclusions),
         Ordered(30, ProposalNotices()),
     ]
 

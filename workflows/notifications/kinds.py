@@ -33,6 +33,9 @@ class MessageKind(StrEnum):
 
     `nobodys_task` has `name`, `business_key`, `group`, `position` (for which the task waits), `title` (of that
     position) and `exists` (whether the position exists). `unsignable` is set if all holders are away or wrote the plan.
+    It adds `excluded` if the diagram keeps people from the task.
+
+    `process_notice` has `business_key`, `group`, and the `name` and `text` of a diagram's notify step.
 
     `plan_result` has `business_key`, `group`, `outcome`, `reason` and `next` (the recipient's next step). A decision
     adds `body`, `word` (the body's label for the outcome), `remarks` (their number), `corrected`, `edition` and
@@ -113,6 +116,7 @@ class MessageKind(StrEnum):
     DATA_SUBSCRIPTION = "data_subscription"  # a subscribed dataset has changes to review, or cannot be read
     RELEASE_OUTDATED = "release_outdated"  # a progress report was withdrawn after its public release
     OWN_MATTER = "own_matter"  # a case that the recipient started was returned or has ended
+    PROCESS_NOTICE = "process_notice"  # a case reached a notify step that names the recipient's position
     TAKEN_BACK = "taken_back"  # someone else withdrew, reassigned or released the recipient's task
     ACTED_FOR = "acted_for"  # an acting order names the recipient, or covers the recipient's position
     WAY_IN = "way_in"  # someone else changed the access to the recipient's account
@@ -178,6 +182,7 @@ OFFICE_HOUR_KINDS: Final = frozenset(
         MessageKind.OPINION_ANSWERED,
         MessageKind.TAKEN_BACK,
         MessageKind.OWN_MATTER,
+        MessageKind.PROCESS_NOTICE,
         MessageKind.PLAN_PART,
         MessageKind.PLAN_OFFER,
         MessageKind.PLAN_COMMENT,

@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind, walk_from
-from workflows.core.job_types import is_built_in
+from workflows.core.job_types import NOTIFY, is_built_in
 from workflows.core.process_ids import SHIPPED
 from workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, group, role_of, split_group
 
@@ -214,7 +214,7 @@ def _task_positions(task: Element, variables: Mapping[str, object]) -> set[str]:
 
 def _uses_built_in_handler(element: Element) -> bool:
     work = element.work
-    return work is not None and not work.type.is_feel and is_built_in(work.type.text)
+    return work is not None and not work.type.is_feel and is_built_in(work.type.text) and work.type.text != NOTIFY
 
 
 def _plain_start_events(process: Process, scope: str = "") -> list[str]:

@@ -27,6 +27,10 @@ from workflows.organization.assignees import (
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from workflows.organization.positions.capacities import Directory, capacities_of, is_active
 from workflows.organization.roles import ADMIN, CYCLE_MANAGER, split_group, superiors_of
+from workflows.organization.safeguards.excluded_people import (
+    Exclusion,
+    excluded_people,
+)
 from workflows.organization.safeguards.two_person_rule import (
     ALWAYS_TWO_PERSON,
     TWO_PERSON_DEFAULTS,
@@ -92,6 +96,27 @@ class OwnWork(NotAuthorized):
 
     code = "own_work"
     user_message = N_("You cannot sign what you wrote. Reassign the task to someone else.")
+
+
+class OwnRequest(OwnWork):
+    """Expected someone other than the requester to do this step, but they are the same."""
+
+    code = "own_request"
+    user_message = N_("You made this request, so somebody else must answer it.")
+
+
+class SecondAnswer(OwnWork):
+    """Expected a different person for each task of this step, but this one already has or did another."""
+
+    code = "second_answer"
+    user_message = N_("Each person answers this step once, and you already have or did one of its tasks.")
+
+
+def require_not_excluded(session: Session, action: str, task: Task, person: str) -> None:
+    """Raise `OwnRequest` or `SecondAnswer` if the diagram keeps a person from working on a task."""
+    if action in WORK_ACTIONS and (exclusion := excluded_people(session, task).get(person)):
+        error = OwnRequest if exclusion is Exclusion.REQUESTER else SecondAnswer
+        raise error(act=action, task_id=task.id)
 
 
 def positions_allowed_to(action: str) -> frozenset[str]:
@@ -210,7 +235,7 @@ class Authority:
 
         Raises:
             TaskAlreadyClaimed: The action is a claim, but the task is assigned to another person who may do it.
-            OwnWork: The actor wrote the content to be signed.
+            OwnWork: The actor wrote the content to be signed, made the request, or would answer twice in a round.
             NotAuthorized: The actor lacks the permission, or the new assignee may not do the task.
         """
         if actor.id == SYSTEM.id and act != CORRECT_ACTION:
@@ -392,6 +417,7 @@ class Authority:
             raise _not_authorized_error(action, actor, task)
         if action in WORK_ACTIONS and self._signs_own_work(session, task, actor.id):
             raise OwnWork(act=action, task_id=task.id)
+        require_not_excluded(session, action, task, actor.id)
         assignee = task.assignee
         if (
             assignee in (None, actor.id)
@@ -411,7 +437,11 @@ class Authority:
     def may_do(self, session: Session, task: Task, person: str, at: dt.datetime) -> bool:
         """Return whether a person may do a task in any of their capacities."""
         groups = self._directory.groups_of(session, Actor(person), at)
-        return self._is_candidate(session, task, person, groups, at) and not self._signs_own_work(session, task, person)
+        return (
+            self._is_candidate(session, task, person, groups, at)
+            and not self._signs_own_work(session, task, person)
+            and person not in excluded_people(session, task)
+        )
 
     def is_own_task(self, session: Session, task: Task, person: str, at: dt.datetime) -> bool:
         """Return whether a person has a task, or could get it in any of their capacities."""

@@ -9,9 +9,11 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
+from workflows.core.job_types import NOTIFY, PLAN_FACTS
 from workflows.core.ordering import Ordered
 from workflows.data.releases.listeners import RELEASE_LISTENER
 from workflows.notifications.new_tasks import NewTaskNotifier
+from workflows.notifications.notify_step import send_notice
 from workflows.organization.authority import Authority
 from workflows.organization.directory.position_holders import OrganizationPositions
 from workflows.organization.safeguards.barred_signers import PLAN_AUTHORS
@@ -52,6 +54,7 @@ from workflows.plans.process.custom_step_returns import notify_custom_step_retur
 from workflows.plans.process.handlers import Handlers
 from workflows.plans.process.irreversible_steps import keep_signatures_final
 from workflows.plans.process.plan_endings import finalise_terminated_plan
+from workflows.plans.process.plan_facts import read_plan_facts
 from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles
 from workflows.plans.process.task_validation import check_submission
 from workflows.plans.process.undo_handlers import INVERSES
@@ -80,6 +83,8 @@ def _handlers(base_handlers: HandlerTable, parties: Parties) -> HandlerTable:
     return {
         **base_handlers,
         **Handlers(parties).table(),
+        NOTIFY: send_notice,
+        PLAN_FACTS: read_plan_facts,
         external_decisions.RECORD_LETTER_TASK_TYPE: external_decisions.store_decisions,
     }
 

@@ -23,6 +23,9 @@ from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
 from workflows.organization.directory.vacancies import filter_existing_positions
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import split_group
+from workflows.organization.safeguards.excluded_people import (
+    excluded_people,
+)
 from workflows.plans.tracking.waiting_for import PendingStep, WaitKind, find_pending_steps
 from workflows.processes.repairs.task_reassignment import missing_assignment_variables
 
@@ -123,7 +126,11 @@ def _unsignable_task_row(read: Reading, task: Task) -> StrandedPlanRow:
     """Return the row for a task that no available person may sign."""
     instance = read.instances.get(task.instance_id)
     position = task.candidate_groups[0]
-    reason = no_signer_message(task.name, directory().group_title(read.session, position))
+    reason = no_signer_message(
+        task.name,
+        directory().group_title(read.session, position),
+        has_excluded=bool(excluded_people(read.session, task)),
+    )
     page_url = url_for("processes.instance", instance_id=instance.id)
     remedy_url = url_for("staffing.show", position=position, order=1)
     remedy = _("Record an acting order")

@@ -98,8 +98,17 @@ def cover_gap_message_for_office(absent: str, substitute: str, start: dt.datetim
     return str(message)
 
 
-def no_signer_message(task: str, position: str) -> str:
+def no_signer_message(task: str, position: str, *, has_excluded: bool = False) -> str:
     """Explain that nobody at work may sign a task, and how to fix that."""
+    if has_excluded:
+        return str(
+            _(
+                "“%(task)s” needs another %(position)s: everybody at work made the request or already takes part in "
+                "this step. Appoint somebody, or record an acting order.",
+                task=task,
+                position=position,
+            )
+        )
     message = _(
         "“%(task)s” is waiting for %(position)s, and nobody at work may sign it: they are away, or have written the "
         "plan.",

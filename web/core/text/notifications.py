@@ -31,6 +31,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.TASK_NOTE: _l("A comment, question or request for time on a task concerns you"),
     MessageKind.PLAN_COMMENT: _l("A comment on the content of a plan is for you, or yours is resolved"),
     MessageKind.RELEASE_OUTDATED: _l("A published progress report is withdrawn"),
+    MessageKind.PROCESS_NOTICE: _l("A process sends a notice to your position"),
     MessageKind.OWN_MATTER: _l("A case that you have started is sent back, or is over"),
     MessageKind.TAKEN_BACK: _l("A task of yours is no longer needed, or was withdrawn"),
     MessageKind.ACTED_FOR: _l("An order to act for another that concerns you"),

@@ -332,6 +332,7 @@ def _explain_recipient(read: Reading, message: NotificationMessage) -> str:
         MessageKind.RELEASE_OUTDATED: _(
             "You are receiving this because your office publishes the progress of projects."
         ),
+        MessageKind.PROCESS_NOTICE: _("You are receiving this because this process notifies your position."),
         MessageKind.OWN_MATTER: _("You are receiving this because you have started this case."),
         MessageKind.TAKEN_BACK: _("You are receiving this because this task was yours."),
         **dict.fromkeys(

@@ -28,6 +28,9 @@ from workflows.deadlines.overview.models import ARRIVED_OVERDUE_CAUSE, DelayCaus
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import NotificationMessage
 from workflows.organization.directory.position_holders import CachedPositions
+from workflows.organization.safeguards.excluded_people import (
+    excluded_people,
+)
 from workflows.organization.structure.calendar_areas import areas_of
 
 _MAX_NAMED: Final = 3
@@ -62,13 +65,17 @@ def _describe_holder(read: Reading, task: Task, positions: CachedPositions) -> s
         return hidden_office_label()
     holders = {group: [holder.person for holder in positions.holders_of(group)] for group in task.candidate_groups}
     candidates = [*task.candidate_users, *(person for group in holders.values() for person in group)]
-    people = [task.assignee] if task.assignee else list(dict.fromkeys(candidates))
+    excluded = excluded_people(read.session, task)
+    people = (
+        [task.assignee] if task.assignee else [person for person in dict.fromkeys(candidates) if person not in excluded]
+    )
     groups = [group for group in holders if not set(people).isdisjoint(holders[group])] or list(holders)
     titles = ", ".join(directory().group_titles(read.session, groups[:_MAX_NAMED]).values())
     names = list(directory().names_of(read.session, people[:_MAX_NAMED]).values())
     if len(people) > _MAX_NAMED:
         names.append(ngettext("and %(num)d more", "and %(num)d more", len(people) - _MAX_NAMED))
-    who = ", ".join(names) if people else _("Nobody holds this position")
+    nobody = _("Nobody in this position may answer") if candidates else _("Nobody holds this position")
+    who = ", ".join(names) if people else nobody
     return " · ".join(filter(None, (who, titles)))
 
 

@@ -330,7 +330,7 @@ def _skipped_decision(facts: Mapping[str, object], _unit: str) -> str:
 
 def _blocked_task(facts: Mapping[str, object], unit: str) -> str:
     if facts.get("unsignable"):
-        return no_signer_message(_text(facts, "name"), _text(facts, "title"))
+        return no_signer_message(_text(facts, "name"), _text(facts, "title"), has_excluded=bool(facts.get("excluded")))
     return _unassignable_task(facts, unit)
 
 
@@ -406,6 +406,10 @@ def _case_update(facts: Mapping[str, object], _unit: str) -> str:
     return f"{sentence} ({step})" if step else str(sentence)
 
 
+def _process_notice(facts: Mapping[str, object], _unit: str) -> str:
+    return ": ".join(filter(None, (_text(facts, "name"), " ".join(_text(facts, "text").split()))))
+
+
 def _release_outdated(_facts: Mapping[str, object], _unit: str) -> str:
     return str(
         _("The public site may still show a withdrawn progress report. Check the figures and release them again.")
@@ -424,6 +428,7 @@ def _account_link_sent(facts: Mapping[str, object], _unit: str) -> str:
 _HEADLINES: dict[MessageKind, Sentence] = {
     MessageKind.NEW_TASK: new_task_headline,
     MessageKind.PLAN_RESULT: result_headline,
+    MessageKind.PROCESS_NOTICE: lambda facts, _unit: _text(facts, "name"),
 }
 _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.OVERDUE: _overdue,
@@ -445,6 +450,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.TASK_NOTE: describe_task_note,
     MessageKind.PLAN_COMMENT: describe_content_comment,
     MessageKind.RELEASE_OUTDATED: _release_outdated,
+    MessageKind.PROCESS_NOTICE: _process_notice,
     MessageKind.OWN_MATTER: _case_update,
     MessageKind.TAKEN_BACK: describe_removed_tasks,
     MessageKind.ACTED_FOR: describe_substitution,

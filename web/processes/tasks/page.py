@@ -48,15 +48,19 @@ from web.processes.tasks.page_sections.other_signers import describe_other_signe
 from web.processes.tasks.page_sections.panel_answers import without_others_comments, without_parallel_answers
 from web.processes.tasks.page_sections.recorded_decisions import RecordedInTask, decisions_recorded_by
 from web.processes.tasks.page_sections.required_files import EditionCheck, check_task_edition, find_edition_control
+from web.processes.tasks.page_sections.round_answers import RoundAnswer, other_answers_in_round
 from web.processes.tasks.page_sections.substance_question import with_substance_question
 from web.processes.tasks.page_sections.withdrawn import advice_after_skip, why_withdrawn
 from workflows.core.calendar import late_from
 from workflows.core.lazy_property import lazy_property
 from workflows.deadlines.due_dates import is_paused
 from workflows.deadlines.due_dates.queries import task_arrival_times
-from workflows.organization.authority import OwnWork
+from workflows.organization.authority import OwnRequest, OwnWork, SecondAnswer
 from workflows.organization.positions.capacities import Holder, holders_of_any
 from workflows.organization.roles import unit_of
+from workflows.organization.safeguards.excluded_people import (
+    excluded_people,
+)
 from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.access.partner_masking import PartnerMask
@@ -303,7 +307,8 @@ class TaskPageView:
     def is_only_candidate(self) -> bool:
         """Whether nobody else may do the task."""
         return {*self.task.candidate_users, *(holder.person for holder in self._position_holders)} <= {
-            self._user.person_id
+            self._user.person_id,
+            *excluded_people(self._read.session, self.task),
         }
 
     @lazy_property
@@ -360,6 +365,12 @@ class TaskPageView:
     def own_work_notice(self) -> str:
         """The warning that the user cannot sign, in another position, what they submit here."""
         return own_work_warning(self._read, self.task, self._user) if self._submits_edition else ""
+
+    @lazy_property
+    def round_answers(self) -> list[RoundAnswer]:
+        """The other tasks of a step that all must answer. A partner does not see them."""
+        answers = other_answers_in_round(self._read, self.task)
+        return answers if answers and self._mask is None else []
 
     @lazy_property
     def can_reopen(self) -> bool:
@@ -538,13 +549,20 @@ def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | Non
 
 def reassignment_candidates(read: Reading, task: Task, user: SignedIn) -> people_picker.People:
     """Return the people to whom the user may reassign a task."""
-    return people_picker.people_in(read, task.candidate_groups, persons=task.candidate_users, without=[user.person_id])
+    return people_picker.people_in(
+        read,
+        task.candidate_groups,
+        persons=task.candidate_users,
+        without=[user.person_id, *excluded_people(read.session, task)],
+    )
 
 
 def _explain_refusal(read: Reading, task: Task, error: EngineError, other_position: Capacity | None) -> str:
     """Explain why the user may not do a task that is offered to them, and what to do instead."""
     if isinstance(error, TaskAlreadyClaimed):
         return ""  # The page already shows who has the task.
+    if isinstance(error, OwnRequest | SecondAnswer):
+        return f"{_(error.user_message)} {describe_other_signers(read, task)}"
     if isinstance(error, OwnWork):
         explanation = _("You wrote this, so you cannot sign it.")
         return f"{explanation} {describe_other_signers(read, task)}"

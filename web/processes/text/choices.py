@@ -29,6 +29,8 @@ from workflows.processes.definitions import legal_bases, messages
 
 MAX_CHOICES: Final = 500
 SERVICE_TASK_LABELS: Final[dict[str, LazyString]] = {
+    "saanphaen.notify": _l("Send a notice"),
+    "saanphaen.plan_facts": _l("Read the plan's total"),
     "cycle.set_calendar": _l("Set the calendar of the cycle"),
     "cycle.record_decision": _l("Record the criteria that were decided"),
     "cycle.issue": _l("Issue the circular and open the plans"),

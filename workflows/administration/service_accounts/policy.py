@@ -30,7 +30,7 @@ from workflows.administration.service_accounts.authentication import (
 from workflows.administration.service_accounts.models import ServiceAccount
 from workflows.administration.service_accounts.statutory_processes import STATUTORY, is_statutory
 from workflows.organization.assignees import OFFICE_VARIABLE, UNIT_VARIABLE, first_positions
-from workflows.organization.authority import HEADS, Authority
+from workflows.organization.authority import HEADS, Authority, require_not_excluded
 from workflows.organization.bodies import DecisionBody
 from workflows.organization.geography import NATION, containing_units
 from workflows.organization.models import Unit
@@ -134,6 +134,8 @@ class ServiceAuthority(Authority):
             raise NotAuthorized(
                 f"This task belongs to the unit {min(units)}, whose staff can do it on the pages.", act=act
             )
+        for performer in filter(None, (actor.id, task.assignee)):
+            require_not_excluded(session, act, task, performer)
         if act == "assign" and not (assignee and self.may_do(session, task, assignee, at)):
             raise NotAuthorized(f"{assignee!r} may not do this task. Assign it to one of its candidates.", act=act)
 

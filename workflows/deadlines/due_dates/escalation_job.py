@@ -214,7 +214,8 @@ class _Batch:
     def _fire(self, deadline: Row[Any], policy: EscalationPolicy, planned: PlannedStep, days_off: DaysOff) -> None:
         """Collect the notifications, the history event and the actions of an escalation step."""
         ownership = ownership_of(deadline, stays_local=self._policies.stays_local(deadline))
-        candidates = (deadline.assignee, deadline.users, deadline.groups, deadline.unit)
+        excluded = self._positions.excluded_from(deadline.task_id)
+        candidates = (deadline.assignee, deadline.users, deadline.groups, deadline.unit, excluded)
         cache_key = (policy.name, planned.step.days, ownership.stays_local, candidates)
         people = self._people.get(cache_key)
         if people is None:

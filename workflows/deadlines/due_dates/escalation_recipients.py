@@ -44,6 +44,7 @@ class Ownership:
     groups: Sequence[str]
     unit: str
     stays_local: bool = False
+    task_id: int | None = None
 
     def may_reach(self, position: str) -> bool:
         """Return whether the task may be escalated to a position.
@@ -58,7 +59,9 @@ class Ownership:
 
 def ownership_of(deadline: Row[Any], *, stays_local: bool = False) -> Ownership:
     """Return the ownership of the task that a deadline row belongs to."""
-    return Ownership(deadline.assignee, _split(deadline.users), _split(deadline.groups), deadline.unit, stays_local)
+    return Ownership(
+        deadline.assignee, _split(deadline.users), _split(deadline.groups), deadline.unit, stays_local, deadline.task_id
+    )
 
 
 def all_candidate_groups(deadlines: Iterable[Row[Any]]) -> set[str]:
@@ -114,9 +117,14 @@ def _recipients_in_audience(
 def _nearest_holders(
     positions: CachedPositions, ownership: Ownership, group: str, min_height: int, audience: str = ""
 ) -> Iterator[EscalationRecipient]:
-    """Yield the holders of the first filled position that is at least `min_height` ranks above a group."""
+    """Yield the holders of the first filled position that is at least `min_height` ranks above a group.
+
+    The task's own position counts as vacant if the diagram excludes all its holders.
+    """
     for height, above in enumerate(_chain_of_superiors(positions, ownership, group)):
         holders = positions.holders_of(above) if height >= min_height else ()
+        if height == 0 and not audience and ownership.task_id is not None:
+            holders = [holder for holder in holders if holder.person not in positions.excluded_from(ownership.task_id)]
         if holders:
             recipient_audience = audience or _AUDIENCE_BY_HEIGHT[min(height, len(_AUDIENCE_BY_HEIGHT) - 1)]
             yield from (EscalationRecipient(holder.person, recipient_audience, above) for holder in holders)

@@ -101,7 +101,7 @@ def _notices(
     reason: str,
 ) -> Iterator[Notice]:
     """Yield one notice for each owner, which names their first moved deadline and counts all of them."""
-    owners: dict[tuple[str | None, str, str, bool], list[EscalationRecipient]] = {}
+    owners: dict[tuple[str | None, str, str, bool, frozenset[str]], list[EscalationRecipient]] = {}
     first_moves: dict[str, tuple[EscalationRecipient, DueDateMove]] = {}  # By person.
     counts: dict[str, int] = {}
     moved = list(moved)
@@ -109,7 +109,13 @@ def _notices(
     for move in moved:
         deadline = move[0]
         stays_local = read_escalation_policies(session).stays_local(deadline)
-        ownership_key = (deadline.assignee, deadline.users, deadline.groups, stays_local)
+        ownership_key = (
+            deadline.assignee,
+            deadline.users,
+            deadline.groups,
+            stays_local,
+            holders.excluded_from(deadline.task_id),
+        )
         if ownership_key not in owners:
             owners[ownership_key] = find_recipients(
                 holders, ownership_of(deadline, stays_local=stays_local), (Audience.OWNER,)

@@ -10,12 +10,17 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import Row, exists, or_, select
 from sqlalchemy.orm import Session
 
+import engine
 from engine import HistoryFilter, TaskState
 from workflows.notifications.kinds import MessageKind, TaskRemoval
 from workflows.notifications.messages import Notice
 from workflows.notifications.models import Delivery, Notification
 from workflows.notifications.new_tasks.facts import new_task_key
 from workflows.notifications.states import DeliveryState
+from workflows.organization.safeguards.excluded_people import (
+    excluded_people,
+    has_rounds,
+)
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
@@ -43,7 +48,8 @@ def build_removal_notices(
 
     People who learn of the same action through its result or a new task are skipped. `given_new_tasks` holds the latter
     as pairs of person and time. `reopenings` holds, in the same way, who took a task back. All candidates are told of
-    that, because they may have read the work without opening its notification.
+    that, because they may have read the work without opening its notification. The same holds for a step that all
+    of several roles answer.
     """
     by_action: dict[tuple[str, dt.datetime, str], list[RemovedTask]] = {}
     for person, removal in _affected_people(uow.session, removals, reopenings):
@@ -70,11 +76,16 @@ def _affected_people(
             if detail["how"] == TaskRemoval.WITHDRAWN
             else task.assignee == detail["from"]
         )
-        is_taken_back = (event.actor, event.at) in reopenings
+        concerns_all = (event.actor, event.at) in reopenings or has_rounds(engine.element_of(session, task))
+        excluded = excluded_people(session, task)
         affected = (
             [detail["from"]]
             if detail["from"]
-            else [person for person in people if is_taken_back or (person, new_task_key(task.id)) in aware]
+            else [
+                person
+                for person in people
+                if person not in excluded and (concerns_all or (person, new_task_key(task.id)) in aware)
+            ]
         )
         yield from ((person, removal) for person in affected if person != event.actor and not is_restored)
 

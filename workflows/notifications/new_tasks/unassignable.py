@@ -22,7 +22,6 @@ from workflows.organization.geography import NATION, province_of
 from workflows.organization.positions.capacities import filter_active_people, filter_filled_positions, holders_of_any
 from workflows.organization.positions.titles import position_title
 from workflows.organization.roles import ADMIN, split_group
-from workflows.organization.safeguards.barred_signers import includes_signer
 from workflows.organization.safeguards.closed_accounts import people_with_closed_accounts
 from workflows.organization.safeguards.last_administrator import can_sign_in
 from workflows.organization.structure.installation_scope import served_unit_code
@@ -81,9 +80,9 @@ def notify_vacated_positions(uow: UnitOfWork, positions: Collection[str]) -> Non
         waiting = uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=_MAX_TASKS_CHECKED)
         notify_unassignable_tasks(session, waiting, now)
         notify_if_accounts_closed(session, [(task, _people_of(session, task, now)) for task in waiting if closed], now)
-    if signing := [position for position in positions if includes_signer([position])]:
+    for position in sorted({holder.position for holder in holders}):
         notify_unsignable_tasks(
-            uow, uow.tasks.find(TaskFilter(candidate_groups=signing, unassigned=True), limit=_MAX_TASKS_CHECKED)
+            uow, uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=_MAX_TASKS_CHECKED)
         )
 
 

@@ -1,20 +1,27 @@
-"""Notifies the holder and the office of tasks that nobody can sign, because everyone present wrote the plan."""
+"""Notifies the holder and the office of tasks that nobody present may do.
+
+A candidate is barred if they wrote the plan to be signed, or if the diagram excludes them.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from typing import TYPE_CHECKING, Final
 
+import engine
 from engine import Actor
 from workflows.core.calendar import day_of
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
-from workflows.organization.authority import OwnWork
+from workflows.organization.authority import OwnWork, appointing_positions
 from workflows.organization.delegation.absences import substitutes_of_absent
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.positions.titles import position_title
 from workflows.organization.roles import ADMIN, office_manager_of
 from workflows.organization.safeguards.barred_signers import includes_signer
+from workflows.organization.safeguards.excluded_people import (
+    excluded_people,
+)
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
@@ -23,7 +30,9 @@ _PAGE: Final = 500
 
 
 def is_barred_from_signing(uow: UnitOfWork, task: Task, person: str) -> bool:
-    """Return whether the policy bars a person from a task because they wrote the document to be signed."""
+    """Return whether the policy bars a person from a task as its author, or because the diagram excludes them."""
+    if person in excluded_people(uow.session, task):
+        return True
     return includes_signer(task.candidate_groups) and isinstance(
         uow.tasks.refusal("claim", task, Actor(person)), OwnWork
     )
@@ -31,7 +40,13 @@ def is_barred_from_signing(uow: UnitOfWork, task: Task, person: str) -> bool:
 
 def filter_unsignable_tasks(uow: UnitOfWork, tasks: Iterable[Task]) -> list[Task]:
     """Return the open tasks whose candidates are all barred or away. Tasks of vacant positions are not included."""
-    waiting = [task for task in tasks if includes_signer(task.candidate_groups) and not task.assignee]
+    waiting = [
+        task
+        for task in tasks
+        if task.candidate_groups
+        and not task.assignee
+        and (includes_signer(task.candidate_groups) or excluded_people(uow.session, task))
+    ]
     holders = holders_of_any(uow.session, {group for task in waiting for group in task.candidate_groups}, uow.now)
     absent = substitutes_of_absent(uow.session, {holder.person for holder in holders}, uow.now) if holders else {}
 
@@ -52,6 +67,10 @@ def find_unsignable_tasks(uow: UnitOfWork) -> list[Task]:
     from engine import TaskFilter
 
     tasks_by_id: dict[str, Task] = {}
+    restricted_ids = list(engine.excluded_users(uow.session))
+    for start in range(0, len(restricted_ids), _PAGE):
+        restricted = uow.tasks.named(restricted_ids[start : start + _PAGE])
+        tasks_by_id |= {task.id: task for task in filter_unsignable_tasks(uow, restricted.values())}
     after = ""
     while groups := uow.tasks.waiting_groups(limit=_PAGE, after=after):
         signing = [group for group in groups if includes_signer([group])]
@@ -71,8 +90,10 @@ def notify_unsignable_tasks(uow: UnitOfWork, tasks: Iterable[Task]) -> None:
 
 
 def _notices(uow: UnitOfWork, task: Task) -> Iterator[Notice]:
-    position = next(group for group in task.candidate_groups if includes_signer([group]))
-    recipient_positions = [ADMIN, *filter(None, [office_manager_of(position)]), position]
+    position = next((group for group in task.candidate_groups if includes_signer([group])), task.candidate_groups[0])
+    has_excluded = bool(excluded_people(uow.session, task))
+    heads = appointing_positions(position) if has_excluded else ()
+    recipient_positions = [ADMIN, *heads, *filter(None, [office_manager_of(position)]), position]
     holders = sorted(
         holders_of_any(uow.session, recipient_positions, uow.now),
         key=lambda holder: recipient_positions.index(holder.position),
@@ -87,6 +108,6 @@ def _notices(uow: UnitOfWork, task: Task) -> Iterator[Notice]:
             person_id=person,
             kind=MessageKind.NOBODYS_TASK,
             key=f"unsignable:{task.id}:{day_of(uow.now).isoformat()}",
-            facts={**facts, "group": group, "exists": True, "unsignable": True},
+            facts={**facts, "group": group, "exists": True, "unsignable": True, "excluded": has_excluded},
             urgent=True,
         )

@@ -8,6 +8,7 @@ from typing import Protocol
 
 from sqlalchemy.orm import Session
 
+import engine
 from workflows.core.errors import DomainError
 from workflows.organization import roles
 from workflows.organization.delegation.absences import substitutes_of_absent
@@ -88,6 +89,13 @@ class CachedPositions:
         self._expected = set(expected)
         self._holders: dict[str, Sequence[Holder]] = {}
         self._superiors: dict[str, str | None] = {}
+        self._excluded: Mapping[str, frozenset[str]] | None = None
+
+    def excluded_from(self, task_id: object) -> frozenset[str]:
+        """Return the people whom the diagram keeps from an open task."""
+        if self._excluded is None:
+            self._excluded = engine.excluded_users(self._session)
+        return self._excluded.get(str(task_id), frozenset())
 
     def holders_of(self, group: str) -> Sequence[Holder]:
         """Return who may act in the group."""

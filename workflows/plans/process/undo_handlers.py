@@ -15,6 +15,7 @@ from sqlalchemy import delete, select
 
 from engine import HandlerContext, Inverse
 from workflows.core.form_values import mapping, number, text
+from workflows.core.job_types import PLAN_FACTS
 from workflows.plans.data_requests import inputs
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import CycleDue, CycleRescheduling
@@ -61,6 +62,7 @@ def _reopen_cluster_inputs(context: HandlerContext) -> None:
 
 
 INVERSES: Final[Mapping[str, Inverse]] = {
+    PLAN_FACTS: only_reads,
     "cycle.set_calendar": _drop_calendar,
     "plan.ask_agencies": only_reads,  # It updates the list of offices from the register, whatever the task's answers.
     "plan.keep_return": _clear_agency_data,

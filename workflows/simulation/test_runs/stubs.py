@@ -14,6 +14,7 @@ from typing import Final
 from engine import HandlerContext, TaskHandler, Variables
 from workflows.budget.action_plans.process.handlers import position_variables
 from workflows.core.form_values import text
+from workflows.core.job_types import NOTIFY, PLAN_FACTS, PLAN_TOTAL
 from workflows.organization.geography import clusters
 from workflows.plans.models import Document
 from workflows.plans.states import PlanLevel
@@ -23,6 +24,7 @@ PROVINCE: Final = "TH-52"
 # the group of provinces to which Lampang belongs
 CLUSTER: Final = "NU1"
 _COLLECTION_PERIOD: Final = dt.timedelta(days=30)  # how long a cluster's inputs are collected
+_SAMPLE_TOTAL: Final = 500_000_000
 _AGENCY: Final = {"unit": "TH-52-AGRI", "role": "agency", "name": "สำนักงานเกษตรจังหวัด", "sector": "regional"}
 _REVIEW: Final = {"body": "cabinet", "outcome": "approve", "comment": None, "final": True, "fix_by": None}
 _SUBMISSION: Final = {"edition": 1, "missing": [], "unchanged": False}
@@ -132,6 +134,8 @@ def _stub_record_review(variables: Variables) -> Mapping[str, object]:
 _OPINION: Final = {"id": 1, "speaker": "ภาคประชาสังคม", "on_what": "ร่างแผน", "text": "ความเห็นตัวอย่าง"}
 _GUEST: Final = {"id": 1, "sector_name": "ส่วนราชการในจังหวัด", "name": _AGENCY["name"], "status": None}
 _STUBS: Final[Mapping[str, Stub]] = {
+    NOTIFY: _empty_result,
+    PLAN_FACTS: lambda variables: {PLAN_TOTAL: variables.get(PLAN_TOTAL, _SAMPLE_TOTAL)},
     "cycle.set_calendar": _empty_result,
     "cycle.record_decision": _empty_result,
     "cycle.issue": _stub_issue_cycle,

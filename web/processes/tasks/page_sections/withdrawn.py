@@ -166,6 +166,8 @@ def _describe_cause(read: Reading, task: Task, before: HistoryEntry) -> str:
     step = _step_name(read, task, before)
     if not step:
         return ""
+    if before.kind == "task_completed" and before.details.get("outcome") == "return":
+        return str(_("%(who)s returned this for correction at “%(step)s”", who=_actor_name(read, before), step=step))
     if before.kind == "task_completed":
         return str(_("%(name)s has finished “%(step)s”.", name=_actor_name(read, before), step=step))
     if before.kind == "timer_fired":

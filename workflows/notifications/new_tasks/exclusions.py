@@ -1,0 +1,57 @@
+"""Keeps inboxes and notifications in step with the people whom a diagram excludes from its tasks."""
+
+from __future__ import annotations
+
+import datetime as dt
+from contextlib import suppress
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select, tuple_
+from sqlalchemy.orm import Session
+
+import engine
+from workflows.notifications.models import UNREAD_NEW_TASK, Notification
+from workflows.notifications.muting import dismiss_notifications
+from workflows.notifications.new_tasks.recipients import TASK_WITH_OTHERS
+from workflows.notifications.new_tasks.unsignable import notify_unsignable_tasks
+from workflows.organization.safeguards.excluded_people import excluded_people, has_exclusions
+
+if TYPE_CHECKING:
+    from engine import Task, UnitOfWork
+
+_MAX_TASKS: Final = 1_000
+
+
+def track_exclusions(session: Session, event: object, _now: dt.datetime) -> None:
+    """Refresh an instance's exclusions before the commit, if an event may have changed them (engine.EventListener)."""
+    if isinstance(event, engine.events.TaskEvent):
+        if not has_exclusions(engine.process_of(session, event).elements.get(event.element_id)):
+            return
+    elif not isinstance(event, engine.events.InstanceMigrated):
+        return
+    engine.before_commit(session, (__name__, event.instance_id), partial(_refresh, event.instance_id))
+
+
+def _refresh(instance_id: str, uow: UnitOfWork) -> None:
+    session = uow.session
+    open_tasks = uow.tasks.open_in(instance_id, limit=_MAX_TASKS)
+    tasks = [_release_if_excluded(uow, task) for task in open_tasks if has_exclusions(engine.element_of(session, task))]
+    exclusions = [(task, person) for task in tasks for person in excluded_people(session, task)]
+    engine.set_excluded_users(session, instance_id, exclusions)
+    if not exclusions:
+        return
+    pairs = [(int(task.id), person) for task, person in exclusions]
+    outdated = select(Notification.id).where(
+        tuple_(Notification.task_id, Notification.person_id).in_(pairs), UNREAD_NEW_TASK
+    )
+    dismiss_notifications(session, outdated, reason=TASK_WITH_OTHERS, now=uow.now)
+    notify_unsignable_tasks(uow, tasks)
+
+
+def _release_if_excluded(uow: UnitOfWork, task: Task) -> Task:
+    """Release a task that a migration, an escalation or the diagram has left with an excluded person."""
+    if task.assignee and task.assignee in excluded_people(uow.session, task):
+        with uow.as_system(), suppress(engine.InstanceNotActive):
+            return uow.tasks.release(task.id)
+    return task

@@ -1,0 +1,37 @@
+"""Gives a diagram's conditions the total that its plan requests."""
+
+from __future__ import annotations
+
+from decimal import Decimal
+
+from engine import HandlerContext
+from workflows.core.form_values import number, text
+from workflows.core.job_types import PLAN_TOTAL
+from workflows.plans.content.annual.ranked_list import ranked_list
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.rows import content_from_file
+from workflows.plans.content.projects.budget_totals import project_budget
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
+from workflows.plans.editions.lifecycle import find_edition, get_document
+from workflows.plans.states import EditionState
+
+
+def read_plan_facts(context: HandlerContext) -> dict[str, object]:
+    """Return the plan's total in baht, which is 0 without projects.
+
+    The submitted edition that the case carries counts, so that a later draft cannot avoid a review. Until there is one,
+    the working copy counts. An action plan's total is that of its ranked list.
+    """
+    session = context.session
+    document = get_document(session, text(context.variables, "plan_key"))
+    if document.is_action_plan:
+        satang = ranked_list(get_working_content(session, document)).total
+    else:
+        edition = find_edition(session, document, number(context.variables, "edition") or 0)
+        file = find_content_file(session, edition) if edition and edition.state != EditionState.DRAFT else None
+        content = (
+            content_from_file(read_content_bytes(session, file)) if file else get_working_content(session, document)
+        )
+        satang = sum(project_budget(content, project.uid) for project in content.every(Project))
+    return {PLAN_TOTAL: Decimal(satang) / 100}
