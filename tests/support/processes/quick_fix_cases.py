@@ -178,6 +178,8 @@ DOMAIN_CASES: list[tuple[str, str | None, bytes]] = [
     ("step_of_nobody", "x", node("task")),
     ("unknown_handler", "x", settings("serviceTask", '<zeebe:taskDefinition type="saanphaen.other"/>')),
     ("similar_job_type", "x", settings("serviceTask", '<zeebe:taskDefinition type="plan.opne"/>')),
+    ("notice_incomplete", "x", settings("serviceTask", '<zeebe:taskDefinition type="saanphaen.notify"/>')),
+    ("total_without_plan", "x", settings("serviceTask", '<zeebe:taskDefinition type="saanphaen.plan_facts"/>')),
     ("unknown_due_step", "x", settings("userTask", WHOLE + '<zeebe:taskSchedule dueDate="cycle:other"/>')),
     ("buddhist_year", "x", catch(timer("timeDate", "2570-01-01T00:00:00+07:00"))),
 ]

@@ -45,6 +45,10 @@ from workflows.plans.documents import form_versions
 from workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, FontRefused, FormsChanged, NotPrinted
 from workflows.plans.documents.form_commands import MAX_SOURCE_LENGTH, YEARS, AddFormVersion
 from workflows.plans.documents.models import Template
+from workflows.plans.documents.official_letters.added_fields import (
+    added_field_names,
+    require_known_added_fields,
+)
 from workflows.plans.documents.rendering.layout import BOOK, fields_by_section
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.letter_layout import fields_by_letter, parse_letter_layout
@@ -181,6 +185,8 @@ def save() -> Response:
         day = day_of(read.now)
     try:
         parse_letter_layout(style.letters)
+        with reading() as read:
+            require_known_added_fields(read, style.letters)
     except NotPrinted as error:
         return _template_error_response(fields, "letters", error)
     try:
@@ -211,7 +217,9 @@ def _ensure_latest_seen(uow: UnitOfWork, command: AddFormVersion) -> AddFormVers
 
 def _template_error_response(fields: Mapping[str, str], name: str, error: NotPrinted) -> Response:
     line = "".join(fields[name].split("\n")[error.line - 1 : error.line]) if error.line else ""
-    message = describe_rendering_error(error.trouble, error.said, error.line, of_letters=name == "letters")
+    message = describe_rendering_error(
+        error.trouble, error.said, error.line, of_letters=name == "letters", word=error.word
+    )
     return make_response(_page(fields, {name: message}, line), 422)
 
 
@@ -320,6 +328,7 @@ def _page(fields: Mapping[str, str], problems: Mapping[str, str], faulty_line: s
             for version in versions
         ]
         choices = _choices(read)
+        added = added_field_names(read)
         cycles = form_versions.cycle_names_by_version(read.session, versions)
     return render_template(
         "papers/index.html",
@@ -333,5 +342,6 @@ def _page(fields: Mapping[str, str], problems: Mapping[str, str], faulty_line: s
         formats=SAMPLES,
         cycles=cycles,
         fields=fields_by_section(),
-        letter_fields=fields_by_letter(),
+        letter_fields=fields_by_letter()
+        | ({_("Fields that your office has added to task forms"): added} if added else {}),
     )

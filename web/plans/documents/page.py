@@ -133,12 +133,16 @@ def troubles_of(job: RenderingJob | None) -> list[tuple[str, str]]:
     ]
 
 
-def describe_rendering_error(problem: str, detail: str, line: int | None, *, of_letters: bool = False) -> str:
+def describe_rendering_error(
+    problem: str, detail: str, line: int | None, *, of_letters: bool = False, word: str = ""
+) -> str:
     """Return the error message for a failed version. Typst's own message is not translated."""
     if problem in LAYOUT_ERROR_PREFIXES:
         in_letters = _("Line %(number)s of “Letters and minutes”:", number=line)
         location = in_letters if of_letters else _("Line %(number)s of the layout:", number=line)
-        return f"{location} {_PROBLEM_MESSAGES[problem]} {detail}"
+        if word:
+            location = f"{location} “{word}” –"
+        return f"{location} {_PROBLEM_MESSAGES[problem]} {detail or '–'}"
     location = _("Line %(number)s of the template:", number=line) if line else ""
     return " ".join(
         filter(None, (location, str(_PROBLEM_MESSAGES[problem]), f"({detail})" if problem in _WITH_DETAILS else ""))

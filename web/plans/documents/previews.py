@@ -62,7 +62,7 @@ def preview(style: DocumentStyle, sample: str, *, plan: str, kind: LetterKind, d
         if plan:
             return _preview_letter(style, plan, kind, suffix)
         with RENDERING_LOCK:
-            body = render_letter(suffix, sample_facts(kind, day), style)
+            body = render_letter(suffix, sample_facts(kind, day, style.letters), style)
     else:
         form = Format(sample) if sample in set(Format) else BookFormat(sample)
         if plan:
@@ -78,7 +78,7 @@ def _preview_letter(style: DocumentStyle, plan: str, kind: LetterKind, suffix: s
         if not (letters := readable_letters(read, document, kind)):
             return str(_("This plan has no such letter yet. Choose another plan or letter."))
         order = build_letter_order(
-            read, letters[-1], use_current_style=True, site=composition().settings.printed_site_url
+            read, letters[-1], use_current_style=True, style=style, site=composition().settings.printed_site_url
         )
     with RENDERING_LOCK:
         body = render_letter(suffix, replace(order.facts, is_draft=True), style)

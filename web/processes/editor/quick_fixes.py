@@ -314,6 +314,10 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "other_answer_without_role": _field("role-else", "role"),
     "unknown_handler": _field("work-type"),
     "similar_job_type": _field("work-type"),
+    "notice_incomplete": _field("work-type"),
+    "total_without_plan": _field("work-type"),
+    "own_request": Remedy(FixAction.NONE),  # These two are fixed in the step's dialog.
+    "not_by_unknown_step": Remedy(FixAction.NONE),
     "unknown_due_step": _field("due-step", "due-kind"),
     "buddhist_year": _field("timerEventDefinitionValue", "wait-kind", "due-expression", "due-kind"),
 }

@@ -33,6 +33,7 @@ from web.processes.text.expressions.instance_data import (
 from web.processes.text.repairs import describe_applied_repair
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.organization.custom_cases import is_multi_instance_step
+from workflows.organization.safeguards.excluded_people import has_rounds, round_task_ids
 from workflows.processes import definitions
 from workflows.processes.deploy_rules.lost_results import answers_in
 
@@ -78,6 +79,7 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
     known_values = known_values_of_bundle(read.deployments.bundle(task.definition_id))
     names = element_names(process)
     latest = {entry.element_id: entry for entry in entries[::-1] if entry.kind == _TASK_COMPLETED}
+    rounds = _latest_rounds(read, process, shown_entries)
     # Each person is shown under the name that they had at the time.
     people = directory().names_then(read.session, sorted({entry.actor for entry in shown_entries}))
     steps: list[EarlierStep] = []
@@ -101,8 +103,10 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
             )
         section = steps
         round_label = ""
-        if entry.kind == _TASK_COMPLETED and not is_multi_instance_step(process, entry.element_id or ""):
-            if latest[entry.element_id] is not entry:
+        if entry.kind == _TASK_COMPLETED and (
+            entry.element_id in rounds or not is_multi_instance_step(process, entry.element_id or "")
+        ):
+            if latest[entry.element_id] is not entry and entry.details["task"] not in rounds.get(entry.element_id, ()):
                 section = replaced_steps
                 round_label = _("replaced since")
             elif entry.element_id == task.element_id:
@@ -126,6 +130,16 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
         if steps or previous_round or replaced_steps
         else None
     )
+
+
+def _latest_rounds(read: Reading, process: Process, entries: Sequence[HistoryEntry]) -> dict[str | None, list[str]]:
+    """Return the task IDs of the last round of each step that all must answer. `entries` are oldest first."""
+    last_task_ids = {
+        entry.element_id: str(entry.details["task"])
+        for entry in entries
+        if entry.kind == _TASK_COMPLETED and has_rounds(process.elements.get(entry.element_id or ""))
+    }
+    return {step: round_task_ids(read.session, read.tasks.get(task_id)) for step, task_id in last_task_ids.items()}
 
 
 def _panel_title(last_entry: HistoryEntry | None, actor_name: str, names: Mapping[str, str]) -> str:

@@ -28,6 +28,8 @@ _TAG_AND_TEXT: Final = re.compile(
 )
 _TEXT_INPUT: Final = re.compile(r'<input(?![^>]*\stype="(?!text"))[^>]*\svalue="([^"]*)"')
 _THAI_PAGES: Final = re.compile(r"^/(?:p|imports|help)(?:/|$)|/translations")
+# A document template accepts its placeholders only in Thai.
+_TEMPLATE_WORD: Final = re.compile(r"\{[ก-๙][^{}]*\}")
 _HINT_CLASS: Final = "demo-english"
 
 
@@ -52,7 +54,7 @@ def _translate_element(element: re.Match[str]) -> str:
     tag = element["tag"]
     text = element["text"]
     plain = html.unescape(re.sub(_INLINE_TAG, "", text))
-    english = translate_text(plain)
+    english = plain if _TEMPLATE_WORD.search(plain) or 'translate="no"' in tag else translate_text(plain)
     if english != plain:
         text = html.escape(english, quote=False)
         if not element["verbatim"] and not has_thai(english):
@@ -67,7 +69,7 @@ def _field_hint(element: re.Match[str]) -> str:
         value = field[1]
     else:
         return ""
-    lines = html.unescape(value).splitlines()
+    lines = [line for line in html.unescape(value).splitlines() if not _TEMPLATE_WORD.search(line)]
     translations = [html.escape(english) for line in lines if (english := in_english(line)) and english != line]
     if not translations:
         return ""

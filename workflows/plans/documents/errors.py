@@ -54,7 +54,7 @@ class NotPrinted(DomainError):
     code = "not_printed"
     user_message = N_("The forms could not be printed. Try again, or tell the administrator.")
 
-    def __init__(self, trouble: PrintProblem, detail: str, line: int | None = None) -> None:
+    def __init__(self, trouble: PrintProblem, detail: str, line: int | None = None, *, word: str = "") -> None:
         source = "layout" if trouble in LAYOUT_ERROR_PREFIXES else "template"
         where = f" in line {line} of its {source}" if line else ""
         explanation = f"{where}: {LAYOUT_ERROR_PREFIXES.get(trouble, '')}{detail}"
@@ -67,6 +67,7 @@ class NotPrinted(DomainError):
         self.trouble = trouble
         self.said = detail
         self.line = line
+        self.word = word  # The unknown word of `PrintProblem.WORD`.
 
 
 class PapersNotReady(DomainError):

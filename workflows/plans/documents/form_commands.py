@@ -61,6 +61,7 @@ class AddFormVersion(ChangeCommand[None]):
     @override
     def validate(self, uow: UnitOfWork) -> None:
         from workflows.plans.documents.form_versions import ensure_printable, list_font_families, load_style
+        from workflows.plans.documents.official_letters.added_fields import require_known_added_fields
         from workflows.plans.documents.rendering.style import Digits, MoneyUnit
 
         require_valid(
@@ -73,6 +74,7 @@ class AddFormVersion(ChangeCommand[None]):
             reason=self.reason.strip(),
             **{name: len(getattr(self, name)) <= MAX_SOURCE_LENGTH for name in ("layout", "letters", "source")},
         )
+        require_known_added_fields(uow, self.letters)
         ensure_printable(load_style(uow.session, self.template(uow.now)), day_of(uow.now))
 
     @override

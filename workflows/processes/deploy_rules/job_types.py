@@ -6,8 +6,8 @@ from collections.abc import Collection, Mapping, Sequence
 from difflib import get_close_matches
 from typing import Final
 
-from engine import Definitions, Problem, Rule, Severity
-from workflows.core.job_types import EXTERNAL_PREFIX, RESERVED_PREFIX
+from engine import Definitions, Element, Problem, Rule, Severity
+from workflows.core.job_types import EXTERNAL_PREFIX, NOTIFY, PLAN_FACTS, PLAN_FACTS_PROCESSES, RESERVED_PREFIX
 from workflows.core.process_ids import SHIPPED
 
 UNKNOWN_HANDLER: Final = Rule(
@@ -20,6 +20,16 @@ SIMILAR_JOB_TYPE: Final = Rule(
     "The job type `{handler}` resembles the built-in `{value}`, but this step will wait for a worker of your own.",
     "If you meant the built-in type, choose it from the list.",
     Severity.WARNING,
+)
+NOTICE_INCOMPLETE: Final = Rule(
+    "notice_incomplete",
+    "Expected recipients and a text for this notice, but one of them is missing.",
+    "Remove the step, and insert a new notify step with its roles and text.",
+)
+TOTAL_WITHOUT_PLAN: Final = Rule(
+    "total_without_plan",
+    "This step reads a plan's total, but the cases of this process are not plans.",
+    "Remove the step, and ask for the amount in a form.",
 )
 _MIN_SIMILARITY: Final = 0.85
 
@@ -37,13 +47,23 @@ class KnownHandlers:
             for process in definitions.processes
             for element in process.elements.values()
             if element.work is not None and not element.work.type.is_feel
-            for rule, facts in self._findings(process.id, element.work.type.text)
+            for rule, facts in self._findings(process.id, element, element.work.type.text)
         ]
 
-    def _findings(self, process_id: str, job_type: str) -> list[tuple[Rule, dict[str, str]]]:
+    def _findings(self, process_id: str, element: Element, job_type: str) -> list[tuple[Rule, dict[str, str]]]:
+        if job_type == PLAN_FACTS and process_id not in PLAN_FACTS_PROCESSES:
+            return [(TOTAL_WITHOUT_PLAN, {})]
+        if job_type == NOTIFY and not _is_complete_notice(element):
+            return [(NOTICE_INCOMPLETE, {})]
         if job_type in self._handlers or job_type.startswith(EXTERNAL_PREFIX):
             return []
         if process_id in SHIPPED or job_type.startswith(RESERVED_PREFIX):
             return [(UNKNOWN_HANDLER, {"handler": job_type})]
         similar = get_close_matches(job_type.lower(), self._handlers, n=1, cutoff=_MIN_SIMILARITY)
         return [(SIMILAR_JOB_TYPE, {"handler": job_type, "value": built_in}) for built_in in similar]
+
+
+def _is_complete_notice(element: Element) -> bool:
+    has_text = element.work is not None and bool(element.work.headers.get("text", "").strip())
+    recipients = (mapping.source.text for mapping in element.inputs if mapping.target == "recipients")
+    return has_text and any(text.strip('[]", \n') not in {"", "null"} for text in recipients)

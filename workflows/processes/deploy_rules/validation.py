@@ -36,7 +36,13 @@ from workflows.processes.deploy_rules.form_rules import (
     form_problems,
     read_forms,
 )
-from workflows.processes.deploy_rules.job_types import SIMILAR_JOB_TYPE, UNKNOWN_HANDLER, KnownHandlers
+from workflows.processes.deploy_rules.job_types import (
+    NOTICE_INCOMPLETE,
+    SIMILAR_JOB_TYPE,
+    TOTAL_WITHOUT_PLAN,
+    UNKNOWN_HANDLER,
+    KnownHandlers,
+)
 from workflows.processes.deploy_rules.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
 from workflows.processes.deploy_rules.outcomes import (
     OUTCOME_NOT_RECORDABLE,
@@ -44,6 +50,7 @@ from workflows.processes.deploy_rules.outcomes import (
     OUTCOMES_ALIKE,
     Outcomes,
 )
+from workflows.processes.deploy_rules.own_requests import NOT_BY_UNKNOWN_STEP, OWN_REQUEST, check_own_requests
 from workflows.processes.deploy_rules.recent_findings import with_cached_findings
 from workflows.processes.deploy_rules.required_steps import LAW_RULES
 from workflows.processes.deploy_rules.shared_results import (
@@ -157,6 +164,10 @@ DOMAIN_RULES: Final = {
         FORM_FIELD_TWICE,
         UNKNOWN_HANDLER,
         SIMILAR_JOB_TYPE,
+        NOTICE_INCOMPLETE,
+        TOTAL_WITHOUT_PLAN,
+        OWN_REQUEST,
+        NOT_BY_UNKNOWN_STEP,
         UNKNOWN_DUE_STEP,
         BUDDHIST_YEAR,
         *LAW_RULES,
@@ -202,7 +213,7 @@ def definition_rules(
         table_contracts,
         DeclaredSteps(contracts or {}),
     )
-    authority = (check_role_levels, decision_roles, fixed_units, check_outcomes)
+    authority = (check_role_levels, decision_roles, fixed_units, check_own_requests, check_outcomes)
     rules: tuple[DefinitionRule, ...] = (
         *reference_rules,
         *authority,

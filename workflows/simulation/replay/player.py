@@ -310,12 +310,16 @@ class Player:
 
 
 def sample_pdf(title: str) -> bytes:
-    """Return a minimal valid PDF with one empty page and the given title."""
+    """Return a minimal valid PDF with the given title. Its page has text, so that it can be checked like a book."""
+    page = b"BT /F1 14 Tf 72 760 Td (This sample stands in for a real document.) Tj ET"
     pdf_objects = [
         b"<< /Type /Catalog /Pages 2 0 R >>",
         b"<< /Type /Pages /Kids [3 0 R] /Count 1 >>",
-        b"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 595 842] >>",
+        b"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 595 842] /Contents 5 0 R"
+        b" /Resources << /Font << /F1 6 0 R >> >> >>",
         b"<< /Title <feff" + title.encode("utf-16-be").hex().encode() + b"> >>",
+        b"<< /Length %d >>\nstream\n%b\nendstream" % (len(page), page),
+        b"<< /Type /Font /Subtype /Type1 /BaseFont /Helvetica >>",
     ]
     content = b"%PDF-1.7\n"
     offsets = []

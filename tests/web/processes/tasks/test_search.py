@@ -78,7 +78,7 @@ def test_each_word_may_name_step_plan_office_person_or_number(planner: Browser, 
 
     for text in ("2575 พิจารณา", "พิจารณา ผู้ว่าราชการจังหวัดลำปาง", "คำแสน ลำปาง", "นายวิชัย", shown, f"{decide.id} พิจารณา"):
         assert found(planner, text, tab="waiting") == 1, text
-    assert shown == f"เลขที่ {decide.id}"
+    assert shown == f"งานเลขที่ {decide.id}"
     assert found(planner, "ยกร่าง คำแสน", tab="waiting") == 0
     assert found(office.browser("lamphun"), shown, tab="waiting") == 0
 

@@ -74,7 +74,7 @@ _PAST_DUE_GROUPS = {
 _UPCOMING_GROUPS = {Urgency.SOON: 1, Urgency.LATER: 2}
 """The other groups, each with the index of its interval between the `due_bounds`."""
 # A task's page shows this label before its number, and users copy it into the search.
-_NUMBER_LABEL = re.compile(r"(?:(?:งาน)?เลขที่|\bnumber)\s*(?=\d)", re.IGNORECASE)
+_NUMBER_LABEL = re.compile(r"(?:(?:งาน)?เลขที่|\b(?:task\s+)?number)\s*(?=\d)", re.IGNORECASE)
 TABS = {TaskList.TO_DO: _l("To do"), TaskList.WAITING: _l("With others"), TaskList.DONE: _l("Done")}
 """The lists that have a tab. `MINE` and `TAKEABLE` are filters of the first, which a URL can ask for."""
 TAB_COUNT_LIMITS = {TaskList.TO_DO: COUNT_LIMIT, TaskList.WAITING: PART_LIMIT}

@@ -27,6 +27,9 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents.form_versions import load_style, styles_for
 from workflows.plans.documents.forms import render_letter
 from workflows.plans.documents.models import Letterhead, StoredLetter, Template
+from workflows.plans.documents.official_letters.added_fields import (
+    added_field_texts,
+)
 from workflows.plans.documents.official_letters.context import LetterContext, letter_edition_number
 from workflows.plans.documents.official_letters.facts import collect_letter_facts
 from workflows.plans.documents.official_letters.letterheads import default_letterhead, letterhead_of
@@ -40,7 +43,7 @@ from workflows.plans.documents.rendering.letter_kinds import (
     LetterKind,
     letter_kinds_at_step,
 )
-from workflows.plans.documents.rendering.letter_layout import LetterBlock, LetterFacts, build_letter
+from workflows.plans.documents.rendering.letter_layout import ADDED_FIELD, LetterBlock, LetterFacts, build_letter
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from workflows.plans.documents.signatures import build_seal_statement
 from workflows.plans.editions.lifecycle import find_edition
@@ -245,17 +248,22 @@ def may_read_letter(reader: Reader, context: LetterContext) -> bool:
 
 
 def build_letter_order(
-    read: UnitOfWork, context: LetterContext, *, use_current_style: bool = False, site: str = ""
+    read: UnitOfWork,
+    context: LetterContext,
+    *,
+    use_current_style: bool = False,
+    site: str = "",
+    style: DocumentStyle | None = None,
 ) -> LetterOrder:
     """Return the data for rendering a letter, with the version and letterhead of the letter's date.
 
-    With `use_current_style`, the current version and letterhead are used instead.
+    With `use_current_style`, the current version and letterhead are used instead. A preview passes its unsaved `style`.
     """
     at = read.now if use_current_style else context.at
     letterhead = letterhead_of(read.session, context.document, at)
-    styles = styles_for(read.session, context.document, at=at)
+    styles = [style] if style else styles_for(read.session, context.document, at=at)
     return LetterOrder(
-        collect_letter_facts(read, context, letterhead, site), styles, letterhead.id, _statement(read, context)
+        _facts(read, context, letterhead, site, styles), styles, letterhead.id, _statement(read, context)
     )
 
 
@@ -271,8 +279,18 @@ def resealing_order(read: UnitOfWork, letter: LetterContext, *, site: str) -> Le
         else DocumentStyle()
     )
     return LetterOrder(
-        collect_letter_facts(read, letter, letterhead, site), [style], letterhead.id, _statement(read, letter)
+        _facts(read, letter, letterhead, site, [style]), [style], letterhead.id, _statement(read, letter)
     )
+
+
+def _facts(
+    read: UnitOfWork, letter: LetterContext, letterhead: Letterhead, site: str, styles: Sequence[DocumentStyle]
+) -> LetterFacts:
+    """Return a letter's facts. The office's added fields are read only if a layout prints one."""
+    facts = collect_letter_facts(read, letter, letterhead, site)
+    if not any(ADDED_FIELD in style.letters for style in styles):
+        return facts
+    return replace(facts, said={**facts.said, **added_field_texts(read, letter, styles[0])})
 
 
 def _statement(read: UnitOfWork, letter: LetterContext) -> SealStatement | None:

@@ -82,6 +82,7 @@ class KeyRule:
     parts: Sequence[Mapping[str, object] | tuple[str, ...] | range]
     min_count: int = 0
     max_count: int = 1
+    open_prefixes: tuple[str, ...] = ()  # Fields that begin with one of these need not be listed in `parts`.
 
 
 def _page_rules(allowed_fields: fields.Fields, *tables: str) -> dict[str, KeyRule]:
@@ -170,7 +171,7 @@ def parse_sections(source: str, rules: Mapping[str, Mapping[str, KeyRule]], need
         if (field_count := field_count + line.count("{")) > _MAX_FIELDS:
             raise NotPrinted(PrintProblem.TOO_OFTEN, f"{{…}} × {_MAX_FIELDS}", line_number)
         if line.startswith("[") or not name:
-            name = _require_one_of(line, [f"[{section_name}]" for section_name in rules], line_number)[1:-1]
+            name = require_one_of(line, [f"[{section_name}]" for section_name in rules], line_number)[1:-1]
             layout.setdefault(name, {key: [] for key in (*rules[name], IN_ORDER)})
             start_lines.setdefault(name, line_number)
         else:
@@ -200,7 +201,7 @@ def _parse_line(
 ) -> None:
     """Validate a `key = part | part` line and add it to its section."""
     key, _equals, text = map(str.strip, line.partition("="))
-    rule = rules[_require_one_of(key, rules, line_number)]
+    rule = rules[require_one_of(key, rules, line_number)]
     parts = [part.strip().replace("\\n", "\n") for part in text.split("|")]
     syntax_error = NotPrinted(PrintProblem.SHAPE, f"{key} = {rule.example}", line_number)
     if len(parts) != len(rule.parts) or not text or CONTROL_CHARACTERS.search(text):
@@ -209,15 +210,15 @@ def _parse_line(
         raise NotPrinted(PrintProblem.TOO_OFTEN, f"{key} × {rule.max_count}", line_number)
     for part, allowed in zip(parts, rule.parts, strict=True):
         if isinstance(allowed, tuple):
-            _require_one_of(part, allowed, line_number)
+            require_one_of(part, allowed, line_number)
         elif isinstance(allowed, range):
             if not (re.fullmatch(r"\d{1,4}", part) and int(part) in allowed):
                 raise syntax_error
         elif {"{", "}"} & set(fields.FIELD.sub("", part)):
             raise syntax_error
         else:
-            for field in fields.FIELD.findall(part):
-                _require_one_of(f"{{{field}}}", [f"{{{name}}}" for name in allowed], line_number)
+            for field in (name for name in fields.FIELD.findall(part) if not name.startswith(rule.open_prefixes)):
+                require_one_of(f"{{{field}}}", [f"{{{name}}}" for name in allowed], line_number)
     if key == COLUMN:
         _check_column(parts, line_number, is_first=not section[key])
     section[key].append(parts)
@@ -237,9 +238,13 @@ def _check_column(parts: Sequence[str], line_number: int, *, is_first: bool) -> 
         raise NotPrinted(PrintProblem.LACKS, f"{COLUMN} = ชื่อ | 40 | {{ชื่อ}}", line_number)
 
 
-def _require_one_of(word: str, allowed: Collection[str], line_number: int) -> str:
+def require_one_of(word: str, allowed: Collection[str], line_number: int) -> str:
+    """Return an allowed word, or raise `NotPrinted` with the closest matches."""
     if word not in allowed:
         raise NotPrinted(
-            PrintProblem.WORD, ", ".join(get_close_matches(word[:100], list(allowed), _MAX_SUGGESTIONS, 0)), line_number
+            PrintProblem.WORD,
+            ", ".join(get_close_matches(word[:100], list(allowed), _MAX_SUGGESTIONS, 0)),
+            line_number,
+            word=word[:100],
         )
     return word

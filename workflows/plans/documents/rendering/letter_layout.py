@@ -39,6 +39,8 @@ from workflows.plans.documents.rendering.letter_kinds import (
 from workflows.plans.documents.rendering.style import DocumentStyle, shipped_letters
 from workflows.plans.seals.statement import seal_note
 
+ADDED_FIELD: Final = "ช่อง:"
+"""Begins the name of a field that an office has added to a task's form."""
 _SHAPES: Final = {
     "หัวหนังสือ": "head",
     "ครุฑ": "emblem",
@@ -103,9 +105,9 @@ class Letter:
 def _rules(definition: LetterDefinition) -> dict[str, KeyRule]:
     allowed_fields = {**COMMON_FIELDS, **definition.fields}
     rules = {
-        key: KeyRule("หัวข้อ | ข้อความ", [allowed_fields, allowed_fields], 0, _MAX_LINES)
+        key: KeyRule("หัวข้อ | ข้อความ", [allowed_fields, allowed_fields], 0, _MAX_LINES, (ADDED_FIELD,))
         if shape in _LABELLED
-        else KeyRule("ข้อความ", [allowed_fields], 0, _MAX_LINES)
+        else KeyRule("ข้อความ", [allowed_fields], 0, _MAX_LINES, (ADDED_FIELD,))
         for key, shape in _SHAPES.items()
     }
     if definition.columns is not None:
@@ -140,11 +142,18 @@ def fields_by_letter() -> dict[str, list[str]]:
     }
 
 
-def sample_facts(kind: LetterKind, day: dt.date) -> LetterFacts:
-    """Return invented facts for a sample letter."""
+def sample_facts(kind: LetterKind, day: dt.date, layout: str = "") -> LetterFacts:
+    """Return invented facts for a sample letter. The added fields that `layout` uses show their own labels."""
+    added = {
+        name: f"({name.removeprefix(ADDED_FIELD)})" for name in FIELD.findall(layout) if name.startswith(ADDED_FIELD)
+    }
     definition = LETTER_DEFINITIONS[kind]
     return LetterFacts(
-        kind=kind, said={**COMMON_FIELDS, **definition.fields}, rows=[definition.columns or {}], day=day, is_draft=True
+        kind=kind,
+        said={**COMMON_FIELDS, **definition.fields, **added},
+        rows=[definition.columns or {}],
+        day=day,
+        is_draft=True,
     )
 
 

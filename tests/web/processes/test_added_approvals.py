@@ -1,0 +1,230 @@
+"""Approvals that exclude people, notify steps, plan totals and added fields in letters, as they run."""
+
+import datetime as dt
+import json
+from decimal import Decimal
+from types import SimpleNamespace
+
+import pytest
+
+from engine import SYSTEM, Actor, InboxFilter, NotAuthorized, TaskFollowed, TaskList, excluded_users
+from engine.validation import validate
+from tests.support.engine.bpmn import process
+from web.simulation.demo.english_pages import translate_page
+from workflows import install
+from workflows.deadlines.due_dates.escalation_recipients import Ownership, find_recipients
+from workflows.notifications.messages import list_notifications
+from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
+from workflows.organization.authority import OwnRequest, SecondAnswer
+from workflows.organization.custom_cases import NewCase, start_case
+from workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from workflows.plans.documents.errors import NotPrinted
+from workflows.plans.documents.official_letters.added_fields import format_answer, require_known_added_fields
+from workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
+from workflows.plans.documents.rendering.letter_layout import build_letter
+from workflows.plans.documents.rendering.style import Digits, DocumentStyle
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.process.plan_facts import read_plan_facts
+from workflows.processes.definitions import bundle
+
+ADMIN = "system_admin@TH"
+PLANNER = "province_strategy@TH-52"
+HEAD = "province_office_head@TH-52"
+GOVERNOR = "governor@TH-52"
+OUTCOMES = [{"value": "approve", "label": "เห็นชอบ"}, {"value": "return", "label": "ส่งกลับแก้ไข"}]
+COMMENT = {"type": "textarea", "key": "comment", "label": "ข้อสังเกต"}
+OUTCOME = {"type": "radio", "key": "outcome", "label": "ผล", "values": OUTCOMES, "saanphaen": {"role": "outcome"}}
+DIAGRAM = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="d" targetNamespace="urn:test"
+  xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" xmlns:saanphaen="https://saanphaen.org/schema/1.0">
+<process id="{key}" isExecutable="true"><startEvent id="start"/><endEvent id="end"/>
+<userTask id="ask" name="เสนอเรื่อง"><extensionElements><zeebe:userTask/><zeebe:formDefinition formId="ask"/>
+  <zeebe:assignmentDefinition candidateGroups="{requester}"/></extensionElements></userTask>
+<userTask id="review" name="พิจารณา" {not_by}><extensionElements><zeebe:userTask/>
+  <zeebe:formDefinition formId="review"/><zeebe:assignmentDefinition candidateGroups="=role"/>
+  <zeebe:ioMapping><zeebe:output source="=outcome" target="answer"/></zeebe:ioMapping></extensionElements>
+  <multiInstanceLoopCharacteristics><extensionElements><zeebe:loopCharacteristics inputCollection='={roles}'
+    inputElement="role" outputCollection="answers" outputElement="=answer"/></extensionElements>
+  <completionCondition>=answer = "return"</completionCondition></multiInstanceLoopCharacteristics></userTask>
+<exclusiveGateway id="decided" default="approved"/>
+<serviceTask id="tell" name="แจ้งผล"><extensionElements><zeebe:taskDefinition type="saanphaen.notify"/>
+  <zeebe:taskHeaders><zeebe:header key="text" value="เบิกจ่ายได้ 100%"/></zeebe:taskHeaders>
+  <zeebe:ioMapping><zeebe:input source='=["{requester}"]' target="recipients"/></zeebe:ioMapping>
+</extensionElements></serviceTask>
+<sequenceFlow id="a" sourceRef="start" targetRef="ask"/><sequenceFlow id="b" sourceRef="ask" targetRef="review"/>
+<sequenceFlow id="c" sourceRef="review" targetRef="decided"/><sequenceFlow id="e" sourceRef="tell" targetRef="end"/>
+<sequenceFlow id="approved" sourceRef="decided" targetRef="tell"/>
+<sequenceFlow id="returned" sourceRef="decided" targetRef="ask">
+  <conditionExpression>=list contains(answers, "return")</conditionExpression></sequenceFlow>
+</process></definitions>"""
+
+
+@pytest.fixture(scope="module")
+def product(shared_product):
+    return shared_product
+
+
+def files(key, requester, roles, not_by="ask"):
+    attribute = f'saanphaen:notBy="{not_by}"' if not_by else ""
+    diagram = DIAGRAM.format(key=key, requester=requester, roles=json.dumps(roles), not_by=attribute)
+    forms = {"ask": [COMMENT], "review": [OUTCOME, COMMENT]}
+    return {f"{key}.bpmn": diagram.encode()} | {
+        f"{name}.form": json.dumps({"id": name, "type": "default", "components": fields}).encode()
+        for name, fields in forms.items()
+    }
+
+
+def browser(product, position):
+    return product.browser(product.holder(position).actor.id, position)
+
+
+def answer(product, task, outcome="approve"):
+    typed = {"v:outcome": outcome, "v:comment": "ตามเสนอ"}
+    assert browser(product, task.candidate_groups[0]).post(f"/tasks/{task.id}/complete", typed).status_code == 303
+    product.engine.run_due()
+    return product.engine.tasks(instance_id=task.instance_id)
+
+
+def request(product, key, requester, roles, not_by="ask"):
+    product.engine.deploy(files(key, requester, roles, not_by))
+    with product.engine.unit_of_work(product.holder(requester).actor) as uow:
+        case = start_case(uow, NewCase(key, key, "TH-52"))
+    return answer(product, product.engine.tasks(instance_id=case.id)[0])
+
+
+def messages(product, position, task, kind):
+    person = product.holder(position).actor.id
+    with product.engine.reading() as read:
+        found = list_notifications(read.session, person, limit=100)
+    return [item for item in found if (item.kind, item.facts.get("business_key")) == (kind, task.business_key)]
+
+
+def lists_with(product, person, task):
+    wanted = InboxFilter(person=person, groups=frozenset(task.candidate_groups), task_id=task.id)
+    with product.engine.reading() as read:
+        return [name for name in (TaskList.TO_DO, TaskList.WAITING) if read.inbox.count(name, wanted)]
+
+
+def test_a_role_that_only_the_requester_holds_counts_as_vacant(product):
+    (task,) = request(product, "own", HEAD, [HEAD])
+    head = product.holder(HEAD).actor
+    governor = product.holder(GOVERNOR).actor
+
+    with pytest.raises(OwnRequest):
+        product.engine.complete(task.id, {"outcome": "approve"}, head)
+    with pytest.raises(NotAuthorized), product.engine.unit_of_work(product.holder(ADMIN).actor) as uow:
+        uow.tasks.assign(task.id, head.id)
+    assert lists_with(product, head.id, task) == [TaskList.WAITING]
+    assert "ท่านเป็นผู้เสนอเรื่องนี้" in browser(product, HEAD).get(f"/tasks/{task.id}").text
+    assert messages(product, GOVERNOR, task, "nobodys_task")
+    with product.engine.reading() as read:
+        assert task in find_unsignable_tasks(read)
+        positions = CachedPositions(OrganizationPositions(), read.session, read.now)
+        reminded = find_recipients(positions, Ownership(None, (), [HEAD], "TH-52", task_id=int(task.id)), ["owner"])
+    assert governor.id in {recipient.person for recipient in reminded}
+
+
+def test_a_migration_releases_the_task_that_the_requester_had_claimed(product):
+    (task,) = request(product, "moved", HEAD, [HEAD], not_by="")
+    head = product.holder(HEAD).actor
+    product.engine.claim(task.id, head)
+
+    for not_by, expected in (("ask", TaskList.WAITING), ("", TaskList.TO_DO)):
+        product.engine.deploy(files("moved", HEAD, [HEAD], not_by))
+        version = product.engine.task(task.id).version
+        product.engine.migrate(product.engine.plan_migration("moved", version, version + 1), task.instance_id)
+        assert product.engine.task(task.id).assignee is None
+        assert lists_with(product, head.id, task) == [expected]
+
+
+def test_nobody_answers_twice_in_a_round_and_a_return_starts_a_new_one(product):
+    head = product.holder(HEAD).actor
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        order = {"kind": ActingKind.ON_BEHALF, "number": "1/2569", "dated": uow.now.date(), "start": uow.now}
+        issue_acting_order(uow.session, head.id, GOVERNOR, actor=SYSTEM, now=uow.now, **order)
+    first, second = request(product, "all", PLANNER, [HEAD, GOVERNOR])
+    answer(product, first)
+
+    with pytest.raises(SecondAnswer):
+        product.engine.claim(second.id, Actor(head.id))
+    assert lists_with(product, head.id, second) == [TaskList.WAITING]
+    assert f"{product.holder(HEAD).name}: <strong>เห็นชอบ" in browser(product, GOVERNOR).get(f"/tasks/{second.id}").text
+
+    first, second = answer(product, *answer(product, second, "return"))
+    assert lists_with(product, head.id, second) == [TaskList.TO_DO]
+    assert "รอบก่อน" in browser(product, GOVERNOR).get(f"/tasks/{second.id}?detail=all").text
+    answer(product, first)
+    assert answer(product, second) == []
+    assert "แจ้งผล: เบิกจ่ายได้ 100%" in browser(product, PLANNER).get("/notifications").text
+    governor = product.holder(GOVERNOR).actor
+    with product.engine.reading() as read:
+        assert isinstance(read.reopenings.refusal(second.id, governor), TaskFollowed)
+        assert second.id not in excluded_users(read.session)
+
+
+def test_a_withdrawn_approver_is_notified_and_keeps_the_draft(product):
+    first, second = request(product, "withdrawn", PLANNER, [HEAD, GOVERNOR])
+    governor = browser(product, GOVERNOR)
+    governor.post(f"/tasks/{second.id}/draft", {"v:comment": "ร่างความเห็นของผู้ว่า"})
+    (correction,) = answer(product, first, "return")
+
+    assert len(messages(product, GOVERNOR, second, "taken_back")) == 1
+    assert "ร่างความเห็นของผู้ว่า" in governor.get(f"/tasks/{second.id}").text
+    assert f'/tasks/{second.id}"' in governor.get(f"/tasks/{answer(product, correction)[1].id}").text
+
+
+@pytest.mark.parametrize(
+    ("diagram", "expected"),
+    [
+        (files("p", HEAD, [GOVERNOR, HEAD], not_by=""), {"own_request"}),
+        (files("p", HEAD, [GOVERNOR, HEAD]), set()),
+        (files("p", HEAD, [GOVERNOR], not_by=""), set()),
+        (files("p", HEAD, [HEAD], not_by="aks"), {"not_by_unknown_step"}),
+        (process("p").start().service_task("x", "saanphaen.notify").end().file(), {"notice_incomplete"}),
+        (process("p").start().service_task("x", "saanphaen.plan_facts").end().file(), {"total_without_plan"}),
+    ],
+)
+def test_findings(diagram, expected):
+    found = {problem.rule for problem in validate(diagram, rules=install.rules()).problems}
+    assert found & {"own_request", "not_by_unknown_step", "notice_incomplete", "total_without_plan"} == expected
+
+
+def test_a_letter_prints_an_added_field(product):
+    edited = bundle("provincial-plan")
+    form = json.loads(edited["plan-work-plan.form"])
+    form["components"].append({"type": "number", "key": "ceiling", "label": "วงเงิน"})
+    product.engine.deploy(edited | {"plan-work-plan.form": json.dumps(form).encode()})
+    plan = f"{product.open_cycle(['TH-52'])}/TH-52"
+    product.act(plan, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล", "ceiling": 1500})
+    style = DocumentStyle(letters="[หนังสือขอข้อมูล]\nย่อหน้า = ไม่เกิน {ช่อง:วงเงิน} บาท", digits=Digits.THAI)
+
+    assert browser(product, ADMIN).get("/forms").text.count("{ช่อง:") == 1
+    with product.engine.reading() as read:
+        (letter,) = list_plan_letters(read, get_document(read.session, plan))
+        (block,) = build_letter(build_letter_order(read, letter, style=style).facts, style).blocks
+        require_known_added_fields(read, style.letters)
+        with pytest.raises(NotPrinted) as refused:
+            require_known_added_fields(read, "{ช่อง:วงเงน}")
+        assert read_plan_facts(SimpleNamespace(session=read.session, variables={"plan_key": plan})) == {"plan_total": 0}
+    assert block.text == "ไม่เกิน ๑,๕๐๐ บาท"
+    assert refused.value.word == "{ช่อง:วงเงน}"
+
+
+@pytest.mark.parametrize(
+    ("value", "printed"),
+    [
+        (None, ""),
+        (0, "0"),
+        (Decimal("1E+3"), "1,000"),
+        (False, "ไม่ใช่"),
+        (["approve"], "เห็นชอบ"),
+        (dt.date(2027, 1, 5), "5 มกราคม 2570"),
+    ],
+)
+def test_answers_in_letters(value, printed):
+    assert format_answer(OUTCOME, value, DocumentStyle(digits=Digits.ARABIC)) == printed
+
+
+def test_the_english_demo_keeps_placeholders_in_thai():
+    page = "<span>{สถานที่}</span><p>The closest matches are: {วันประชุม}</p>"
+    assert translate_page(page) == page
