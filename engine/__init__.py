@@ -16,6 +16,7 @@ from engine.bpmn.model import (
     EventDefinition,
     EventKind,
     Expression,
+    MultiInstance,
     Process,
     SequenceFlow,
 )
@@ -319,6 +320,7 @@ __all__ = [
     "MigrationPromise",
     "MigrationState",
     "MigrationVerdict",
+    "MultiInstance",
     "Named",
     "NotAuthorized",
     "NotFound",

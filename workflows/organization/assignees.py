@@ -11,7 +11,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
-from engine import ElementKind, walk_from
+from engine import ElementKind, Expression, walk_from
 from workflows.core.job_types import NOTIFY, is_built_in
 from workflows.core.process_ids import SHIPPED
 from workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, group, role_of, split_group
@@ -90,6 +90,37 @@ If the role exists only at the other level, the secretariat does the step.
 """
 _AT_LEVEL_PATTERN: Final = re.compile(r'=?if level = "(\w+)" then "(\w+)@" \+ unit else secretariat')
 _LITERAL_POSITION: Final = re.compile(r"\w+@[\w-]+")
+_FLAT_LIST: Final = re.compile(r"\[([^\[\](){}]*)\]")
+
+
+def list_items(expression: str) -> list[str] | None:
+    """Return the items of a FEEL list that is written out and has no nested brackets, or else None."""
+    match = _FLAT_LIST.fullmatch(expression.strip())
+    return [item.strip() for item in match[1].split(",") if item.strip()] if match else None
+
+
+def candidate_groups_of(element: Element) -> Expression | None:
+    """Return the expression for all positions of a task, also if it opens once for each item of a list of roles.
+
+    The items of such a list are either positions, or role codes to which the task adds `"@" + unit`.
+    """
+    groups = element.user_task.candidate_groups if element.user_task is not None else None
+    loop = element.multi_instance
+    if groups is None or not groups.is_feel or loop is None or loop.input_collection is None:
+        return groups
+    items = list_items(loop.input_collection.text)
+    match = re.fullmatch(r'(\w+)(?:\s*\+\s*"(@.*))?', groups.text.strip())
+    if items is None or match is None or match[1] != loop.input_element:
+        return groups
+    if not match[2]:
+        return loop.input_collection
+    positions = (item[:-1] + match[2] if item.endswith('"') else f'{item} + "{match[2]}' for item in items)
+    return Expression(f"[{', '.join(positions)}]", is_feel=True)
+
+
+def has_task_per_role(element: Element) -> bool:
+    """Return whether a step opens one task for each item of a list of roles that the diagram writes out."""
+    return element.user_task is not None and candidate_groups_of(element) != element.user_task.candidate_groups
 
 
 def role_at_level(expression: str) -> str:
@@ -104,10 +135,11 @@ def role_at_level(expression: str) -> str:
 def roles_at_variables(process: Process) -> Iterator[tuple[Element, str, str]]:
     """Yield each task, a known role that does it, and the variable that holds the role's unit."""
     for element in process.elements.values():
-        for role, variable in dict.fromkeys(_ROLE_AT_VARIABLE.findall(_candidate_groups_text(element))):
-            if find_role(role) is not None and not (
-                process.id in PROCESSES_FOR_BOTH_LEVELS and role_at_level(_candidate_groups_text(element))
-            ):
+        text = _candidate_groups_text(element)
+        if process.id in PROCESSES_FOR_BOTH_LEVELS:
+            text = ", ".join(item for item in list_items(text) or [text] if not role_at_level(item))
+        for role, variable in dict.fromkeys(_ROLE_AT_VARIABLE.findall(text)):
+            if find_role(role) is not None:
                 yield element, role, variable
 
 
@@ -223,5 +255,5 @@ def _plain_start_events(process: Process, scope: str = "") -> list[str]:
 
 
 def _candidate_groups_text(element: Element) -> str:
-    groups = element.user_task.candidate_groups if element.user_task is not None else None
+    groups = candidate_groups_of(element)
     return groups.text if groups is not None else ""

@@ -17,9 +17,10 @@ from engine.bpmn.layout.board import Board
 from engine.bpmn.layout.columns import put_in_column
 from engine.bpmn.layout.drawn import DiagramPlane
 from engine.bpmn.limits import Limits
-from engine.bpmn.model import Definitions, EventKind
+from engine.bpmn.model import Definitions, EventKind, MultiInstance
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.steps.closing_gaps import close_gaps
+from engine.bpmn.steps.data_settings import rename_output, write_header, write_input, write_loop
 from engine.bpmn.steps.document import BpmnDocument, ids_in
 from engine.bpmn.steps.lanes import put_into_lanes, shift_to_lane
 from engine.bpmn.steps.messages import message_settings, write_message
@@ -300,6 +301,22 @@ class DiagramSteps:
     def bring(self, step: str, result: str, *, before: str = "") -> None:
         """Make a step's result variable available to later steps. If it was renamed, `before` is its old name."""
         map_result_variable(self._require_step(step), result, before)
+
+    def map_input(self, step: str, target: str, source: str) -> None:
+        """Add or replace the input mapping that gives a step the variable `target`."""
+        write_input(self._require_step(step), target, source)
+
+    def rename_output(self, step: str, old_target: str, target: str) -> None:
+        """Make a step's output mapping write another variable."""
+        rename_output(self._require_step(step), old_target, target)
+
+    def set_header(self, step: str, key: str, value: str) -> None:
+        """Add or replace a task header of a step."""
+        write_header(self._require_step(step), key, value)
+
+    def repeat(self, task: str, loop: MultiInstance | None) -> None:
+        """Make a task run once for each item of the loop's input collection, or only once if `loop` is None."""
+        write_loop(self._require_step(task), loop)
 
     def decide(self, way: str, condition: str, *, otherwise: bool = False) -> None:
         """Set a sequence flow's condition (empty for none), or make it the default flow with `otherwise`."""

@@ -37,8 +37,13 @@ _ZEEBE_SETTINGS: Final[Mapping[str, tuple[str, str]]] = {
 }
 """Extension element and attribute by the name of a setting."""
 # `law` is the step's legal basis and `ladder` its escalation policy for reminders. `at="due"` makes a boundary timer
-# follow the due date of its task.
-_SAANPHAEN_ATTRIBUTES: Final = {"law": saanphaen("legalBasis"), "ladder": saanphaen("ladder"), "at": saanphaen("at")}
+# follow the due date of its task. `not_by` lists the tasks whose performers may not do the step.
+_SAANPHAEN_ATTRIBUTES: Final = {
+    "law": saanphaen("legalBasis"),
+    "ladder": saanphaen("ladder"),
+    "at": saanphaen("at"),
+    "not_by": saanphaen("notBy"),
+}
 _AD_HOC: Final = bpmn("adHocSubProcess")
 _CONDITIONS: Final[Mapping[str, Mapping[str, str]]] = {
     "condition": {bpmn("conditionalEventDefinition"): CONDITION},

@@ -67,7 +67,7 @@ class DiagramEdit:
                 return remove_step(files, self.file, self.step).files
             case "approve_before" | "approve_after":
                 place = {self.kind.removeprefix("approve_"): self.step}
-                approval = NewStep(APPROVAL, role=self.approver, approval=True)
+                approval = NewStep(APPROVAL, role=self.approver, approval=True, allow_requester=True)
                 return insert_step(files, self.file, approval, **place).files
         diagram = DiagramSteps(files[self.file], self.file)
         {"skip": self._skip, "swap": self._swap, "role": self._change_role}[self.kind](diagram)

@@ -9,6 +9,7 @@ import re
 from typing import TYPE_CHECKING
 
 from engine import Problem
+from workflows.organization.assignees import candidate_groups_of
 from workflows.organization.positions.role_names import renamings_of, role_names
 from workflows.organization.roles import is_custom_role
 from workflows.processes.deploy_rules.validation import UNKNOWN_ROLE
@@ -21,7 +22,7 @@ if TYPE_CHECKING:
 
 def roles_of(step: Element) -> list[str]:
     """Return the codes of the roles that do a step, or that it passes to a called process."""
-    groups = step.user_task.candidate_groups if step.user_task is not None else None
+    groups = candidate_groups_of(step)
     texts = (
         expression.text
         for expression in (groups, *(mapping.source for mapping in step.inputs))

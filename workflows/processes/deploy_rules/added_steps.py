@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind, Problem, Rule, SequenceFlow, Severity
+from workflows.processes.conditional_steps import guards_of
 from workflows.processes.deploy_rules.moved_steps import nearest_neighbours
 from workflows.processes.deploy_rules.paths import Edge, ProcessGraph
 
@@ -54,10 +55,14 @@ def find_bypasses(process: Process, in_force: Process | None) -> list[Bypass]:
 def find_bypassed_steps(
     _session: Session | None, file: str, process: Process, in_force: Process | None
 ) -> list[Problem]:
-    """Warn of the bypasses that are probably mistakes (engine.ChangeRule)."""
+    """Warn of the bypasses that are probably mistakes (engine.ChangeRule).
+
+    The warning is at the element to which the paths should lead, so for a conditional step it is at the condition.
+    """
+    entries = {step: guard.entry.id for step, guard in guards_of(process).items()}
     return [
         STEP_ON_SINGLE_PATH.problem(
-            element_id=bypass.step.id,
+            element_id=entries.get(bypass.step.id, bypass.step.id),
             file=file,
             line=bypass.step.line,
             source=", ".join(sorted({flow.source for flow in bypass.joining})),
@@ -97,6 +102,10 @@ def _bypass(step: Element, graph: ProcessGraph, in_force: Process) -> Bypass:
     # The target is the existing step before which the task was inserted. The flow that led there is gone.
     target = min((end for start, end in old_edges - new_edges if start in sources and end in targets), default=step.id)
     blocked_edges = graph.edges_leaving(step.id) | graph.edges_leaving(target)
+    # A case that does not meet the step's own condition is meant to skip it.
+    guard = guards_of(process).get(step.id)
+    intended = {(guard.split.id, guard.merge.id)} if guard else set()
+    blocked_edges |= intended
     earlier = graph.reachable(blocked_edges)
     joining = list[SequenceFlow]()
     repeating = list[SequenceFlow]()
@@ -104,7 +113,9 @@ def _bypass(step: Element, graph: ProcessGraph, in_force: Process) -> Bypass:
         flows = (process.flows[flow] for flow in process.elements[target].incoming)
         joining = [flow for flow in flows if flow.source in earlier and flow.source in common_ids]
         following = (process.elements[process.flows[flow].target] for flow in step.outgoing)
-        is_approval = any(element.kind is ElementKind.EXCLUSIVE_GATEWAY for element in following)
+        is_approval = any(
+            element.kind is ElementKind.EXCLUSIVE_GATEWAY and element.outgoing[1:] for element in following
+        )
         if is_approval:
             joining.extend(repeating_flows(graph, target))
         else:
@@ -112,7 +123,7 @@ def _bypass(step: Element, graph: ProcessGraph, in_force: Process) -> Bypass:
     # Find the earlier choices from which a case can end without returning to the new task.
     upstream = earlier & graph.leading_to([step.id], blocked_edges)
     upstream_edges = {edge for element_id in upstream - {process.id} for edge in graph.edges_leaving(element_id)}
-    reported = {(flow.source, flow.target) for flow in joining}
+    reported = {(flow.source, flow.target) for flow in joining} | intended
     can_end_without_step = graph.leading_to(graph.end_event_ids(), upstream_edges | reported) - upstream
     choices = (
         edge

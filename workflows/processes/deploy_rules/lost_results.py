@@ -43,7 +43,7 @@ ANSWER_GONE: Final = Rule(
     "If later steps or papers need it, put the question back into the form.",
     Severity.WARNING,
 )
-_CONTEXT_ENTRY: Final = re.compile(r"[{,]\s*([^\s:,{}]+)\s*:([^,{}]+)")
+CONTEXT_ENTRY: Final = re.compile(r"[{,]\s*([^\s:,{}]+)\s*:([^,{}]+)")
 _DOTTED_PATH: Final = re.compile(rf"{ONE_WORD}\.{ONE_WORD}")
 
 
@@ -95,7 +95,7 @@ def _find_emptied_variables(
             writers.setdefault(name, []).append((step.id, True))
         for mapping in step.outputs:
             source = mapping.source.text.strip()
-            parts = [(f"{mapping.target}.{part}", inner.strip()) for part, inner in _CONTEXT_ENTRY.findall(source)]
+            parts = [(f"{mapping.target}.{part}", inner.strip()) for part, inner in CONTEXT_ENTRY.findall(source)]
             for name, expression in (*parts, (mapping.target, source)):
                 writers.setdefault(name, []).append((step.id, expression not in removed_answers))
     yield from (

@@ -18,6 +18,7 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final
 
 from engine import ElementKind, Expression, FeelError, Rule, Severity, compile_expression, link_targets, walk_from
+from workflows.organization.assignees import has_task_per_role
 from workflows.organization.bodies import DecisionOutcome
 from workflows.processes.decision_tasks import DECISION_INPUTS
 
@@ -154,7 +155,7 @@ class Outcomes:
         """
         task = self._process.elements.get(task_id)
         field = next(filter(_is_outcome, self._form_fields(task)), None) if task else None
-        if task is None or field is None or task.multi_instance is not None:
+        if task is None or field is None or _hides_answers(task):
             return [], []
         options = [option for option in field["values"] if isinstance(option, Mapping)]
         values = [option.get("value") for option in options]
@@ -300,9 +301,9 @@ class Outcomes:
 
     def _is_in_multi_instance(self, element: Element) -> bool:
         """Return whether a task's answer is collected into a list, where no flow condition can test it."""
-        while element.multi_instance is None and element.scope in self._process.elements:
+        while not _hides_answers(element) and element.scope in self._process.elements:
             element = self._process.elements[element.scope]
-        return element.multi_instance is not None
+        return _hides_answers(element)
 
     def _following(self, task: Element, names: set[str], closed: Container[str] = ()) -> Iterator[Element]:
         """Yield a task and the elements after it until `names` are overwritten, skipping the `closed` flows."""
@@ -338,6 +339,12 @@ class Outcomes:
             yield from _expressions(dataclasses.replace(element, outputs=()) if has_form else element)
         if not (is_later_step and any(map(_is_outcome, self._form_fields(element)))):
             yield from _expressions(tuple(self._process.flows.get(flow) for flow in element.outgoing))
+
+
+def _hides_answers(element: Element) -> bool:
+    """Return whether an element repeats, unless it is a task that collects one answer from each of several roles."""
+    loop = element.multi_instance
+    return loop is not None and not (loop.output_collection and loop.output_element and has_task_per_role(element))
 
 
 def _json_objects(entries: object) -> list[Form]:
@@ -379,6 +386,8 @@ def _condition(task: Element, field: Form, option: Form) -> str:
             return f"={name} = {json.dumps(value, ensure_ascii=False)}"
         if isinstance(value, dict):
             pending.extend((f"{name}.{part}", inner) for part, inner in value.items())
+        elif isinstance(value, list) and value and task.multi_instance is not None:
+            pending.append((f"some answer in {name} satisfies answer", value[0]))
     return ""
 
 
@@ -418,6 +427,11 @@ def _variables_from_answer(task: Element, answer: Values) -> Values:
                 container[part] = {}
             container = container[part]
         container[name] = _evaluate(mapping.source.text, answer) if mapping.source.is_feel else mapping.source.text
+    loop = task.multi_instance
+    if loop and loop.output_collection and loop.output_element and has_task_per_role(task):
+        collected = _evaluate(loop.output_element.text, answer | variables)
+        variables.pop(loop.output_element.text.strip(), None)  # This variable is local to one role's task.
+        variables[loop.output_collection] = [collected]
     return variables
 
 

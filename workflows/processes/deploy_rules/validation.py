@@ -17,7 +17,15 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.core.fiscal_years import to_common_year
-from workflows.organization.assignees import fixed_to_a_unit, has_instances_per_unit, roles_at_variables, unit_kinds_of
+from workflows.core.job_types import NOTIFY
+from workflows.organization.assignees import (
+    candidate_groups_of,
+    fixed_to_a_unit,
+    has_instances_per_unit,
+    list_items,
+    roles_at_variables,
+    unit_kinds_of,
+)
 from workflows.organization.bodies import SIGNERS
 from workflows.organization.directory.vacancies import filter_existing_positions
 from workflows.organization.roles import READ_ONLY_ROLES, find_role, is_custom_role, role_of, split_group
@@ -191,6 +199,7 @@ NOT_APPROVED: Final = frozenset(
 
 # A date whose year is 2400 to 2699, written as `2570-01-31` or `date(2570, …)`.
 _BUDDHIST_DATE = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
+_BRANCH_DUE = re.compile(r'\b(?:then|else) "([^"]*)"(?= else |$)')
 _QUOTED_GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
 # A complete `"role@unit"` string that is not concatenated with anything.
 _LITERAL_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
@@ -246,9 +255,11 @@ class KnownRoles:
             ]
             settings = element.user_task
             if settings is not None and settings.assignee is None:
-                groups = settings.candidate_groups
+                groups = candidate_groups_of(element)
                 assignment_findings = (
-                    [(TASK_WITHOUT_ASSIGNEE, {})] if groups is None else answer_findings(_feel(groups))
+                    [(TASK_WITHOUT_ASSIGNEE, {})]
+                    if groups is None or _repeats_for_nobody(element) or list_items(_feel(groups)) == []
+                    else answer_findings(_feel(groups))
                 )
                 problems += [_problem(definitions, element, rule, **facts) for rule, facts in assignment_findings]
         return problems
@@ -384,11 +395,12 @@ def known_due_steps(definitions: Definitions, resources: Mapping[str, bytes]) ->
     problems = []
     for element in _elements(definitions):
         due = element.user_task.due_date if element.user_task is not None else None
-        text = due.text.strip().strip('"') if due is not None else ""
-        cycle_date = read_cycle_date(text)
-        if cycle_date is not None and cycle_date.step not in CALENDAR_NAMES:
-            known = ", ".join(CALENDAR_NAMES)
-            problems.append(_problem(definitions, element, UNKNOWN_DUE_STEP, step=text, known=known))
+        written = due.text.strip() if due is not None else ""
+        for text in dict.fromkeys((written.strip('"'), *_BRANCH_DUE.findall(written))):
+            cycle_date = read_cycle_date(text)
+            if cycle_date is not None and cycle_date.step not in CALENDAR_NAMES:
+                known = ", ".join(CALENDAR_NAMES)
+                problems.append(_problem(definitions, element, UNKNOWN_DUE_STEP, step=text, known=known))
     return problems
 
 
@@ -417,11 +429,22 @@ def _elements(definitions: Definitions) -> Iterator[Element]:
         yield from process.elements.values()
 
 
+def _repeats_for_nobody(task: Element) -> bool:
+    """Return whether a task repeats over an empty list, so that cases pass it without any answer."""
+    collection = task.multi_instance.input_collection if task.multi_instance else None
+    return collection is not None and list_items(collection.text) == []
+
+
+def _positions_of(element: Element) -> Expression | None:
+    """Return the candidate groups of a task, or the recipients of a notify step."""
+    if element.work is not None and element.work.type.text == NOTIFY:
+        return next((mapping.source for mapping in element.inputs if mapping.target == "recipients"), None)
+    return candidate_groups_of(element)
+
+
 def _group_expressions(element: Element) -> Iterator[str]:
     """Yield the FEEL expressions of an element that can contain candidate groups."""
-    settings = element.user_task
-    if settings is not None and settings.candidate_groups is not None:
-        groups = settings.candidate_groups
+    if groups := _positions_of(element):
         yield groups.text if groups.is_feel else ",".join(f'"{name.strip()}"' for name in groups.text.split(","))
     if element.call is not None:
         yield from (_feel(mapping.source) for mapping in element.inputs)
@@ -429,11 +452,12 @@ def _group_expressions(element: Element) -> Iterator[str]:
 
 def _without_unit(element: Element) -> list[str]:
     """Return the literal candidate groups that name no unit."""
-    groups = element.user_task.candidate_groups if element.user_task is not None else None
+    groups = _positions_of(element)
     if groups is None:
         return []
     if groups.is_feel:
-        names = re.findall(r'"([^"]*)"', groups.text) if _ONLY_STRING_LITERALS.fullmatch(groups.text) else []
+        literals = filter(_ONLY_STRING_LITERALS.fullmatch, [groups.text, *(list_items(groups.text) or ())])
+        names = list(dict.fromkeys(name for text in literals for name in re.findall(r'"([^"]*)"', text)))
     else:
         names = [name.strip() for name in groups.text.split(",")]
     return [name for name in names if name and not name.partition("@")[2]]
@@ -488,8 +512,8 @@ def _unauthorised(process: Process) -> Iterator[tuple[Element, set[str]]]:
     """Yield each step that decides or signs, together with the assigned roles that lack the authority."""
     bodies = deciding_bodies(process)
     for step in process.elements.values():
-        if step.id in bodies and step.user_task is not None and step.user_task.candidate_groups is not None:
-            yield step, set(_ROLE.findall(step.user_task.candidate_groups.text)).difference(bodies[step.id])
+        if step.id in bodies and (groups := candidate_groups_of(step)):
+            yield step, set(_ROLE.findall(groups.text)).difference(bodies[step.id])
         elif step.call is not None and step.call.process_id.text == "consultation":
             # The convener signs the invitation to a consultation, and so needs the authority to sign.
             conveners = " ".join(mapping.source.text for mapping in step.inputs if mapping.target == "convener")

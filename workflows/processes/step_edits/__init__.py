@@ -1,22 +1,56 @@
-"""Common edits of a draft, each as one function of its files: insert a step or an approval, and remove a step."""
+"""Common edits of a draft, each as one function of its files: insert, read, change and remove a step."""
 
 from workflows.processes.step_edits.assignees import group_templates_by_level, selected_candidate_group
+from workflows.processes.step_edits.change import change_step
+from workflows.processes.step_edits.conditions import read_conditions
+from workflows.processes.step_edits.due_dates import read_due
 from workflows.processes.step_edits.edit import Edit, StepEditRefused, unused_forms
-from workflows.processes.step_edits.insertion import MAX_DAYS, MAX_NAME, NewStep, insert_step
+from workflows.processes.step_edits.insertion import insert_step
 from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
+from workflows.processes.step_edits.reading import StepSettings, read_step
 from workflows.processes.step_edits.removal import remove_step
+from workflows.processes.step_edits.settings import (
+    KEEP_DUE,
+    MAX_CONDITIONS,
+    MAX_DAYS,
+    MAX_NAME,
+    MAX_NOTICE,
+    MAX_ROLES,
+    MAX_UNIT_DUES,
+    Condition,
+    NewStep,
+    UnitDue,
+)
+from workflows.processes.step_edits.subjects import TOTAL, UNIT, Subject, condition_subjects, unit_choices
 
 __all__ = [
     "CORRECTION",
+    "KEEP_DUE",
+    "MAX_CONDITIONS",
     "MAX_DAYS",
     "MAX_NAME",
+    "MAX_NOTICE",
+    "MAX_ROLES",
+    "MAX_UNIT_DUES",
+    "TOTAL",
+    "UNIT",
+    "Condition",
     "Edit",
     "NewStep",
     "SelectedStep",
     "StepEditRefused",
+    "StepSettings",
+    "Subject",
+    "UnitDue",
+    "change_step",
+    "condition_subjects",
     "group_templates_by_level",
     "insert_step",
+    "read_conditions",
+    "read_due",
+    "read_step",
     "remove_step",
     "selected_candidate_group",
+    "unit_choices",
     "unused_forms",
 ]

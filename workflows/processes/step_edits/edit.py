@@ -1,4 +1,4 @@
-"""The result of inserting or removing a step in a process draft, and the error for an invalid edit."""
+"""The result of inserting, changing or removing a step in a process draft, and the error for an invalid edit."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ class Edit:
     original: Mapping[str, bytes]
     # The new content by file name. None deletes the file.
     changes: Mapping[str, bytes | None]
-    step: str = ""  # the ID of the inserted task
+    step: str = ""  # the ID of the inserted or changed step
     removed: tuple[Step, ...] = ()
 
     @property

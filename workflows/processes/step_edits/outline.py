@@ -11,7 +11,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from engine import ChangeRefused, DiagramSteps, Element, ElementKind, SequenceFlow, walk_from
+from engine import ChangeRefused, DiagramSteps, Element, ElementKind, Expression, SequenceFlow, walk_from
+from workflows.core.job_types import NOTIFY, PLAN_FACTS
+from workflows.processes.conditional_steps import SPLIT_PREFIX, guards_of
 from workflows.processes.deploy_rules.added_steps import repeating_flows
 from workflows.processes.deploy_rules.lost_results import StepResults, names_read
 from workflows.processes.deploy_rules.paths import ProcessGraph
@@ -22,6 +24,7 @@ _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_G
 _EVENT_STEPS: Final = frozenset(
     {ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK, ElementKind.EVENT_BASED_GATEWAY, ElementKind.BOUNDARY_EVENT}
 )
+_NOT_RETURNED: Final = re.compile(r'!=\s*"return"|^\s*not\s*\(')
 _OUTCOME: Final = re.compile(r"outcome\b")
 
 
@@ -45,11 +48,26 @@ class SelectedStep:
             raise ChangeRefused(why="unknown")
         self.process = process
         self.step = process.elements[step]
+        self.files = files
+        self.guards = guards_of(process)
+        # A conditional step and its guard are one unit, so new steps go before or after all of it.
+        self.guard = next((guard for key, guard in self.guards.items() if step in (key, *guard.element_ids)), None)
+        self.entry = self.guard.entry if self.guard else self.step
         # The variables that each step passes on, by step ID.
         self._results = StepResults(process, files).exported_variables
         self._graph = ProcessGraph(process)
         # The elements that an instance can reach without passing through the selected step.
-        self._earlier = self._graph.reachable(self._graph.edges_leaving(step))
+        self._earlier = self._graph.reachable(self._graph.edges_leaving(self.entry.id))
+
+    def is_earlier(self, element: str) -> bool:
+        """Return whether a case can reach an element without passing through the selected step."""
+        return element in self._earlier
+
+    def earlier_tasks(self, *, before: bool) -> list[Element]:
+        """Return the user tasks that can be done when a case first arrives before or after the selected step."""
+        leading = self._graph.leading_to([self.entry.id], self._graph.edges_leaving(self.entry.id)) & self._earlier
+        done = leading - {self.step.id} if before else leading | {self.step.id}
+        return [task for task in self.process.elements.values() if task.id in done and task.user_task is not None]
 
     def outcome_branching(self, task: Element) -> OutcomeBranching | None:
         """Return the gateway that only this task leads to and that branches on its outcome."""
@@ -58,7 +76,7 @@ class SelectedStep:
         element = task
         while task.user_task is not None and len(element.outgoing) == 1:
             element = self.process.elements[self.process.flows[element.outgoing[0]].target]
-            if len(element.incoming) != 1:
+            if len(element.incoming) != 1 or element.id.startswith(SPLIT_PREFIX):
                 break
             if element.kind is ElementKind.EXCLUSIVE_GATEWAY:
                 flows = [self.process.flows[flow] for flow in element.outgoing]
@@ -108,16 +126,19 @@ class SelectedStep:
         # Walk backwards to collect the user tasks from which the work can safely be repeated.
         tasks = [step_id for step_id in walk_from(sources, preceding) if elements[step_id].user_task is not None]
         tasks = [step_id for step_id in tasks if step_id not in {flow.target for flow in flows}]
-        earlier = [step_id for step_id in tasks if step_id in self._earlier]
+        tasks = [step_id for step_id in tasks if not (before and step_id == self.step.id)]
+        earlier = [step_id for step_id in tasks if step_id in self._earlier or step_id == self.step.id]
+        # Guards and notify steps do not separate the approval from the step before them.
+        passed = {key for guard in self.guards.values() for key in guard.element_ids}
+        passed |= {key for key, step in elements.items() if step.work and step.work.type.text in {NOTIFY, PLAN_FACTS}}
+        sources = list(walk_from(sources, lambda step_id: preceding(step_id) if step_id in passed else ()))
         # First choice: the tasks to which the selected step or an adjacent decision already returns work.
         previous = filter(None, (self.outcome_branching(elements[step_id]) for step_id in earlier))
         adjacent = (
             decision for decision in previous if decision.gateway.id in {*sources, *(flow.target for flow in flows)}
         )
         decisions = filter(None, (self.outcome_branching(self.step), *adjacent))
-        existing_targets = [
-            flow.target for decision in decisions for flow in decision.other_flows if '"return"' in _condition(flow)
-        ]
+        existing_targets = [flow.target for decision in decisions for flow in decision.other_flows if is_return(flow)]
         # Second choice: the tasks that are separated from the approval only by gateways and decide nothing.
         nearest = walk_from(
             sources, lambda step_id: preceding(step_id) if elements[step_id].kind.endswith("Gateway") else ()
@@ -125,6 +146,7 @@ class SelectedStep:
         direct = [
             step_id for step_id in nearest if step_id in earlier and not self.outcome_branching(elements[step_id])
         ]
+        direct = [step_id for step_id in direct if step_id not in self.guards]
         recommended = [step_id for step_id in existing_targets if step_id in tasks]
         return list(dict.fromkeys((*recommended, *direct, CORRECTION, *earlier)))
 
@@ -142,15 +164,17 @@ class SelectedStep:
 
     def _incoming(self, *, approval: bool) -> list[SequenceFlow]:
         """Return the flows to redirect to a step that is inserted before the selected one."""
-        flows = [self.process.flows[flow] for flow in self.step.incoming]
+        flows = [self.process.flows[flow] for flow in self.entry.incoming]
         if not flows or (self.step.kind in _JOINS and len(flows) > 1):
             raise ChangeRefused(why="join" if flows else "start")
         first_pass = [flow for flow in flows if flow.source in self._earlier] or flows
-        repeating = repeating_flows(self._graph, self.step.id) if approval else []
+        repeating = repeating_flows(self._graph, self.entry.id) if approval else []
         return [*first_pass, *(flow for flow in repeating if flow not in first_pass)]
 
     def _outgoing(self) -> list[SequenceFlow]:
         """Return the flows to redirect to a step that is inserted after the selected one."""
+        if self.guard is not None:
+            return [self.process.flows[flow] for flow in self.guard.merge.outgoing]
         if self.step.kind is ElementKind.END_EVENT or len(self.step.outgoing) > 1:
             raise ChangeRefused(why="several" if self.step.outgoing else "end")
         decision = self.outcome_branching(self.step)
@@ -166,18 +190,33 @@ class SelectedStep:
     def _choose_approved_flow(self, task: Element, gateway: Element, flows: Sequence[SequenceFlow]) -> SequenceFlow:
         """Choose the flow that approved work takes.
 
-        Prefer a flow that can reach an end without repeating the task, then one whose condition tests for approval,
-        then the default flow.
+        Prefer a flow that is no return, then one that can reach an end without repeating the task, then one whose
+        condition tests for approval, then the default flow.
         """
-        ending = self._graph.leading_to(self._graph.end_event_ids(), self._graph.edges_leaving(task.id))
+        entry = self.guards[task.id].entry if task.id in self.guards else task
+        repeating = self._graph.edges_leaving(task.id) | self._graph.edges_leaving(entry.id)
+        ending = self._graph.leading_to(self._graph.end_event_ids(), repeating)
         return max(
             flows,
             key=lambda flow: (
+                not is_return(flow),
                 flow.target in ending,
                 bool(re.search(r'(?<!!)=\s*"(approve|sign)"', _condition(flow))),
                 flow.id == gateway.default_flow,
             ),
         )
+
+
+def is_return(flow: SequenceFlow) -> bool:
+    """Return whether a flow's condition tests for the outcome that returns the work."""
+    return '"return"' in _condition(flow) and not _NOT_RETURNED.search(_condition(flow))
+
+
+def setting_text(expression: Expression | None) -> str:
+    """Return an expression as a diagram holds it."""
+    if expression is None:
+        return ""
+    return f"={expression.text}" if expression.is_feel else expression.text
 
 
 def _condition(flow: SequenceFlow) -> str:

@@ -3,12 +3,23 @@
 from __future__ import annotations
 
 import json
+import re
 from typing import Final
 
-# Thai labels: "Approve", "Return for correction" and "Correct according to the remarks".
+from engine import Element, Expression, MultiInstance
+from workflows.core.job_types import NOTIFY, PLAN_FACTS
+from workflows.processes.conditional_steps import SPLIT_PREFIX
+
+# Thai labels: "Approve", "Return for correction", "Correct according to the remarks" and "No".
 APPROVE: Final = "เห็นชอบ"
 RETURN: Final = "ส่งกลับแก้ไข"
 CORRECT: Final = "แก้ไขตามข้อสังเกต"
+NO: Final = "ไม่ใช่"
+ROLE_VARIABLE: Final = "role"
+"""The variable with the position of one task, where each of several roles gets its own."""
+RECIPIENTS: Final = "recipients"
+NOTICE_HEADER: Final = "text"
+_RESULT: Final = re.compile(r"((?:approval|step)_[0-9a-f]{6})(?:_answer)?")
 
 _FRAGMENT: Final = """<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL"
   xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"><bpmn:process id="piece" isExecutable="true">
@@ -55,3 +66,56 @@ def form(key: str, *, approval: bool) -> bytes:
     components = [_OUTCOME_FIELD, _COMMENT_FIELD] if approval else [_COMMENT_FIELD]
     schema = {"type": "default", "id": key, "schemaVersion": 17, "components": components}
     return json.dumps(schema, ensure_ascii=False, indent=2).encode()
+
+
+def result_key(task: Element) -> str:
+    """Return the result variable of an inserted task, or an empty string for any other step."""
+    return next((match[1] for output in task.outputs if (match := _RESULT.fullmatch(output.target))), "")
+
+
+def answer_variable(key: str) -> str:
+    """Return the local variable with one role's answer, which is collected in the list `key`."""
+    return f"{key}_answer"
+
+
+def loop(key: str, groups: str) -> MultiInstance:
+    """Return the loop that gives each of a list of groups its own task. The first return withdraws the others."""
+    answer = answer_variable(key)
+    is_returned = Expression(f'{answer}.outcome = "return"', is_feel=True)
+    return MultiInstance(
+        sequential=False,
+        input_collection=Expression(groups.removeprefix("="), is_feel=True),
+        input_element=ROLE_VARIABLE,
+        output_collection=key,
+        output_element=Expression(answer, is_feel=True),
+        completion_condition=is_returned if key.startswith("approval") else None,
+    )
+
+
+def return_condition(key: str, *, everyone: bool) -> str:
+    """Return the condition of an approval's return flow.
+
+    A list of answers holds null for withdrawn tasks, and keeps the last round until the next one ends. So only this
+    condition may read it.
+    """
+    return f'=some answer in {key} satisfies answer.outcome = "return"' if everyone else f'={key}.outcome = "return"'
+
+
+def _single_element(tag: str, key: str, *, name: str = "", job_type: str = "", flow_name: str = "") -> bytes:
+    """Return a fragment with one gateway or service task, whose ID will start with `key`."""
+    work = f'<bpmn:extensionElements><zeebe:taskDefinition type="{job_type}" /></bpmn:extensionElements>'
+    element_label, flow_label = (f' name="{text}"' if text else "" for text in (name, flow_name))
+    return f"""<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL"
+  xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"><bpmn:process id="piece" isExecutable="true">
+<bpmn:startEvent id="start" /><bpmn:endEvent id="next" />
+<bpmn:sequenceFlow id="begin" sourceRef="start" targetRef="{key}" />
+<bpmn:{tag} id="{key}"{element_label}>{work if job_type else ""}</bpmn:{tag}>
+<bpmn:sequenceFlow id="flow"{flow_label} sourceRef="{key}" targetRef="next" />
+</bpmn:process></bpmn:definitions>""".encode()
+
+
+# Thai labels: "Does the condition apply?", "Yes" and "Read the plan's total".
+SPLIT_FRAGMENT: Final = _single_element("exclusiveGateway", SPLIT_PREFIX, name="เข้าเงื่อนไขหรือไม่", flow_name="ใช่")
+MERGE_FRAGMENT: Final = _single_element("exclusiveGateway", "merge")
+PLAN_FACTS_FRAGMENT: Final = _single_element("serviceTask", "plan_facts", name="อ่านวงเงินรวมของแผน", job_type=PLAN_FACTS)
+NOTIFY_FRAGMENT: Final = _single_element("serviceTask", "notify", job_type=NOTIFY)

@@ -1,0 +1,110 @@
+"""Changes the settings of an existing step. The step keeps its ID and its form, so running cases can migrate."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+
+from engine import ChangeRefused
+from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames
+from workflows.processes.step_edits import templates
+from workflows.processes.step_edits.assignees import candidate_groups_for
+from workflows.processes.step_edits.due_dates import write_due
+from workflows.processes.step_edits.edit import Edit, StepEditRefused
+from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
+from workflows.processes.step_edits.reading import StepSettings, read_selected, return_flow_of
+from workflows.processes.step_edits.removal import edit_without_leftovers, remove_unreachable
+from workflows.processes.step_edits.requesters import exclude_requester, update_exclusions
+from workflows.processes.step_edits.settings import NewStep, checked_name, checked_notice
+from workflows.processes.step_edits.writer import StepWriter
+
+
+def change_step(
+    files: Mapping[str, bytes], file: str, step: str, new: NewStep, *, names: RoleNames = SHIPPED_ROLE_NAMES
+) -> Edit:
+    """Write those settings of a step that are editable and differ from what `read_step` returns.
+
+    Raises:
+        ChangeRefused: The step does not exist, or is neither a user task nor a notify step.
+        StepEditRefused: A setting is not valid.
+    """
+    selected = SelectedStep(files, file, step)
+    current = read_selected(selected)
+    if current is None:
+        raise ChangeRefused(why="unknown")
+    changed = _changed_settings(current, new)
+    if not changed:
+        return Edit(files, {file: files[file]}, step)
+    writer = StepWriter(files, file, names)
+    diagram = writer.diagram
+    original = diagram.steps()
+    _change_texts(writer, selected, new, changed)
+    if changed & {"role", "everyone"}:
+        _change_roles(writer, selected, new if "everyone" in changed else replace(new, everyone=current.step.everyone))
+    if "only_if" in changed:
+        writer.set_conditions(step, new.only_if)
+    if "return_to" in changed:
+        if new.return_to not in current.return_targets:
+            raise StepEditRefused(f"Expected a return to one of {current.return_targets}.", field="return_to")
+        _change_return(writer, step, new.return_to)
+        remove_unreachable(diagram, original)
+        update_exclusions(diagram, files, file, [new.return_to, *writer.plain_tasks])
+    if "allow_requester" in changed:
+        if new.allow_requester:
+            diagram.assign(step, "not_by", "")
+        else:
+            exclude_requester(diagram, writer.select(step))
+    edit = edit_without_leftovers(diagram, files, file, original)
+    return replace(edit, changes={**edit.changes, **writer.forms}, step=step)
+
+
+def _changed_settings(current: StepSettings, new: NewStep) -> set[str]:
+    old = current.step
+    differs = {
+        "name": new.name != old.name,
+        "role": new.roles != old.roles,
+        "everyone": new.everyone != old.everyone,
+        "allow_requester": new.allow_requester != old.allow_requester,
+        "only_if": new.only_if != old.only_if,
+        "due": (new.due, new.unit_dues) != (old.due, old.unit_dues),
+        "return_to": new.return_to not in ("", old.return_to),
+        "notice": new.notice != old.notice,
+    }
+    return {name for name in current.editable if differs[name]}
+
+
+def _change_texts(writer: StepWriter, selected: SelectedStep, new: NewStep, changed: set[str]) -> None:
+    """Write the settings that do not affect the drawing."""
+    step = selected.step.id
+    if "name" in changed:
+        writer.diagram.rename(step, checked_name(new.name))
+    if "notice" in changed:
+        writer.diagram.set_header(step, templates.NOTICE_HEADER, checked_notice(new.notice or ""))
+    if "due" in changed:
+        writer.diagram.assign(step, "due", write_due(new, selected.process, writer.find(step).settings.get("due", "")))
+
+
+def _change_roles(writer: StepWriter, selected: SelectedStep, new: NewStep) -> None:
+    """Give a step to other roles, and move a task with its gateways to the lane of the first one."""
+    task = selected.step
+    if not new.role:
+        raise StepEditRefused("Expected at least one role, but got none.", field="role")
+    group = candidate_groups_for(selected, new.roles, everyone=new.everyone)
+    lane = writer.lane_for(group, task.id)
+    writer.set_roles(task.id, group, everyone=new.everyone)
+    if task.user_task is not None and task.scope == selected.process.id and lane != writer.find(task.id).lane:
+        decision = selected.outcome_branching(task)
+        gateways = [decision.gateway.id] if decision else []
+        guard = selected.guard.element_ids if selected.guard else []
+        writer.diagram.put_into_lanes(dict.fromkeys((task.id, *gateways, *guard), lane))
+
+
+def _change_return(writer: StepWriter, step: str, target: str) -> None:
+    selected = writer.select(step)
+    flow = return_flow_of(selected)
+    assert flow is not None  # `return_to` is editable only then
+    destination = selected.entry.id if target == CORRECTION else target
+    if destination != flow.target:
+        writer.diagram.redirect([flow.id], destination)
+    if target == CORRECTION:
+        writer.add_correction(step, flow.id)

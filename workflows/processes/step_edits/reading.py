@@ -1,0 +1,141 @@
+"""Reads the settings of the step dialog from a diagram. Whatever has another shape is reported as not editable."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+
+from engine import SequenceFlow, expressions_in
+from workflows.core.job_types import NOTIFY
+from workflows.core.process_ids import SHIPPED
+from workflows.organization.assignees import candidate_groups_of, has_task_per_role
+from workflows.organization.safeguards.excluded_people import excluded_steps
+from workflows.processes.conditional_steps import SPLIT_PREFIX
+from workflows.processes.step_edits import templates
+from workflows.processes.step_edits.assignees import read_roles
+from workflows.processes.step_edits.conditions import read_conditions, write_conditions
+from workflows.processes.step_edits.due_dates import read_due
+from workflows.processes.step_edits.edit import StepEditRefused
+from workflows.processes.step_edits.outline import SelectedStep, is_return, setting_text
+from workflows.processes.step_edits.requesters import requesting_tasks
+from workflows.processes.step_edits.settings import Condition, NewStep
+from workflows.processes.step_edits.subjects import condition_subjects
+
+
+@dataclass(frozen=True, slots=True)
+class StepSettings:
+    """The settings of an existing step."""
+
+    step: NewStep
+    # The fields of `step` that `change_step` writes. `role` includes `other_roles`, and `due` includes `unit_dues`.
+    editable: frozenset[str]
+    return_targets: tuple[str, ...] = ()
+
+
+def read_step(files: Mapping[str, bytes], file: str, step: str) -> StepSettings | None:
+    """Return the settings of a user task or a notify step, or None for any other element.
+
+    Raises:
+        ChangeRefused: The step does not exist.
+    """
+    return read_selected(SelectedStep(files, file, step))
+
+
+def read_selected(selected: SelectedStep) -> StepSettings | None:
+    """Return the settings of the selected step, like `read_step`."""
+    task = selected.step
+    role, *other_roles = read_roles(selected) or ("",)
+    conditions = _read_only_if(selected)
+    step = NewStep(task.name or "", role, other_roles=tuple(other_roles), only_if=conditions or ())
+    editable = {"name": True, "role": True, "only_if": conditions is not None}
+    targets: tuple[str, ...] = ()
+    if task.work is not None and task.work.type.text == NOTIFY:
+        step = replace(step, notice=task.work.headers.get(templates.NOTICE_HEADER, ""))
+        editable["notice"] = True
+    elif task.user_task is None:
+        return None
+    else:
+        due, unit_dues = read_due(setting_text(task.user_task.due_date))
+        is_approval = selected.outcome_branching(task) is not None
+        excludes_requester = bool(excluded_steps(task))
+        targets = _return_targets(selected)
+        step = replace(
+            step,
+            due=due,
+            unit_dues=unit_dues,
+            approval=is_approval,
+            return_to=targets[0] if targets else "",
+            everyone=has_task_per_role(task),
+            allow_requester=is_approval and not excludes_requester,
+        )
+        loop = templates.loop(templates.result_key(task), setting_text(candidate_groups_of(task)))
+        has_known_roles = task.multi_instance is None or (task.multi_instance == loop and bool(role))
+        has_requester = is_approval and (excludes_requester or bool(requesting_tasks(selected)))
+        editable |= {
+            "due": True,
+            "role": has_known_roles,
+            "everyone": has_known_roles and _can_collect_answers(selected),
+            "allow_requester": has_requester and _is_own_step(selected),
+            "return_to": bool(targets),
+        }
+    return StepSettings(step, frozenset(name for name, is_editable in editable.items() if is_editable), targets)
+
+
+def return_flow_of(selected: SelectedStep) -> SequenceFlow | None:
+    """Return the flow on which an approval returns the work, if it has exactly one."""
+    decision = selected.outcome_branching(selected.step)
+    flows = list(filter(is_return, decision.other_flows)) if decision else []
+    return flows[0] if len(flows) == 1 else None
+
+
+def _is_own_step(selected: SelectedStep) -> bool:
+    """Return whether an office added the step, as opposed to a task that a shipped process relies on."""
+    task = selected.step
+    return selected.process.id not in SHIPPED or task.user_task is None or bool(templates.result_key(task))
+
+
+def _return_targets(selected: SelectedStep) -> tuple[str, ...]:
+    """Return the steps to which an office's approval can return the work, with the current one first."""
+    flow = return_flow_of(selected)
+    if flow is None or not _is_own_step(selected) or not selected.entry.incoming:
+        return ()
+    current = next((step for step, guard in selected.guards.items() if guard.entry.id == flow.target), flow.target)
+    return tuple(dict.fromkeys((current, *selected.return_targets(before=True))))
+
+
+def _can_collect_answers(selected: SelectedStep) -> bool:
+    """Return whether the step's result can change between one answer and a list, because only its return reads it."""
+    task = selected.step
+    key = templates.result_key(task)
+    if not key or task.standard_loop is not None:
+        return False
+    flow = return_flow_of(selected)
+    condition = templates.return_condition(key, everyone=task.multi_instance is not None)
+    readers = {element.id for element, _setting, text in expressions_in(selected.process) if key in text} - {task.id}
+    if flow is None:
+        return not readers
+    return readers == {flow.id} and setting_text(flow.condition) == condition
+
+
+def _read_only_if(selected: SelectedStep) -> tuple[Condition, ...] | None:
+    """Return the conditions of the step, or None if the dialog cannot edit them."""
+    if selected.guard is None:
+        return () if _can_be_guarded(selected) else None
+    conditions = read_conditions(setting_text(selected.guard.applying_flow.condition))
+    try:
+        write_conditions(conditions or (), condition_subjects(selected))
+    except StepEditRefused:
+        return None
+    return conditions
+
+
+def _can_be_guarded(selected: SelectedStep) -> bool:
+    """Return whether a step has one way in and one way on, and no remains of a guard that was redrawn."""
+    task = selected.step
+    flows = selected.process.flows
+    if not _is_own_step(selected) or not task.incoming or len(task.outgoing) != 1:
+        return False
+    decision = selected.outcome_branching(task)
+    if decision is not None and flows[task.outgoing[0]].target != decision.gateway.id:
+        return False
+    return not any(flows[flow].source.startswith(SPLIT_PREFIX) for flow in task.incoming)
