@@ -17,10 +17,13 @@ from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.added_steps import find_bypasses
 from workflows.processes.step_edits import (
     CORRECTION,
+    Condition,
     NewStep,
     SelectedStep,
     StepEditRefused,
+    condition_subjects,
     insert_step,
+    read_step,
     remove_step,
     unused_forms,
 )
@@ -177,3 +180,21 @@ def test_a_flow_may_have_a_waypoint_at_which_it_does_not_turn():
     first.addnext(etree.Element(first.tag, x=str(float(first.get("x")) + 5), y=first.get("y")))
 
     assert drawing_faults(insert_step({FILE: etree.tostring(root)}, FILE, REVIEW, after="a").files, FILE) == set()
+
+
+@pytest.mark.parametrize(("key", "task"), sample_cases(TASKS, "conditional steps", every=20))
+def test_a_conditional_approval_by_all_fits_before_every_shipped_task(errors, key, task):
+    files, file = bundle(key), f"{key}.bpmn"
+    only_if = tuple(
+        Condition(subject.name, "in", (next(iter(subject.options), "1"),))
+        for subject in condition_subjects(SelectedStep(files, file, task))
+        if subject.kind in {"number", "unit", "choice"}
+    )
+    new = replace(REVIEW, other_roles=("central_team",), everyone=True, only_if=only_if)
+
+    edit = insert_step(files, file, new, before=task)
+
+    assert errors(edit.files) == set()
+    assert read_step(edit.files, file, edit.step).step.only_if == only_if
+    assert structure(remove_step(edit.files, file, edit.step).files, file) == structure(files, file)
+    assert drawing_faults(edit.files, file) == set()

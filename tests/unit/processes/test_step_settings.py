@@ -1,0 +1,301 @@
+"""The settings of the step dialog are written as BPMN, read back unchanged, and obeyed by cases."""
+
+import datetime as dt
+import json
+from collections import Counter
+from contextlib import closing
+from dataclasses import replace
+from random import Random
+
+import pytest
+
+from engine import DiagramSteps, ProcessEngine, compile_expression
+from tests.support.speedups.sampling import SEED, rounds
+from workflows import install
+from workflows.core.job_types import NOTIFY
+from workflows.processes.definitions import bundle
+from workflows.processes.deploy_rules.added_roles import roles_of
+from workflows.processes.step_edits import (
+    CORRECTION,
+    KEEP_DUE,
+    TOTAL,
+    UNIT,
+    Condition,
+    NewStep,
+    SelectedStep,
+    StepEditRefused,
+    UnitDue,
+    change_step,
+    condition_subjects,
+    insert_step,
+    read_conditions,
+    read_step,
+    remove_step,
+)
+from workflows.processes.step_edits.conditions import write_conditions
+
+FILE = "trip.bpmn"
+OPTIONS = [{"label": value, "value": value} for value in ("bus", "train", "air")]
+FIELDS = [
+    {"type": "number", "key": "amount"},
+    {"type": "checkbox", "key": "abroad"},
+    {"type": "textfield", "key": "สถานที่"},
+    {"type": "datetime", "subtype": "date", "key": "leaves"},
+    {"type": "select", "key": "vehicle", "values": OPTIONS},
+    {"type": "checklist", "key": "tickets", "values": OPTIONS},
+]
+TRIP = {
+    FILE: b"""<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="d" targetNamespace="urn:trip"
+    xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"><process id="trip" name="Trip" isExecutable="true">
+    <startEvent id="start"/><userTask id="ask" name="Ask"><extensionElements><zeebe:userTask/>
+    <zeebe:formDefinition formId="ask"/><zeebe:assignmentDefinition candidateGroups='="province_strategy@" + unit'/>
+    </extensionElements></userTask><endEvent id="end"/><sequenceFlow id="a" sourceRef="start" targetRef="ask"/>
+    <sequenceFlow id="b" sourceRef="ask" targetRef="end"/></process></definitions>""",
+    "ask.form": json.dumps({"id": "ask", "type": "default", "components": FIELDS}).encode(),
+}
+PLACE = 'a" and b, <c> \\'
+ANSWERS = {"amount": 500, "สถานที่": PLACE, "leaves": dt.date(2027, 3, 1), "vehicle": "bus", "tickets": ["air"]}
+IN_LAMPANG = Condition(UNIT, "in", ("TH-52",))
+HOLDS = {
+    IN_LAMPANG: True,
+    Condition(UNIT, "not in", ("TH-52", "TH-55")): False,
+    Condition("amount", ">", ("499.5",)): True,
+    Condition("amount", "<", ("500",)): False,
+    Condition("amount", "in", ("-1", "500")): True,
+    Condition("abroad", "in", ("true",)): False,
+    Condition("abroad", "in", ("false",)): True,
+    Condition("สถานที่", "in", (PLACE,)): True,
+    Condition("leaves", ">=", ("2027-03-01",)): True,
+    Condition("vehicle", "not in", ("air",)): True,
+    Condition("vehicle", "in", ("train", "bus")): True,
+    Condition("tickets", "in", ("train", "air")): True,
+}
+ROLES = ("governor", "deputy_governor", "province_office_head", "nesdc")
+BOTH = NewStep("Review", "governor", approval=True, return_to="ask", other_roles=("nesdc",), everyone=True)
+ALONE = replace(BOTH, other_roles=(), everyone=False)
+
+
+@pytest.fixture(scope="module")
+def errors():
+    def check(files):
+        with engine.reading() as read:
+            return {problem.rule for problem in read.deployments.check_proposed(files) if problem.severity == "error"}
+
+    with closing(install.open_engine("sqlite://", deploy=True)) as engine:
+        yield check
+
+
+@pytest.fixture
+def engine():
+    with closing(ProcessEngine.open()) as engine:
+        engine.handler(NOTIFY)(lambda _job: None)
+        yield engine
+
+
+def random_step(random, kind, conditions, return_targets):
+    role, *others = random.sample(ROLES, random.randint(1, 3))
+    only_if = tuple(random.sample(conditions, random.randint(0, 2)))
+    step = NewStep(f"Step {random.random()}", role, other_roles=tuple(others), only_if=only_if)
+    if kind == "notice":
+        return replace(step, notice=f'<A> "notice"\n{random.random()}')
+    dues = ("", "working-days:3", "calendar-days:10")
+    return replace(
+        step,
+        due=random.choice(dues),
+        unit_dues=(UnitDue(("TH-52", "TH-55"), random.choice(dues)),) * random.randint(0, 1),
+        everyone=bool(others) and random.random() < 0.6,
+        approval=kind == "approval",
+        allow_requester=kind == "approval" and random.random() < 0.3,
+        return_to=random.choice(return_targets) if kind == "approval" else "",
+    )
+
+
+def random_draft(random, files, file, places, conditions):
+    """Insert, change and remove steps. Check that they read back, and return the files and the steps by ID."""
+    steps = {}
+    for _ in range(5):
+        action = random.choice(("insert", "insert", "insert", "change", "change", "remove")) if steps else "insert"
+        if action == "remove":
+            key = random.choice(list(steps))
+            if key not in {step.return_to for step in steps.values()}:
+                files = remove_step(files, file, key).files
+                del steps[key]
+            continue
+        if action == "change":
+            key = random.choice(list(steps))
+            kind = "notice" if steps[key].notice else "approval" if steps[key].approval else "task"
+            new = random_step(random, kind, conditions, read_step(files, file, key).return_targets)
+            edit = change_step(files, file, key, new)
+        else:
+            side, key = random.choice([*places, *((side, key) for key in steps for side in ("before", "after"))])
+            targets = SelectedStep(files, file, key).return_targets(before=side == "before")
+            new = random_step(random, random.choice(("approval", "approval", "task", "notice")), conditions, targets)
+            edit = insert_step(files, file, new, **{side: key})
+        files = edit.files
+        stored = read_step(files, file, edit.step).step
+        assert stored == (replace(new, return_to=stored.return_to) if new.return_to == CORRECTION else new)
+        steps[edit.step] = stored
+    for key, step in steps.items():
+        assert read_step(files, file, key).step == step
+        assert change_step(files, file, key, step).files == files
+    return files, steps
+
+
+@pytest.mark.parametrize("number", range(rounds(6, 150)))
+def test_random_steps_are_accepted_read_back_and_obeyed(errors, engine, number):
+    random = Random(f"{SEED} {number}")
+    files, steps = random_draft(random, TRIP, FILE, [("after", "ask"), ("before", "end")], list(HOLDS))
+    assert errors(files) == set()
+    engine.deploy(files)
+    case = engine.start("trip", {"unit": "TH-52"}).id
+    returns = Counter()
+    answered = {}
+
+    while tasks := engine.tasks(instance_id=case):
+        (key,) = {task.element_id for task in tasks}
+        assert len({tuple(task.candidate_groups) for task in tasks}) == len(tasks)
+        task = random.choice(tasks)
+        answers = ANSWERS if key == "ask" else {}
+        answered.setdefault(key, set()).update(group.partition("@")[0] for group in task.candidate_groups)
+        if key in steps and steps[key].approval:
+            is_returned = returns[key] < 2 and random.random() < 0.4
+            returns[key] += is_returned
+            answers = {"outcome": "return" if is_returned else "approve", "comment": "Why"}
+        engine.complete(task.id, answers)
+        if answers.get("outcome") == "return":
+            del answered[key]
+            assert {task.element_id for task in engine.tasks(instance_id=case)} == {steps[key].return_to}
+
+    assert engine.instance(case).state == "completed"
+    corrections = {steps[key].return_to for key in +returns}
+    for key, step in steps.items():
+        applies = not step.notice and (key in corrections or all(HOLDS[condition] for condition in step.only_if))
+        assert answered.get(key) == (set(step.roles) if applies else None)
+
+
+@pytest.mark.parametrize("number", range(rounds(1, 12)))
+def test_random_steps_are_accepted_in_a_plan(errors, number):
+    places = [("before", "sign_submission"), ("after", "draft"), ("after", "committee_resolution")]
+    conditions = [IN_LAMPANG, Condition(TOTAL, ">", ("100000000",))]
+    random = Random(f"{SEED} {number}")
+
+    files, _steps = random_draft(random, bundle("provincial-plan"), "provincial-plan.bpmn", places, conditions)
+
+    assert errors(files) == set()
+
+
+@pytest.mark.parametrize("condition", HOLDS)
+def test_a_condition_is_true_or_false_even_without_an_answer(condition):
+    text = write_conditions([condition] * 2, condition_subjects(SelectedStep(TRIP, FILE, "end")))
+    moment = {"now": dt.datetime(2027, 1, 1, tzinfo=dt.UTC), "zone": dt.UTC}
+
+    assert read_conditions(text) == (condition,) * 2
+    assert compile_expression(text).evaluate({"unit": "TH-52", **ANSWERS}, **moment) is HOLDS[condition]
+    assert compile_expression(text).evaluate({}, **moment) in (True, False)
+
+
+@pytest.mark.parametrize(
+    ("field", "settings"),
+    [
+        ("role", {"other_roles": ()}),
+        ("role", {"role": ""}),
+        ("role", {"other_roles": ("govenor",)}),
+        ("due", {"due": "cycle:draft"}),
+        ("return_to", {"return_to": "end"}),
+        ("unit_dues", {"unit_dues": (UnitDue(("Lampang",), ""),)}),
+        ("unit_dues", {"unit_dues": (UnitDue(("TH-52",), ""),) * 2}),
+        ("only_if", {"only_if": (Condition(TOTAL, ">", ("1",)),)}),
+        ("only_if", {"only_if": (Condition(UNIT, "in", ()),)}),
+        ("only_if", {"only_if": (Condition(UNIT, ">", ("TH-52",)),)}),
+        ("only_if", {"only_if": (Condition("amount", ">", ("1 or true",)),)}),
+        ("only_if", {"only_if": (Condition("leaves", ">", ("2027-02-30",)),)}),
+    ],
+)
+def test_a_bad_setting_is_refused_at_its_field(field, settings):
+    edit = insert_step(TRIP, FILE, BOTH, after="ask")
+
+    with pytest.raises(StepEditRefused) as inserted:
+        insert_step(TRIP, FILE, replace(BOTH, **settings), after="ask")
+    with pytest.raises(StepEditRefused) as changed:
+        change_step(edit.files, FILE, edit.step, replace(BOTH, **settings))
+
+    assert inserted.value.facts["field"] == changed.value.facts["field"] == field
+
+
+@pytest.mark.parametrize(
+    ("roles", "groups", "rule"),
+    [
+        ("[]", "=role", "nobody_may_take_it"),
+        ('["govenor@" + unit]', "=role", "unknown_role"),
+        ('["governor", "governor@" + unit]', "=role", "unknown_role"),
+        ('["governor", "govenor"]', '=role + "@" + unit', "unknown_role"),
+        ('["added_province_0123abcd@" + unit]', "=role", "unknown_role"),
+        ('["cluster_head@" + unit]', "=role", "role_not_there"),
+    ],
+)
+def test_a_faulty_list_of_roles_is_refused(errors, roles, groups, rule):
+    edit = insert_step(TRIP, FILE, BOTH, after="ask")
+    loop = SelectedStep(edit.files, FILE, edit.step).step.multi_instance
+    diagram = DiagramSteps(edit.files[FILE])
+    diagram.repeat(edit.step, replace(loop, input_collection=replace(loop.input_collection, text=roles)))
+    diagram.assign(edit.step, "role", groups)
+
+    assert errors({**edit.files, FILE: diagram.written()}) == {rule}
+
+
+def test_a_return_by_one_of_all_approvers_needs_its_flow(errors):
+    edit = insert_step(TRIP, FILE, BOTH, after="ask")
+    selected = SelectedStep(edit.files, FILE, edit.step)
+    diagram = DiagramSteps(edit.files[FILE])
+    diagram.disconnect(selected.outcome_branching(selected.step).other_flows[0].id)
+
+    assert errors({**edit.files, FILE: diagram.written()}) == {"outcome_without_way"}
+    assert roles_of(selected.step) == ["governor", "nesdc"]
+
+
+def test_a_condition_that_was_edited_in_the_diagram_stays():
+    edit = insert_step(TRIP, FILE, replace(BOTH, only_if=(IN_LAMPANG,)), after="ask")
+    files = {**edit.files, FILE: edit.files[FILE].replace(b'"TH-52"', b'"TH-52" or abroad')}
+
+    assert "only_if" not in read_step(files, FILE, edit.step).editable
+    assert b"or abroad" in change_step(files, FILE, edit.step, replace(ALONE, only_if=(IN_LAMPANG,))).files[FILE]
+
+
+def test_the_requester_stays_excluded_when_the_request_is_replaced():
+    review = insert_step(TRIP, FILE, replace(ALONE, return_to=CORRECTION), after="ask")
+    correction = read_step(review.files, FILE, review.step).step.return_to
+    request = insert_step(review.files, FILE, NewStep("Request"), before="ask")
+
+    steps = {step.id: step for step in DiagramSteps(remove_step(request.files, FILE, "ask").files[FILE]).steps()}
+
+    assert set(steps[review.step].settings["not_by"].split(",")) == {request.step, correction}
+
+
+def test_a_shipped_step_keeps_its_calculated_due_date_for_other_units(errors):
+    files = bundle("provincial-plan")
+    file = "provincial-plan.bpmn"
+    shipped = read_step(files, file, "correct")
+    new = replace(shipped.step, unit_dues=(UnitDue(("TH-52",), "working-days:10"),))
+
+    changed = change_step(files, file, "correct", new).files
+    restored = change_step(changed, file, "correct", shipped.step).files
+
+    assert (shipped.step.due, shipped.editable) == (KEEP_DUE, {"name", "role", "due"})
+    assert (read_step(changed, file, "correct").step, errors(changed)) == (new, set())
+    assert DiagramSteps(restored[file]).steps() == DiagramSteps(files[file]).steps()
+
+
+@pytest.mark.parametrize(("old", "new"), [(ALONE, BOTH), (BOTH, ALONE)])
+def test_a_case_keeps_its_version_while_it_waits_at_a_step_whose_loop_changes(engine, old, new):
+    edit = insert_step(TRIP, FILE, old, after="ask")
+    engine.deploy(edit.files)
+    early, waiting = (engine.start("trip", {"unit": "TH-52"}).id for _ in range(2))
+    engine.complete(engine.tasks(instance_id=waiting)[0].id, ANSWERS)
+    engine.deploy(change_step(edit.files, FILE, edit.step, new).files)
+    plan = engine.plan_migration("trip", 1, 2)
+
+    assert [engine.migrate(plan, case).moves for case in (early, waiting)] == [True, False]
+    with engine.reading() as read:
+        assert read.migrations.successors(plan.source, plan.target) == {}
+    engine.complete(engine.tasks(instance_id=early)[0].id, ANSWERS)
+    assert len(engine.tasks(instance_id=early)) == len(new.roles)
