@@ -90,7 +90,9 @@ class ReopenObstacle:
     at: Any = None
 
 
-def find_reopen_obstacle(tx: Transaction, instance_id: int, task_id: int, actor_id: str) -> ReopenObstacle | None:
+def find_reopen_obstacle(
+    tx: Transaction, instance_id: int, task_id: int, actor_id: str, *, ignore_claims: bool = False
+) -> ReopenObstacle | None:
     """Return the reason why a person cannot reopen a completed task, or None if they can."""
     instance = tx.connection.execute(_STATE, {"run": instance_id}).one()
     has_ended = instance.ended_at is not None
@@ -106,7 +108,7 @@ def find_reopen_obstacle(tx: Transaction, instance_id: int, task_id: int, actor_
     if instance.state == InstanceState.SUSPENDED:
         return ReopenObstacle("instance_suspended")
     since = {"run": instance_id, "seq": journal["seq"]}
-    taken_steps = set(tx.connection.scalars(_STEPS_TAKEN_BY_PEOPLE, since))
+    taken_steps = set() if ignore_claims else set(tx.connection.scalars(_STEPS_TAKEN_BY_PEOPLE, since))
     person = journal["by"] if actor_id == SYSTEM.id else actor_id
     for row in tx.connection.execute(_TASKS, {"tasks": journal["opened_tasks"]}):
         if row.element_id in taken_steps and row.claimed_at and row.assignee not in (None, person):

@@ -77,15 +77,17 @@ class Reopenings:
             memo=journal.get("memo"),
         )
 
-    def refusal(self, task_id: str, actor: Actor | None = None) -> EngineError | None:
+    def refusal(self, task_id: str, actor: Actor | None = None, *, ignore_claims: bool = False) -> EngineError | None:
         """Return the error that `reopen` would raise for `actor` (by default the current actor), or None.
+
+        With `ignore_claims`, return the error that would remain if the following tasks were released.
 
         Raises:
             TaskNotFound: The task does not exist.
         """
         task = self._tasks.get(task_id)
         try:
-            self._check_can_reopen(task, actor)
+            self._check_can_reopen(task, actor, ignore_claims=ignore_claims)
         except (NotAuthorized, TaskAlreadyClaimed, TaskFollowed) as error:
             return error
         return None
@@ -143,11 +145,13 @@ class Reopenings:
                 tx.locked_instances.pop(stale_id, None)
             journal.make_final(AUTOMATIC_STEP)
 
-    def _check_can_reopen(self, task: Task, actor: Actor | None = None) -> None:
+    def _check_can_reopen(self, task: Task, actor: Actor | None = None, *, ignore_claims: bool = False) -> None:
         if task.state is not TaskState.COMPLETED:
             raise TaskFollowed(f"Expected a finished task, but it is {task.state}.", task_id=task.id, kind="")
         check_task(self._tx, "reopen", task, actor=actor)
         actor_id = (actor or self._tx.actor).id
-        obstacle = task_reopening.find_reopen_obstacle(self._tx, int(task.instance_id), int(task.id), actor_id)
+        obstacle = task_reopening.find_reopen_obstacle(
+            self._tx, int(task.instance_id), int(task.id), actor_id, ignore_claims=ignore_claims
+        )
         if obstacle is not None:
             raise task_reopening.make_reopen_error(int(task.id), obstacle)

@@ -11,10 +11,11 @@ from sqlalchemy import select
 from web.core.composition import Reading, directory
 from web.core.withdrawals.kinds import Entry, Withdrawable
 from web.plans.working_copy import plan_to_write, plan_url_arguments
-from workflows.plans.content.assignments.assign_parts import ASSIGNMENT_ENTRY, withdraw_assignment
+from workflows.plans.content.assignments.assign_parts import withdraw_assignment
 from workflows.plans.content.models import ContentAssignment, Offer
 from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.content.offers.sending import OFFER_ENTRY, withdraw
+from workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY
 from workflows.plans.content.queries import working_copy
 from workflows.plans.models import Document
 from workflows.plans.paper_records.exchange.queries import exchange_partners

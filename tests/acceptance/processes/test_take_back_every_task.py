@@ -45,6 +45,7 @@ HISTORY_TABLES = {
     "clock_event",
     "arrival_event",
     "budget_event",
+    "entry_note",
 }
 # In these tables, the rows of the withdrawn work stay as history.
 CURRENT_ROWS = {

@@ -38,7 +38,8 @@ def test_an_action_plan_for_the_wrong_year_is_cancelled_and_started_later(databa
         assert planner.post(NEW, form | {"v:envelope_TH55": "250,000,000"}).location == plan
         assert office.open() == ["call"]
         assert "กรอบวงเงินชั่วคราว 250,000,000 บาท" in planner.get(plan).text
-        assert REASON in planner.get(f"{plan}?tab=history").text
+        history = planner.get(f"{plan}?tab=history").text
+        assert (REASON in history, "เริ่มจัดทำแผนใหม่" in history) == (True, True)
         office.play_to("record_letter")
         assert "data-refusal" in planner.get(cancel).text
 

@@ -277,6 +277,22 @@ def test_the_letter_lists_the_measures_and_the_grid_omits_a_withdrawn_series(pro
         assert f"ผลผลิตลำไย ({province.offices[province.office]})" in docx_text(letter.data)
 
 
+def test_the_planner_learns_which_office_has_reopened_the_last_reply(province, task):
+    product = province.product
+    for other in product.engine.tasks(instance_id=task.instance_id, element_id=task.element_id):
+        if other.id != task.id:
+            with product.engine.unit_of_work(product.holder(other.candidate_groups[0]).actor) as uow:
+                uow.tasks.complete(other.id, {"summary": "ข้อมูล", "source": "ทะเบียน"})
+    agency = province.browser(province.agency)
+    confirm(agency, task, send(agency, task, {"v:summary": "ข้าว"} | SOURCE))
+    analysis = product.task(province.key, "analysis")
+
+    assert agency.post(f"/take-back/task/{task.id}", {"reason": "พิมพ์ผิด"}).status_code == 303
+
+    page = province.browser(PLANNER).get(f"/tasks/{analysis.id}").text
+    assert f"{product.holder(province.agency).name} ดึงงาน" in page
+
+
 def test_an_office_corrects_its_reply_until_the_collection_closes(province, task):
     agency = province.browser(province.agency)
     reason = {"reason": "พิมพ์ผิด"}
@@ -294,3 +310,8 @@ def test_an_office_corrects_its_reply_until_the_collection_closes(province, task
     province.product.act(province.key, "close_collection", {"comment": "ปิดรับ"})
     refused = agency.post(f"/take-back/task/{task.id}", reason)
     assert (refused.status_code, "/corrections/" in refused.text) == (409, True)
+
+    agency.post(f"/corrections/completed_task/{task.id}", {"correction": "ที่ถูกคือสองร้อย"})
+    analysis = province.product.task(province.key, "analysis")
+    for url in (f"/tasks/{analysis.id}", f"/plans/{province.key}?tab=data", "/data/requests/1"):
+        assert "ที่ถูกคือสองร้อย" in province.browser(PLANNER).get(url).text, url

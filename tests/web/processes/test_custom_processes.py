@@ -321,6 +321,11 @@ def test_only_the_starter_withdraws_a_case_and_only_while_it_runs(product: Produ
     explanation = _as(product, STRATEGY).get(f"/tasks/{check.id}").text
     assert "ยื่นซ้ำ" in explanation
     assert starter.name in explanation
+    product.engine.run_due()
+    assert "ยื่นซ้ำ" in _as(product, STRATEGY).get("/notifications").text
+    reopen = f"/tasks/{request.id}/take-back"
+    assert reopen not in agency.get(f"/tasks/{request.id}").text
+    assert "/corrections/" in agency.get(reopen).text
     own_cases = agency.get("/start").text
     assert re.search("เรื่องซ้ำ.*ยื่นซ้ำ", own_cases, re.DOTALL)
     assert url not in own_cases

@@ -33,6 +33,7 @@ from web.core.error_pages.error_texts import (
     DATABASE_TEXTS,
     ERROR_TEXTS_BY_STATUS,
     MAY_BE_SAVED,
+    PART_RECALLED_TEXT,
     PART_SUBMITTED,
     PART_SUBMITTED_REMEDY,
     PLAN_CLOSED_TEXT,
@@ -52,7 +53,7 @@ from web.core.http.public_site import is_public_site_request
 from web.core.http.submitted_forms import find_sent_form, is_oversized_form, page_of_forms, record_oversized_form
 from web.core.text.typed_text import TooMuchText
 from workflows.core.errors import DomainError
-from workflows.plans.content.errors import PartHandedIn
+from workflows.plans.content.errors import PartHandedIn, PartRecalled
 
 log = structlog.get_logger("web")
 RETRY_AFTER = "10"
@@ -155,6 +156,8 @@ def _on_rejection(error: Exception) -> Response:
         return page
     if isinstance(error, PartHandedIn):
         text = replace(ERROR_TEXTS_BY_STATUS[status], happened=PART_SUBMITTED, todo=PART_SUBMITTED_REMEDY)
+    elif isinstance(error, PartRecalled):
+        text = PART_RECALLED_TEXT
     elif isinstance(error, DomainError) and error.code == "plan_closed":
         text = PLAN_CLOSED_TEXT
     return error_page(status, text, may_be_saved=isinstance(error, EngineError) and "may_be_saved" in error.facts)

@@ -120,6 +120,11 @@ CSRF_TEXT = ErrorText(
 )
 PART_SUBMITTED = _l("Your office has handed this part in. It can only be read now.")
 PART_SUBMITTED_REMEDY = _l("To change it, ask the plan's writers to give it to you again.")
+PART_RECALLED_TEXT = ErrorText(
+    _l("The plan's writers have recalled this part from your office."),
+    _NOTHING_CHANGED,
+    _l("What you saved earlier is kept. Copy any unsaved text and send it to the plan's writers."),
+)
 SIGNED_OUT_WITH_UNREAD_FORM = ErrorText(
     ERROR_TEXTS_BY_STATUS[HTTPStatus.UNAUTHORIZED].happened,
     ERROR_TEXTS_BY_STATUS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE].safe,

@@ -25,6 +25,7 @@ from workflows.core.lazy_property import lazy_property
 from workflows.deadlines.conversation import queries, time_rules
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.deadlines.conversation.permissions import TASK_SIDE, Participant, participant_in
+from workflows.deadlines.conversation.return_requests import find_unreturnable_task
 from workflows.deadlines.conversation.time_rules import Extension, TimeRule
 from workflows.deadlines.due_dates import DeadlineEventKind, DeadlineView, find_deadline
 from workflows.deadlines.impact.results import SafeDate
@@ -131,6 +132,11 @@ class TaskThread:
             note for note in reversed(self.notes) if note.kind == NoteKind.RETURN_REQUEST and not note.is_withdrawn
         )
         return next(requests, None) if self.is_open else None
+
+    @lazy_property
+    def unreturnable_task_id(self) -> str:
+        """The task that was asked back, if it can only be corrected now."""
+        return find_unreturnable_task(self._read, self.task, self.return_request) if self.return_request else ""
 
     @lazy_property
     def rule(self) -> TimeRule:

@@ -13,7 +13,7 @@ from workflows.plans.process.correction_notes import related
 from workflows.plans.process.correction_notes.errors import OriginalNotFound
 from workflows.plans.process.correction_notes.originals import correctable_original, is_authors_position
 from workflows.plans.queries.registers import DecisionView
-from workflows.plans.rules.correction_notes import corrected_tasks_by_decision
+from workflows.plans.rules.correction_notes import OriginalKind, corrected_tasks_by_decision
 
 
 def install_correction_notes(app: Flask) -> None:
@@ -25,6 +25,7 @@ def install_correction_notes(app: Flask) -> None:
         public_plan_corrections,
         sealed_file_corrections,
         case_corrections,
+        step_corrections,
     )
     app.jinja_env.globals.update({helper.__name__: helper for helper in helpers})
 
@@ -56,6 +57,14 @@ def public_plan_corrections(document: Document) -> list[str]:
     with current_or_new_reading() as read:
         notes = related.corrections_of_public_plan(read.session, document)
         return [f"{translated(step.name)} · {describe_correction(read, note)}" for note, step in notes.items()]
+
+
+def step_corrections(plan_key: str, element_id: str, unit: str = "") -> list[str]:
+    """Describe the notes on what was last entered in a plan's step, or in one office's reply."""
+    with current_or_new_reading() as read:
+        return correction_texts(
+            OriginalKind.TASK, related.corrected_task_of_step(read.session, plan_key, element_id, unit)
+        )
 
 
 def sealed_file_corrections(pdf: bytes) -> list[str]:

@@ -20,14 +20,12 @@ from web.core.text import labels
 from web.core.text.labels import shown_reason
 from web.core.text.translated_names import translated
 from web.plans.plan_page.history import PlanEvent
-from workflows.core.database.entry_notes.queries import notes_of
 from workflows.core.form_values import rows, text
 from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, may_read_file
 from workflows.plans.access.withheld_files import list_withholdings
 from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.models import Document, Withholding
 from workflows.plans.queries import PlanPage
-from workflows.plans.schedule.cancelled_records import PLAN_ENTRY
 from workflows.plans.signing.document_evidence import PLAN_FILES_CHANGED, SUPERSEDED_BY
 
 TASK_COMPLETED: Final = "task_completed"
@@ -39,7 +37,7 @@ CANCELLED: Final = "task_cancelled"
 
 
 def read_instance_events(read: Reading, document: Document, page: PlanPage, reader: Reader) -> list[PlanEvent]:
-    """Return events for cancellations, withheld files, changed files, reopened steps and migrations.
+    """Return events for withheld files, changed files, reopened steps and migrations.
 
     The events of each kind are listed newest first.
     """
@@ -59,24 +57,7 @@ def read_instance_events(read: Reading, document: Document, page: PlanPage, read
     if reader is not Reader.PARTNER:
         step_events += migration_events(entries, step_names)
     withholding_events = _withholding_events(withholdings, page) if reader in SPEAKER_NAME_READERS else []
-    return [*withholding_events, *file_events, *step_events, *_cancellation_events(read, document, page)]
-
-
-def _cancellation_events(read: Reading, document: Document, page: PlanPage) -> list[PlanEvent]:
-    if not any(step.is_discarded for step in page.steps):
-        return []
-    return [
-        PlanEvent(
-            at=note.at,
-            icon="x-lg",
-            text=_("Plan cancelled"),
-            actor=note.author,
-            capacity=note.capacity,
-            comment=note.reason,
-            is_major=True,
-        )
-        for note in reversed(notes_of(read.session, PLAN_ENTRY, [document.id]).get(document.id, []))
-    ]
+    return [*withholding_events, *file_events, *step_events]
 
 
 def _withholding_events(withholdings: Iterable[Withholding], page: PlanPage) -> list[PlanEvent]:

@@ -53,6 +53,7 @@ from web.plans.plan_page.status import (
 from web.plans.plan_page.submitted_edition import UnsentDraftNotice, unsent_draft_notice
 from web.plans.plan_page.tabs import PlanPagePart, plan_page_parts
 from web.plans.plan_page.vacant_positions import build_vacancy_notice
+from web.plans.plan_page.withdrawal_history import cancellation_events, content_withdrawal_events
 from web.processes.tasks.assignees import describe_awaited_position, describe_candidate_positions, prefetch_positions
 from workflows.core.calendar import day_of
 from workflows.core.database.read_cache import once_per_reading
@@ -461,8 +462,12 @@ def render_page(
         absent_colleagues = substitution_notes(read, [step.task_id for step in view.page.steps])
         checks = custom_step_results_of(read, [document.plan_key])[document.plan_key]
         reader = classify_reader(current_user.actor.capacity, document)
-        # `view.names` lacks these actors.
-        if instance_events := read_instance_events(read, document, view.page, reader):
+        instance_events = [
+            *read_instance_events(read, document, view.page, reader),
+            *cancellation_events(read.session, document, view.page),
+            *(content_withdrawal_events(read.session, document) if view.reads_working_copy else ()),
+        ]
+        if instance_events:  # `view.names` lacks these actors.
             actor_names = directory().names_then(read.session, sorted({event.actor for event in instance_events}))
             view.names = HistoricalNames({**view.names.people, **actor_names.people})
         events = build_plan_history(

@@ -51,6 +51,7 @@ class EarlierStep:
     at: dt.datetime
     data: DescribedData
     round_label: str = ""  # A label for answers from an earlier round.
+    task_id: str = ""  # Empty for a repair.
 
 
 def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
@@ -113,8 +114,11 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
                 section = previous_round
                 round_label = _("previous round")
         if lines:
+            task_id = str(entry.details.get("task", ""))
             section.append(
-                EarlierStep(title, people.at(entry.actor, entry.at), entry.at, DescribedData(lines, ()), round_label)
+                EarlierStep(
+                    title, people.at(entry.actor, entry.at), entry.at, DescribedData(lines, ()), round_label, task_id
+                )
             )
     last = shown_entries[-1]
     is_returned = last is earlier_entries[0] and last.details.get("outcome") == "return"

@@ -16,7 +16,7 @@ import structlog
 from flask_babel import gettext as _
 from markupsafe import Markup
 
-from engine import EngineError, NotAuthorized, Task, TaskAlreadyClaimed, TaskFilter, TaskState
+from engine import EngineError, InstanceState, NotAuthorized, Task, TaskAlreadyClaimed, TaskFilter, TaskState
 from web.core.composition import Reading, composition, directory, evaluate
 from web.core.display.acting_orders import describe_acting_assignee
 from web.core.display.diagrams import Step, steps_of
@@ -74,6 +74,7 @@ from workflows.plans.handover.shown_content import (
     serialise_shown_editions,
 )
 from workflows.plans.records import STEPS
+from workflows.plans.rules.paper_source import is_from_paper
 
 log = structlog.get_logger("web.tasks")
 FormInputs = Mapping[str, Sequence[str]]
@@ -375,7 +376,12 @@ class TaskPageView:
     @lazy_property
     def can_reopen(self) -> bool:
         """Whether to link to the page that reopens the completed task, or says why it is too late."""
-        return self.task.state is TaskState.COMPLETED and self._is_candidate
+        return (
+            self.task.state is TaskState.COMPLETED
+            and self._is_candidate
+            and not is_from_paper(self._read.session, self.task.id)
+            and self._read.instances.get(self.task.instance_id).state is not InstanceState.CANCELLED
+        )
 
     @lazy_property
     def recorded_decisions(self) -> RecordedInTask | None:

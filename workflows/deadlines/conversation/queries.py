@@ -44,8 +44,15 @@ class Delay:
 def asked_of(session: Session, person: str, positions: Collection[str]) -> list[AskedNote]:
     """Return the questions and requests on open tasks that wait for a person's answer, oldest first."""
     deciders = literal(",") + CaseNote.deciders + ","
+    is_candidate = or_(
+        TASKS.c.candidate_users.contains(f'"{person}"', autoescape=True),
+        *(TASKS.c.candidate_groups.contains(f'"{position}"', autoescape=True) for position in positions),
+    )
+    is_holder = (TASKS.c.assignee == person) | (TASKS.c.assignee.is_(None) & is_candidate)
     is_asked = or_(
-        CaseNote.addressee == person, *(deciders.contains(f",{position},", autoescape=True) for position in positions)
+        (CaseNote.kind == NoteKind.RETURN_REQUEST) & is_holder,
+        CaseNote.addressee == person,
+        *(deciders.contains(f",{position},", autoescape=True) for position in positions),
     )
     rows = session.execute(
         select(CaseNote, TASKS.c.name, TASKS.c.business_key, TASKS.c.due_at)

@@ -12,6 +12,7 @@ from workflows.deadlines.conversation.commands import checked_text, lock_convers
 from workflows.deadlines.conversation.errors import NoteNotFound
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASK_SIDE, TASKS, office_of
+from workflows.deadlines.conversation.queries import task_notes
 from workflows.organization.positions.capacities import Directory
 
 # "The recipient gave the work back on request". The request's text stays out of the audit log, so it can be erased.
@@ -32,8 +33,23 @@ def request_return(uow: UnitOfWork, task_id: str, text: str) -> CaseNote:
         text=checked_text(text),
         side=writer.sides[0],
         shared_with="" if writer.is_on_task_side else TASK_SIDE,
+        awaits_answer=True,
     )
-    return save_note(uow, task, note)
+    saved = save_note(uow, task, note)
+    for earlier in task_notes(uow.session, task.id):
+        if earlier.kind == NoteKind.RETURN_REQUEST and earlier.awaits_answer and earlier.id != saved.id:
+            settle_note(uow, task, earlier)
+    return saved
+
+
+def find_unreturnable_task(read: UnitOfWork, task: Task, request: CaseNote) -> str:
+    """Return the ID of the asker's task if the case has moved on for good, and otherwise an empty string.
+
+    A parallel step counts too, because restoring the case's earlier state would undo that step.
+    """
+    sent_id = _sent_task_id(read, task, request.author)
+    refusal = read.reopenings.refusal(sent_id, SYSTEM, ignore_claims=True) if sent_id else None
+    return sent_id if refusal and refusal.facts.get("kind") != "instance_suspended" else ""
 
 
 def give_back(uow: UnitOfWork, task_id: str, request_id: int, reopen: Callable[[str, UnitOfWork, str], None]) -> None:

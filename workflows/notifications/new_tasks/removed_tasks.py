@@ -11,12 +11,13 @@ from sqlalchemy import Row, exists, or_, select
 from sqlalchemy.orm import Session
 
 import engine
-from engine import HistoryFilter, TaskState
+from engine import SYSTEM, HistoryEntry, HistoryFilter, TaskState
 from workflows.notifications.kinds import MessageKind, TaskRemoval
 from workflows.notifications.messages import Notice
 from workflows.notifications.models import Delivery, Notification
 from workflows.notifications.new_tasks.facts import new_task_key
 from workflows.notifications.states import DeliveryState
+from workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
 from workflows.organization.safeguards.excluded_people import (
     excluded_people,
     has_rounds,
@@ -49,22 +50,35 @@ def build_removal_notices(
     People who learn of the same action through its result or a new task are skipped. `given_new_tasks` holds the latter
     as pairs of person and time. `reopenings` holds, in the same way, who took a task back. All candidates are told of
     that, because they may have read the work without opening its notification. The same holds for a step that all
-    of several roles answer.
+    of several roles answer, and for a withdrawn case.
     """
+    withdrawals = _case_withdrawals(uow, removals)
     by_action: dict[tuple[str, dt.datetime, str], list[RemovedTask]] = {}
-    for person, removal in _affected_people(uow.session, removals, reopenings):
+    for person, removal in _affected_people(uow.session, removals, reopenings, withdrawals):
         event, _task, _candidates = removal
         by_action.setdefault((person, event.at, event.actor), []).append(removal)
     already_informed = {*given_new_tasks, *_notified_of_results(uow.session, by_action)}
     return [
-        _notice(uow, person, group)
+        _notice(uow, person, group, withdrawals)
         for (person, at, _actor), group in by_action.items()
         if (person, at) not in already_informed
     ]
 
 
+def _case_withdrawals(uow: UnitOfWork, removals: Sequence[RemovedTask]) -> dict[str, HistoryEntry]:
+    """Return, by task ID, the audit entry of the person for whom the system cancelled the task's case."""
+    tasks = [task for event, task, _people in removals if event.actor == SYSTEM.id]
+    if not tasks:
+        return {}
+    entries = uow.history.latest_of({task.instance_id for task in tasks}, kinds=(WITHDRAWN_AUDIT_KIND,))
+    return {task.id: entry for task in tasks if (entry := entries.get(task.instance_id)) and entry.at == task.ended_at}
+
+
 def _affected_people(
-    session: Session, removals: Sequence[RemovedTask], reopenings: Collection[tuple[str, dt.datetime]]
+    session: Session,
+    removals: Sequence[RemovedTask],
+    reopenings: Collection[tuple[str, dt.datetime]],
+    withdrawals: Mapping[str, HistoryEntry],
 ) -> Iterator[tuple[str, RemovedTask]]:
     """Yield each person who lost a task, unless they caused that or the task has been restored."""
     aware = _aware_candidates(session, removals)
@@ -76,7 +90,10 @@ def _affected_people(
             if detail["how"] == TaskRemoval.WITHDRAWN
             else task.assignee == detail["from"]
         )
-        concerns_all = (event.actor, event.at) in reopenings or has_rounds(engine.element_of(session, task))
+        withdrawal = withdrawals.get(task.id)
+        actor = withdrawal.actor if withdrawal else event.actor
+        is_taken_back = withdrawal is not None or (event.actor, event.at) in reopenings
+        concerns_all = is_taken_back or has_rounds(engine.element_of(session, task))
         excluded = excluded_people(session, task)
         affected = (
             [detail["from"]]
@@ -87,7 +104,7 @@ def _affected_people(
                 if person not in excluded and (concerns_all or (person, new_task_key(task.id)) in aware)
             ]
         )
-        yield from ((person, removal) for person in affected if person != event.actor and not is_restored)
+        yield from ((person, removal) for person in affected if person != actor and not is_restored)
 
 
 def _aware_candidates(session: Session, removals: Sequence[RemovedTask]) -> set[tuple[str, str]]:
@@ -129,7 +146,9 @@ def _intake_closed_automatically(uow: UnitOfWork, task: Task) -> bool:
     return any((entry.instance_id, entry.element_id) == (task.instance_id, _ALL_HERE) for entry in entries)
 
 
-def _notice(uow: UnitOfWork, person: str, removals: Sequence[RemovedTask]) -> Notice:
+def _notice(
+    uow: UnitOfWork, person: str, removals: Sequence[RemovedTask], withdrawals: Mapping[str, HistoryEntry]
+) -> Notice:
     event, task, people = removals[0]
     detail = json.loads(event.detail)
     return Notice(
@@ -144,7 +163,7 @@ def _notice(uow: UnitOfWork, person: str, removals: Sequence[RemovedTask]) -> No
             "group": people.get(person, ""),
             "count": len(removals),
             "how": detail["how"],
-            "reason": detail["reason"],
+            "reason": withdrawals[task.id].details["reason"] if task.id in withdrawals else detail["reason"],
             "all_in": len(removals) == 1 and _intake_closed_automatically(uow, task),
         },
     )

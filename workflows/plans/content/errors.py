@@ -13,6 +13,13 @@ class PartHandedIn(NotAuthorized):
     user_message = N_("Your office has handed this part in. It can only be read now.")
 
 
+class PartRecalled(NotAuthorized):
+    """Expected a part that is assigned to the office, but the plan's writers have recalled it."""
+
+    code = "part_recalled"
+    user_message = N_("The plan's writers have recalled this part from your office.")
+
+
 class ContentRefused(DomainError):
     """Expected valid plan content, but a value is invalid; the fact `field` names it."""
 

@@ -299,11 +299,24 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
     assert (tasks(), office.get(DESK).status_code, texts_of(drafting, own)) == ([], 403, ["ข้าวและลำไย"])
 
     give(own)
-    link = f"/take-back/part_assignment/{tasks()[0].instance_id}"
+    (recalled,) = tasks()
+    link = f"/take-back/part_assignment/{recalled.instance_id}"
     assert link in planner.get(f"{DESK}/{own}").text
     assert (office.get(link).status_code, planner.get(link).status_code) == (403, 200)
     withdrawn = planner.post(link, {"reason": "มอบหมายผิดบท"})
     assert (tasks(), "มอบหมายผิดบท" in planner.get(withdrawn.location).text) == ([], True)
+    assert "มอบหมายผิดบท" in office.get(f"/tasks/{recalled.id}").text
+    refused = office.post(f"{DESK}/{own}", still_open, headers={"Accept": "application/json"})
+    assert (refused.status_code, "เรียกส่วนนี้คืน" in refused.json["title"]) == (403, True)
+
+    give(own)
+    (submitted,) = tasks()
+    with drafting.engine.unit_of_work(drafting.holder(position).actor) as uow, uow.reopenings.keeping(submitted.id):
+        uow.tasks.complete(submitted.id, {})
+    assert office.post(f"/take-back/task/{submitted.id}", {"reason": "ส่งเร็วไป"}).status_code == 303
+    for reader in (planner, office):
+        history = reader.get(f"/plans/{LAMPANG}?tab=history").text
+        assert ("มอบหมายผิดบท" in history) == ("ส่งเร็วไป" in history) == (reader is planner)
 
     give(own)
     with drafting.engine.unit_of_work() as uow:

@@ -17,7 +17,9 @@ from workflows.install import units_for_cycle
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Notification
 from workflows.organization.positions.appointments import appoint
+from workflows.organization.roles import CYCLE_MANAGER
 from workflows.participation.committees.agenda import add_pending_items
+from workflows.plans.process.cancellation import cancel_plan
 from workflows.simulation.replay.participation.committees import plan_today
 
 PLANNER, SECRETARY = "province_strategy@TH-52", "province_committee@TH-52"
@@ -88,6 +90,31 @@ def test_a_list_on_an_agenda_is_asked_back_in_the_thread(product, sent_list):
     assert "โปรดส่งเรื่องนี้คืน" in secretary.get(f"/conversations/{following.id}").text
     secretary.post(f"/conversations/{following.id}/return")
     assert product.open(sent_list.business_key) == ["committee_resolution"]
+    assert "group-asked" in secretary.get("/tasks").text
+
+
+def test_a_request_lapses_when_the_case_moves_on_and_leads_to_a_correction(product, sent_list):
+    planner, secretary = signed_in(product, PLANNER), signed_in(product, SECRETARY)
+    following = product.task(sent_list.business_key, "committee_resolution")
+    thread = f"/conversations/{following.id}"
+    with product.engine.unit_of_work(product.holder(SECRETARY).actor) as uow:
+        uow.tasks.claim(following.id)
+    planner.post(f"{thread}/return-request", {"text": "ลำดับผิด"})
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        uow.history.attest(sent_list.instance_id, "letter_numbered", {"of_task": sent_list.id}, element_id=None)
+
+    page = secretary.get(thread).text
+    assert ("data-return-lapsed" in page, f'{thread}/return"' in page) == (True, False)
+    assert "group-asked" not in secretary.get("/tasks").text
+    assert f"/corrections/completed_task/{sent_list.id}" in planner.get(thread).text
+
+
+def test_cancelling_a_plan_tells_a_candidate_who_has_not_read_her_task(product, sent_list):
+    with product.engine.unit_of_work(product.holder(CYCLE_MANAGER).actor) as uow:
+        cancel_plan(uow, sent_list.business_key, "เปิดผิดปี")
+    product.engine.run_due()
+
+    assert "เปิดผิดปี" in signed_in(product, SECRETARY).get("/notifications").text
 
 
 def test_the_holder_gives_started_work_back_only_on_request(product, sent_list):
@@ -104,6 +131,8 @@ def test_the_holder_gives_started_work_back_only_on_request(product, sent_list):
     assert planner.post(link, {"text": "ลำดับผิด"}).status_code == 303
     assert planner.post(give_back).status_code in {403, 404}
     assert "ขอให้ส่งเรื่องในงาน" in secretary.get("/notifications", follow_redirects=True).text
+    assert "ขอให้ส่งเรื่องคืน" in secretary.get("/tasks").text
+    assert "ดึงงานกลับไม่ได้แล้ว" not in take_back(planner, sent_list).text
     assert give_back in secretary.get(f"/tasks/{following.id}").text
 
     assert "77/2570" in secretary.post(give_back, follow_redirects=True).text

@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import EngineError, NotAuthorized, Task, TaskFilter, TaskFollowed, TaskState
+from engine import EngineError, InstanceState, NotAuthorized, Task, TaskFilter, TaskFollowed, TaskState
 from web.core.composition import Reading, composition, current_access, directory, reading, trying
 from web.core.display.instance_labels import AUDIT_ENTRY_LABELS
 from web.core.text import labels
@@ -64,8 +64,11 @@ def explain_refusal(task_id: str, error: EngineError) -> Refusal:
             return Refusal(_("This task has ended without anybody finishing it."))
         if task.state is not TaskState.COMPLETED:
             return Refusal(_("This task is still open. You can continue on its page."))
+        if read.instances.get(task.instance_id).state is InstanceState.CANCELLED:
+            return Refusal(str(REASONS["instance_ended"]), _correction_links(read, task))
         if not isinstance(error, TaskFollowed):
-            return Refusal(_describe_missing_permission(read, task))
+            links = _correction_links(read, task) if is_from_paper(read.session, task.id) else []
+            return Refusal(_describe_missing_permission(read, task), links)
         if url := _submission_url(read, task):
             advice = _(
                 "To change these proposals, withdraw the submission. Once the collection has closed, ask a planner."
@@ -91,6 +94,8 @@ def _is_removable(error: EngineError) -> bool:
 def _try_after_release(task_id: str) -> tuple[list[Task], EngineError | None]:
     """Return the following tasks that are in the way, and the refusal that would remain if they were released."""
     with trying() as uow:
+        if lasting := uow.reopenings.refusal(task_id, ignore_claims=True):
+            return [], lasting
         following = map(uow.tasks.get, uow.reopenings.hold(task_id).following_task_ids)
         others = [later for later in following if later.ended_at is None and later.assignee != uow.actor.id]
         assigned = [later for later in others if later.assignee]
@@ -169,4 +174,6 @@ def describe_obstacle(read: Reading, task: Task, followed: TaskFollowed) -> str:
     actor_name = directory().names_of(read.session, [actor_id]).get(actor_id, "")
     action = ": ".join(filter(None, [labels.history_entry_label(kind, actor_id, AUDIT_ENTRY_LABELS), step]))
     description = " · ".join(filter(None, [action, actor_name, date_time(acted_at)]))
+    if kind in _REMOVABLE:
+        return f"{REASONS[Dependent.NEXT_TASK]} ({description})"
     return str(_("This can no longer be undone, because it has been acted on: %(what)s.", what=description))

@@ -18,6 +18,7 @@ from web.core.permissions.partner_masking import hidden_office_label, hides_entr
 from web.core.text.labels import shown_reason
 from web.core.text.translated_names import translated
 from web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions
+from workflows.organization.assignees import PART_OF_A_PLAN
 from workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.queries.skipped_decisions import skips_for_keys
@@ -124,7 +125,9 @@ def _describe_cancellation(read: Reading, task: Task) -> str:
     for entry in withdrawals or read.history.latest(
         read.instances.get(task.instance_id).root_id, limit=1, kinds=(_INSTANCE_CANCELLED,)
     ):
-        message = f"{_withdrawn_by(read, entry)} {_('The whole process was ended.')}".strip()
+        is_part = task.process_id == PART_OF_A_PLAN
+        effect = _("This assignment has ended.") if is_part else _("The whole process was ended.")
+        message = f"{_withdrawn_by(read, entry)} {effect}".strip()
         return f"{message} “{reason}”" if (reason := entry.details.get("reason")) else message
     return ""
 
@@ -184,7 +187,10 @@ def _entries_around_withdrawal(
         if entry.kind != _WITHDRAWN:
             if entry.kind != _REOPENED:
                 last = entry
-            after = after or entry
+            # The system restores the tasks that a reopened task had ended. The person's own entry explains more.
+            is_same_reopening = after is not None and after.kind == entry.kind == _REOPENED and after.at == entry.at
+            if after is None or (is_same_reopening and after.actor == SYSTEM.id):
+                after = entry
         elif entry.details.get("task") == task.id:
             withdrawal = entry
             before = last

@@ -12,8 +12,11 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.models import EntryNote
 from workflows.core.thai import shortened
+from workflows.organization.assignees import PART_OF_A_PLAN
 from workflows.organization.custom_cases import MAX_SUBJECT_LENGTH
+from workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
 from workflows.organization.positions.titles import position_title
 from workflows.organization.roles import group
 from workflows.plans.consultation.organization_parties import KnownParties
@@ -22,6 +25,7 @@ from workflows.plans.content.commands import StaleRevision
 from workflows.plans.content.errors import ContentRefused, ContentTooLarge
 from workflows.plans.content.models import ContentAssignment
 from workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, AssignedPart, assigned_parts, withdraw_parts
+from workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY
 from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
 from workflows.plans.errors import PlanClosed, PlanNotFound
 
@@ -31,7 +35,6 @@ if TYPE_CHECKING:
 _WITHDRAWN_REASON: Final = "ผู้จัดทำแผนเรียกส่วนนี้คืน"
 _REASSIGNED_REASON: Final = "ผู้จัดทำแผนมอบหมายส่วนนี้ใหม่"
 _OTHER_OFFICE_REASON: Final = "ผู้จัดทำแผนมอบหมายส่วนนี้ให้หน่วยงานอื่น"
-ASSIGNMENT_ENTRY: Final = "part_assignment"
 
 
 def assignable_offices(session: Session, unit: str, at: dt.datetime) -> dict[str, str]:
@@ -77,6 +80,7 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
                 f"Expected at most {MAX_ASSIGNED} parts assigned to offices, but there would be more."
             )
         if previous and previous.position != position:
+            _note_recall(uow, copy, previous, "")
             _notify_withdrawal(uow, copy, previous, _OTHER_OFFICE_REASON)
         withdraw_parts(uow, document, {uid}, reason=_REASSIGNED_REASON)
         subject = shortened(item.body.name, MAX_SUBJECT_LENGTH) or plan_key
@@ -99,10 +103,18 @@ def withdraw_assignment(
         if assignment := assigned_parts(uow, copy.document).get(uid):
             if (position and position != assignment.position) or instance_id not in {"", assignment.instance_id}:
                 raise StaleRevision(uid, theirs=copy.find(uid), yours=None)
-            office = position_title(uow.session, assignment.position)
-            note = note_withdrawal(uow, ASSIGNMENT_ENTRY, f"{copy.document.id}:{uid}", reason, value=office)
+            note = _note_recall(uow, copy, assignment, reason)
+            if assignment.task and assignment.task.process_id == PART_OF_A_PLAN:
+                uow.history.attest(
+                    assignment.instance_id, WITHDRAWN_AUDIT_KIND, {"reason": note.reason}, element_id=None
+                )
             _notify_withdrawal(uow, copy, assignment, ": ".join(filter(None, (_WITHDRAWN_REASON, note.reason))))
         withdraw_parts(uow, copy.document, {uid}, reason=_WITHDRAWN_REASON)
+
+
+def _note_recall(uow: UnitOfWork, copy: WorkingCopy, assignment: AssignedPart, reason: str) -> EntryNote:
+    office = position_title(uow.session, assignment.position)
+    return note_withdrawal(uow, ASSIGNMENT_ENTRY, f"{copy.document.id}:{assignment.uid}", reason, value=office)
 
 
 def _notify_withdrawal(uow: UnitOfWork, copy: WorkingCopy, assignment: AssignedPart, reason: str) -> None:

@@ -14,6 +14,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
+from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.handler_context import ActorContext
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
@@ -35,6 +36,7 @@ from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.ownership.assigned_parts import NO_POSITION, AssignedPart
 from workflows.plans.content.ownership.contract import CONTRACT, SUBMIT_PART
 from workflows.plans.content.ownership.office_shares import OfficeShare
+from workflows.plans.content.ownership.withdrawals import PART_SUBMISSION_ENTRY
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.models import Document, Edition
@@ -141,6 +143,7 @@ def _withdraw_submission(
     plan = session.get_one(Document, assignment.document_id)
     if plan.state in FINAL_STATES:
         raise built_on(Dependent.RECORD)
+    note_withdrawal(acting, PART_SUBMISSION_ENTRY, f"{plan.id}:{assignment.uid}", event.reason)
     writers = planner_group_of(plan)
     people = {holder.person for holder in holders_of_any(session, [writers], acting.now)}
     withdraw(session, people, _notice_key(assignment.run, event.completed_at), now=acting.now)

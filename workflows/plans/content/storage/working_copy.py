@@ -18,6 +18,7 @@ from sqlalchemy import insert
 from sqlalchemy.orm import make_transient_to_detached
 
 from engine import Actor, NotAuthorized
+from workflows.core.lazy_property import lazy_property
 from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory
 from workflows.plans.content.errors import (
@@ -25,6 +26,7 @@ from workflows.plans.content.errors import (
     ContentRefused,
     ContentTooLarge,
     PartHandedIn,
+    PartRecalled,
     StructureReadOnly,
 )
 from workflows.plans.content.models import ContentChange, ContentObject
@@ -49,6 +51,7 @@ from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts, withdraw_parts
 from workflows.plans.content.ownership.budget_cuts import BudgetCuts
 from workflows.plans.content.ownership.office_shares import OfficeShare
+from workflows.plans.content.ownership.withdrawals import recalled_uids
 from workflows.plans.content.storage.chapter_log import shorten_blocks
 from workflows.plans.content.storage.image_uses import image_hashes_in, record_uses
 from workflows.plans.content.storage.removed_offers import OfferRemovalTracker
@@ -125,10 +128,13 @@ def get_writable_plan_and_share(
         document = get_document(uow.session, plan_key)
         if lock:
             uow.session.refresh(document, with_for_update=True)
-        assigned = assigned_parts(uow, document, positions=POLICY.positions(uow.session, actor or uow.actor, uow.now))
+        positions = POLICY.positions(uow.session, actor or uow.actor, uow.now)
+        assigned = assigned_parts(uow, document, positions=positions)
         if not (open_parts := {uid: part for uid, part in assigned.items() if part.task is not None}):
             if assigned:
                 raise PartHandedIn("Expected a part to write, but all are submitted.", act="write_content") from None
+            if recalled_uids(uow.session, document.id, positions):
+                raise PartRecalled(act="write_content") from None
             raise
     ensure_plan_in_progress(document)
     rows = load_content_rows(uow.session, document, ContentObject.kind.not_in((Kind.SECTION, Kind.ACTIVITY)))
@@ -368,6 +374,11 @@ class WorkingCopy:
         self._rows[row.uid] = siblings[siblings.index(row)] = attached
         return attached
 
+    @lazy_property
+    def _recalled_uids(self) -> set[str]:
+        uow = self._uow
+        return recalled_uids(uow.session, self.document.id, POLICY.positions(uow.session, uow.actor, uow.now))
+
     def _ensure_within_share(self, uid: str | None) -> None:
         """Raise unless the object or one of its ancestors is in the office's share, if there is a share."""
         visited: set[str] = set()
@@ -375,6 +386,8 @@ class WorkingCopy:
             if uid is None or uid not in self._rows:
                 if self.share is not None and visited & self.share.submitted_uids:
                     raise PartHandedIn("Expected a part to write, but this one is submitted.", act="write_content")
+                if visited & self._recalled_uids:
+                    raise PartRecalled(act="write_content")
                 raise NotAuthorized(
                     "Expected a part that is assigned to this office, but got another.", act="write_content"
                 )

@@ -1,4 +1,4 @@
-"""Collects the correction notes that belong to a public plan, a sealed file or a case."""
+"""Collects the correction notes that belong to a public plan, a step, a sealed file or a case."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from workflows.core.database.entry_notes.models import EntryNote
 from workflows.core.form_values import text
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.documents.models import StoredLetter
+from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import SIGNING_STEP_IDS
 from workflows.plans.models import Document, IssuedFile, PaperRecord, PlanStep
 from workflows.plans.records import STEPS
@@ -37,6 +38,18 @@ def corrections_of_public_plan(session: Session, document: Document) -> dict[Ent
             request_id = session.get_one(PaperRecord, step.paper_id).request_id
             notes |= dict.fromkeys(corrections_for(session, OriginalKind.PAPER_RECORD, request_id), step)
     return notes
+
+
+def corrected_task_of_step(session: Session, plan_key: str, element_id: str, unit: str = "") -> str | None:
+    """Return the task that last completed a plan's step, if it has notes. `unit` selects one office's reply."""
+    task_ids = corrected_keys(session)[OriginalKind.TASK]
+    document = find_document(session, plan_key) if task_ids else None
+    completed = [
+        step.task_id
+        for step in (STEPS.of(session, document.id) if document else ())
+        if step.element_id == element_id and step.actor and (not unit or f"@{unit}," in f"{step.groups},")
+    ]
+    return completed[-1] if completed and completed[-1] in task_ids else None
 
 
 def corrections_of_sealed_file(session: Session, pdf: bytes) -> list[EntryNote]:
