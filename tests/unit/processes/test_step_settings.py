@@ -9,7 +9,7 @@ from random import Random
 
 import pytest
 
-from engine import DiagramSteps, ProcessEngine, compile_expression
+from engine import DiagramSteps, Ports, ProcessEngine, compile_expression
 from tests.support.speedups.sampling import SEED, rounds
 from workflows import install
 from workflows.core.job_types import NOTIFY
@@ -87,8 +87,7 @@ def errors():
 
 @pytest.fixture
 def engine():
-    with closing(ProcessEngine.open()) as engine:
-        engine.handler(NOTIFY)(lambda _job: None)
+    with closing(ProcessEngine.open(ports=Ports(handlers={NOTIFY: lambda _job: None}))) as engine:
         yield engine
 
 
