@@ -180,6 +180,7 @@ if TYPE_CHECKING:
         compile_unary_tests,
     )
     from engine.job_executor import Worker
+    from engine.migration.renamed_fields import field_identity, rename_answers, renamed_fields, renamed_variables
     from engine.process_engine import ProcessEngine
     from engine.process_engine.duties import ApprovedDrafts, BatchedMigrations
     from engine.rehearsal import Rehearsal
@@ -410,6 +411,7 @@ __all__ = [
     "events",
     "excluded_users",
     "expressions_in",
+    "field_identity",
     "file_name",
     "find_subjects",
     "find_task_by",
@@ -433,6 +435,9 @@ __all__ = [
     "read_anchors",
     "read_decisions",
     "read_variables",
+    "rename_answers",
+    "renamed_fields",
+    "renamed_variables",
     "set_excluded_users",
     "sought_words",
     "sqlite3",

@@ -23,9 +23,11 @@ from engine.execution.transaction import Transaction
 from engine.interpreter.contract import Effect, StepFailed, Wait, WaitKind, WaitOpened
 from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice, TimeMove
 from engine.migration.redirects import split_redirects
+from engine.migration.renamed_fields import VersionForms, renamed_variables
 from engine.migration.rows import load_entry_times
 from engine.migration.state import MigratedState, RetainedWait, Route, migrate
 from engine.search_text import task_search_text
+from engine.services.bundles import stored_bundle
 from engine.states import JobKind, TaskState
 from engine.store.task import NEVER
 
@@ -91,19 +93,34 @@ def _build_route(tx: Transaction, instance_row: Columns, plan: MigrationPlan, op
     source, target = (tx.models.get(tx.connection, version) for version in (plan.source, plan.target))
     dated_task_ids = {task["element_id"] for task in open_rows.tasks if task["due_at"] is not None}
     element_map, redirects = split_redirects(source.process, target.process, plan.elements)
+    entered = load_entry_times(tx, instance_row["id"])
+    visited_steps = {step: element_map.get(step, "") for step in entered}
     return Route(
         source.model,
         target.model,
         element_map,
         plan.times,
         began={**open_rows.wait_start_times(), "": instance_row["started_at"]},
-        entered=load_entry_times(tx, instance_row["id"]),
+        entered=entered,
         due={task["wait_id"]: task["due_at"] or task["follow_up_at"] for task in open_rows.tasks},
         follows=frozenset(
             _due_date_timers(target.process, {element_map.get(element_id, "") for element_id in dated_task_ids})
         ),
         redirects=redirects,
+        renamed=renamed_variables(_version_forms(tx, plan.source), _version_forms(tx, plan.target), visited_steps),
     )
+
+
+def _version_forms(tx: Transaction, definition_id: int) -> VersionForms:
+    deployed = tx.models.get(tx.connection, definition_id)
+
+    def load_form(form_id: str) -> bytes:
+        if form_id not in deployed.forms and definition_id not in tx.models.drafted:
+            files = stored_bundle(tx, definition_id).files.values()
+            deployed.forms.update({file.form_id: file.content for file in files if file.form_id})
+        return deployed.forms.get(form_id, b"")
+
+    return deployed.process, load_form
 
 
 def _due_date_timers(process: Process, dated_task_ids: set[str]) -> Iterator[str]:

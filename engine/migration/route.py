@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 
 from engine.interpreter.model import ProcessModel
 from engine.migration.plan import TimeChoice
+from engine.migration.renamed_fields import RenamedField
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,6 +26,7 @@ class Route:
     follows: frozenset[str] = frozenset()  # The timers of the new version that fire when their task is due.
     # The element that starts instead of each removed step.
     redirects: Mapping[str, str] = field(default_factory=dict)
+    renamed: Mapping[str, RenamedField] = field(default_factory=dict)  # The renamed answers, by their old variables.
     origins: Mapping[str, str] = field(init=False)  # The old ID of each mapped element, by its new ID.
 
     def __post_init__(self) -> None:

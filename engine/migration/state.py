@@ -64,6 +64,7 @@ def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated
     if not placement.find_targets():
         return MigratedState(placement.obstacles, tuple(placement.steps))
     before = token_positions(old)
+    _copy_renamed_answers(old, route)
     placement.move()
     write_parts(old)
     new = RunningInstance(route.target, context, parts)
@@ -93,6 +94,19 @@ def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated
         evaluate=partial(_evaluate_condition, new),
         stuck=placement.stuck,
     )
+
+
+def _copy_renamed_answers(instance: RunningInstance, route: Route) -> None:
+    """Store the answers of renamed fields under their new names. The old names stay for steps that still read them."""
+    for scope in (instance.scope, *(token.scope for token in instance.index.values() if token.own_scope)):
+        answers = {
+            renamed.key: renamed.convert(scope.values[name])
+            for name, renamed in route.renamed.items()
+            if scope.writable and name in scope.values
+        }
+        for name, answer in answers.items():
+            scope.values[name] = answer
+            instance.note_variable(scope, name)
 
 
 def _evaluate_condition(instance: RunningInstance, expression: Expression) -> bool | None:

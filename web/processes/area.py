@@ -12,6 +12,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import PEOPLE, PROCESSES, WORK, NavigationPage
+from web.core.task_forms.schema import UPLOAD
 from web.core.task_panels.registry import Panels
 from web.organization.approvals.refusals import MARK_REFUSAL
 from web.processes.instances.case_status import case_status_slots
@@ -24,6 +25,7 @@ from web.processes.subpages import SUBPAGES
 from web.processes.tasks import blueprint as tasks_blueprint
 from web.processes.tasks.completion.error_display import attach_error_to_form
 from web.processes.tasks.completion.reopen import COMPLETED_TASK
+from web.processes.tasks.uploads import readable_file_options, submitted_files_slots
 from workflows.core.ordering import Ordered
 
 
@@ -31,6 +33,8 @@ def _install_processes_panels(panels: Panels) -> None:
     """Add what the task page shows about the processes that administrators have added."""
     panels.add_subjects(find_case_subjects)
     panels.contribute(case_status_slots, order=0, details=[])
+    panels.add_reference(UPLOAD, readable_file_options)
+    panels.contribute(submitted_files_slots, order=0, details=[])
     panels.contribute(earlier_answers_panel, order=1, details=["documents"])
 
 

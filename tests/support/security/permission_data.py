@@ -51,6 +51,7 @@ from workflows.data.releases.commands import release
 from workflows.data.releases.description import ReleaseTerms
 from workflows.data.subscriptions.commands import subscribe
 from workflows.deadlines.conversation.commands import add_comment
+from workflows.deadlines.conversation.models import CaseFile
 from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.imports.models import ImportKind
 from workflows.imports.readers.findings import RowLocation
@@ -326,10 +327,12 @@ def _deadlines(world: PermissionSite) -> None:
 
 
 def _note(world: PermissionSite) -> None:
-    """The first note, with the first file, is a planner's comment on Lampang's open task."""
+    """The first note, with the first file, is a planner's comment on Lampang's open task. The second is in its form."""
     file = Attachment("note.pdf", world.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF)))
     with world.product.engine.unit_of_work(Actor(_colleague("province_strategy"), "province_strategy@TH-52")) as uow:
         add_comment(uow, str(world.deadline_tasks[LAMPANG]), "ความเห็น", files=[file])
+        stored = {"sha256": file.stored.sha256, "size": file.stored.size, "media_type": file.stored.media_type}
+        uow.session.add(CaseFile(task_id=world.deadline_tasks[LAMPANG], author=uow.actor.id, name="form.pdf", **stored))
 
 
 def _absences(world: PermissionSite) -> None:

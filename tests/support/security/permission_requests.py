@@ -177,6 +177,7 @@ def _url_replacements(
         yield "<int:message_id>", world.messages.get(recipient, UNKNOWN_ID)
     yield "<int:task_id>", world.deadline_tasks.get(PLANS.get(thing, ""), UNKNOWN_ID)
     yield from (("<int:note_id>", 1 if known else UNKNOWN_ID), ("<int:attachment_id>", 1))
+    yield "/task-files/<int:upload_id>", f"/task-files/{2 if known else UNKNOWN_ID}"
     yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
     if "/images/<sha256>" in address:
         yield "<sha256>", hashlib.sha256(picture()).hexdigest()

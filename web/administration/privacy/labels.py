@@ -151,7 +151,7 @@ TABLE_LABELS: Final[dict[str, LazyString]] = {
     "arrival_event": _l("Pending new-task notifications"),
     "entry_note": _l("Withdrawals and corrections"),
     "case_note": _l("Notes on tasks"),
-    "case_file": _l("Files of notes on tasks"),
+    "case_file": _l("Files of notes and task forms"),
     "deadline_cause": _l("Causes of delay"),
     "clock_ladder_revision": _l("Changes of the reminders"),
     "clock_order": _l("Orders that moved due dates"),

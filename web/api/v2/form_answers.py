@@ -15,8 +15,10 @@ from web.core.forms.form_dates import task_reference_dates
 from web.core.task_forms import Field, FieldType, FormSchemaError, TaskForm, parse_form
 from web.core.task_forms.checks import SURE
 from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, Tree
+from web.core.task_forms.schema import UPLOAD
 from web.core.task_forms.values import MAX_DIGITS, value_to_inputs
 from web.core.text.formatting import bangkok_date
+from web.processes.tasks.uploads import file_options
 
 Inputs = dict[str, list[str]]
 _MAX_ERRORS: Final = 20
@@ -29,7 +31,13 @@ def complete_with_form(uow: UnitOfWork, task: Task, variables: Mapping[str, obje
         schema = parse_form(uow.deployments.form(task.definition_id, task.form_id or ""))
     except FormSchemaError as error:
         raise StateConflict(f"The task's form cannot be checked. Deploy a corrected form. {error}") from error
-    form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(uow.now), days=task_reference_dates(uow, task))
+    form = TaskForm(
+        schema,
+        evaluate=evaluate,
+        today=bangkok_date(uow.now),
+        days=task_reference_dates(uow, task),
+        references=lambda kind: file_options(uow, task) if kind == UPLOAD else (),
+    )
     task_variables = form.without_decision(task.variables)
     tree = Tree(form.schema, evaluate=evaluate, variables=task_variables, typed=None)
     inputs = tree.initial_inputs()
@@ -41,9 +49,9 @@ def complete_with_form(uow: UnitOfWork, task: Task, variables: Mapping[str, obje
             if field.has_value:
                 value = variables[field.key]
                 inputs |= _list_inputs(node, value) if field.type is FieldType.LIST else _field_inputs(field, value)
-    bound = form.submit(task_variables, inputs)
+    bound = form.submit(task.variables, inputs)
     if bound.to_confirm:  # a program cannot answer "Are you sure?", so only refusals count
-        bound = form.submit(task_variables, {**inputs, SURE: [bound.to_confirm]})
+        bound = form.submit(task.variables, {**inputs, SURE: [bound.to_confirm]})
     if bound.errors:
         errors = [f"`{control.field.key}`: {message}" for control, message in bound.said()]
         raise _form_error(" ".join(errors[:_MAX_ERRORS]))

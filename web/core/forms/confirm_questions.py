@@ -48,6 +48,8 @@ class OpenQuestions(Exception):
 class PageForm(TaskForm):
     """The form of a page. Its view does not have to know about the confirmation page."""
 
+    clears_hidden_answers = False
+
     @override
     def submit(self, variables: Mapping[str, object], typed: RawInputs) -> BoundForm:
         """Validate a submission. A page cannot carry files, so a form that uploads some asks beside its fields.

@@ -75,7 +75,7 @@ def _apply_limits() -> None:
     if getattr(view, _TAKES_LONG_FORM, False) and present_user().is_authenticated:
         request.max_form_memory_size = MAX_TASK_FORM_BYTES
         request.max_form_parts = _MAX_FORM_ENTRIES
-        if not getattr(view, _TAKES_FILES, False):
+        if not getattr(view, _TAKES_FILES, False) or request.mimetype != "multipart/form-data":
             request.max_content_length = MAX_TASK_FORM_BYTES
     elif not getattr(view, _TAKES_FILES, False) or not present_user().is_authenticated:
         request.max_content_length = ordinary_limit()

@@ -224,6 +224,10 @@ def describe_file_refusal(error: FileRefused, name: str) -> str:
         return str(_("“%(name)s” is larger than %(size)s. Reduce its size or split it.", name=name, size=size))
     if reason == "many":
         return str(_("At most %(num)s files can be attached. Remove some, or combine them into one.", num=limit))
+    if reason == "case_quota":
+        return str(
+            _("“%(name)s” would exceed the case's total limit of %(size)s. Reduce its size.", name=name, size=size)
+        )
     if reason == "quota":
         message = _("These files would exceed the plan's total limit of %(size)s.", size=size)
         return f"{message} {_('Remove what is no longer needed, or reduce the file sizes.')}"

@@ -213,6 +213,7 @@ RUNNING_PLAN_DRAFTERS: Final = _running_plan(PLANNERS)
 # The sample task is the planners', and is due on a date of the cycle.
 CYCLE_DATE_DECIDERS: Final = _running_plan(anywhere=DEADLINE_MANAGERS)
 PLANNERS_SUPERIORS: Final = _running_plan(_HEADS | {"deputy_governor"})
+PLANNERS_TASK_FILE: Final = record(PLANNERS)
 PLANNERS_NOTE_READERS: Final = record(PLANNERS | _HEADS | {"deputy_governor"})
 RUNNING_PLAN_GOVERNOR: Final = _running_plan(frozenset({"governor"}))
 RUNNING_PLAN_GOVERNOR_AND_SECRETARY: Final = _running_plan(frozenset({"governor", "province_committee"}))

@@ -65,6 +65,9 @@ class _FormState:
 class TaskForm:
     """A form schema that can be opened and submitted."""
 
+    # Whether a hidden field submits null if its variable has a value, so that an old answer cannot choose a path.
+    clears_hidden_answers = True
+
     def __init__(
         self,
         schema: FormSchema,
@@ -83,6 +86,7 @@ class TaskForm:
         self._answer_checker = AnswerChecker(schema, evaluate, self._render_text, today, days or Days())
         self._references = references or (lambda _kind: ())
         self._records = records or {}
+        self.upload_errors: dict[str, str] = {}  # Why a submitted file was refused, by the key of its field.
 
     def keep_declared(self, typed: Mapping[str, Sequence[str]]) -> dict[str, list[str]]:
         """Return the raw inputs that belong to fields of this form and are not empty."""
@@ -296,6 +300,8 @@ class TaskForm:
 
     def _parse_value(self, node: FieldNode, form_state: _FormState) -> object:
         form_field = node.field
+        if form_field.is_upload and form_field.key in self.upload_errors:
+            raise Wrong(self.upload_errors[form_field.key])
         if form_field.type is FieldType.SEARCH and form_field.search in self._records:
             lookup = form_state.lookups[node.id] = look_up(
                 self._records[form_field.search], form_field.name, form_state.inputs, label=form_field.label
@@ -324,7 +330,10 @@ class TaskForm:
                     self._drop_from_row(node, form_state)
                 else:
                     hidden_keys.add(node.field.key)
-        return {key: value for key, value in form_state.values.items() if key not in hidden_keys}
+        values = {key: value for key, value in form_state.values.items() if key not in hidden_keys}
+        if self.clears_hidden_answers:
+            values |= {key: None for key in sorted(hidden_keys) if form_state.variables.get(key) is not None}
+        return values
 
     def _drop_from_row(self, node: FieldNode, form_state: _FormState) -> None:
         parent = form_state.tree.row_of(node)

@@ -81,6 +81,8 @@ def describe_answer(control: Control, *, recorded: bool = False) -> str:
     option_labels = {option.code: option.label for option in control.options}
     if texts and control.field.type is FieldType.CHECKBOX:
         return str(_("Yes"))
+    if texts and control.field.is_upload:
+        return option_labels.get(texts[0], str(_("Attached file")))
     date_text = _format_date_parts(texts) if control.field.type is FieldType.DATETIME else ""
     return date_text or " ".join(option_labels.get(text, text) for text in texts)
 

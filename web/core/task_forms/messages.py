@@ -18,6 +18,8 @@ def missing_message(form_field: Field) -> str:
     """Return the error for a required field that is empty."""
     if form_field.outcome:
         return str(_("Choose a decision."))
+    if form_field.is_upload:
+        return str(_("Attach a file for “%(label)s”.", label=form_field.label))
     if form_field.is_declaration:
         return str(_("Answer yes or no: “%(label)s”.", label=form_field.label))
     if form_field.type is FieldType.CHECKBOX:

@@ -15,6 +15,7 @@ from web.core.task_forms.date_limits import Limit
 from web.core.task_forms.patterns import SafePattern
 
 CHOSEN = "chosen"  # The input name suffix that remembers which outcome button was pressed last.
+UPLOAD = "upload"  # The kind of record to which an upload field refers.
 _INDEX_OFFSET = 1_000  # Larger than the number of fields in any form.
 
 
@@ -36,7 +37,7 @@ class FieldType(StrEnum):
     TEXT = "text"
     GROUP = "group"
     LIST = "dynamiclist"
-    REFERENCE = "reference"  # Extension: a textfield with saanphaen.reference, to choose a plan's record.
+    REFERENCE = "reference"  # A filepicker, or a textfield with saanphaen.reference that chooses a plan's record.
     SEARCH = "search"  # Extension for page forms: a textfield with saanphaen.search, to search for a record.
 
 
@@ -155,6 +156,16 @@ class Field:
         """Whether the field contributes a variable."""
         return self.type not in WITHOUT_VALUE and not self.readonly and not self.shown
 
+    @property
+    def is_upload(self) -> bool:
+        """Whether the user attaches a file in this field."""
+        return self.reference == UPLOAD
+
+    @property
+    def upload_name(self) -> str:
+        """The HTML name of an upload field's file input. `name` carries the file that is already attached."""
+        return f"{self.name}:file"
+
     def names(self) -> tuple[str, ...]:
         """Return every HTML name that carries a part of this field."""
         if self.type in WITHOUT_VALUE:
@@ -201,6 +212,11 @@ class FormSchema:
         return frozenset(field.search for field in fields if field.search)
 
     @cached_property
+    def uploads(self) -> tuple[Field, ...]:
+        """The fields that take a file."""
+        return tuple(field for field in self.walk() if field.is_upload and field.has_value)
+
+    @cached_property
     def outcome(self) -> Field | None:
         """The field whose options are the outcome buttons, if any."""
         return next((field for field in self.walk() if field.outcome), None)
@@ -215,6 +231,11 @@ def with_distinct_ids(schema: FormSchema) -> FormSchema:
         )
 
     return replace(schema, fields=renumbered(schema.fields))
+
+
+def without_uploads(fields: tuple[Field, ...]) -> tuple[Field, ...]:
+    """Return the fields except those that take a file."""
+    return tuple(replace(field, children=without_uploads(field.children)) for field in fields if not field.is_upload)
 
 
 @lru_cache(maxsize=4096)  # the keys of the forms in use

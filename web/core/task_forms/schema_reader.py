@@ -14,13 +14,13 @@ from functools import lru_cache
 from web.core.task_forms.checks import read_checks
 from web.core.task_forms.date_limits import NOT_PAST, read_limits
 from web.core.task_forms.patterns import SafePattern, UnsafePattern
-from web.core.task_forms.schema import WITHOUT_VALUE, Field, FieldType, FormSchema, FormSchemaError, Option
+from web.core.task_forms.schema import UPLOAD, WITHOUT_VALUE, Field, FieldType, FormSchema, FormSchemaError, Option
 from workflows.core.numbers import without_exponent
-from workflows.processes.deploy_rules.form_rules import IGNORED_TYPES
+from workflows.processes.deploy_rules.form_rules import FILE_PICKER, IGNORED_TYPES
 
 MAX_FIELDS = 300
 MAX_DEPTH = 8
-_ALIASES = {"taglist": FieldType.CHECKLIST}
+_ALIASES = {"taglist": FieldType.CHECKLIST, FILE_PICKER: FieldType.REFERENCE}
 _EXTENSION_TYPES = frozenset({FieldType.REFERENCE, FieldType.SEARCH})
 
 
@@ -108,7 +108,7 @@ class _ComponentParser:
             options=_options(component, needs_reason if isinstance(needs_reason, list) else []),
             options_key=_text(component, "valuesKey"),
             options_expression=_text(component, "valuesExpression"),
-            reference=_text(extensions, "reference"),
+            reference=UPLOAD if component.get("type") == FILE_PICKER else _text(extensions, "reference"),
             search=_text(extensions, "search"),
             widget=_text(extensions, "widget") if kind is FieldType.TEXT else "",
             default=component.get("defaultValue"),

@@ -20,7 +20,7 @@ from web.core.forms.form_dates import task_reference_dates
 from web.core.inputs import Parameter
 from web.core.record_forms import Day, FieldSet, FileField, LongText, Text
 from web.core.task_forms import BoundForm, Field, TaskForm, parse_form, told
-from web.core.task_forms.schema import FormSchema
+from web.core.task_forms.schema import FormSchema, without_uploads
 from web.core.task_forms.translation import translated_form
 from web.core.task_panels.briefing import Concern
 from web.core.task_panels.slots import fill_slots
@@ -136,7 +136,7 @@ def signer_warnings(read: Reading, task: Task) -> list[Concern]:
 
 
 def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
-    """Return the fields of a task together with those of a letter."""
+    """Return the fields of a task together with those of a letter, whose scan replaces any upload fields."""
     own = FormSchema("letter", ())
     if task.form_id and kind is not RecordClusterLetter:
         own = parse_form(read.deployments.form(task.definition_id, task.form_id))
@@ -145,7 +145,7 @@ def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
     numbers = count(_last_index(own.fields) + 1)
     added = (field.schema_field(numbers, "v:") for key, field in letter.fields.items() if key not in own_keys)
     return TaskForm(
-        translated_form(FormSchema("letter", (*added, *own.fields))),
+        translated_form(FormSchema("letter", (*added, *without_uploads(own.fields)))),
         evaluate=evaluate,
         today=bangkok_date(read.now),
         references=lambda reference: composition().panels.references(read, task, reference),

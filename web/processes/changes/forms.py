@@ -1,4 +1,4 @@
-"""Describes the differences between two versions of a form. Fields are matched by their keys."""
+"""Describes the differences between two versions of a form."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from flask_babel import gettext as _
 
+from engine import renamed_fields
 from web.core.task_forms import Field
 from web.core.task_forms.numbers import with_commas
 from web.processes.text.forms import input_fields_in
@@ -15,6 +16,8 @@ from workflows.core.numbers import without_exponent
 def describe_form_changes(name: str, before: bytes, after: bytes) -> list[str]:
     """Describe the changes to a form's fields, or else say that its wording or validation has changed."""
     old, new = ({field.key: field for field in input_fields_in(content)} for content in (before, after))
+    renamed = {change.key: old.pop(key) for key, change in renamed_fields(before, after).items() if key in old}
+    old |= renamed
     added = ", ".join(field.label or key for key, field in new.items() if key not in old)
     removed = ", ".join(field.label or key for key, field in old.items() if key not in new)
     messages = []
@@ -37,11 +40,17 @@ def describe_form_changes(name: str, before: bytes, after: bytes) -> list[str]:
 
 
 def _describe_field_changes(old: Field, new: Field) -> Iterator[str]:
+    if old.key != new.key:
+        yield _(
+            "is stored as “%(after)s” instead of “%(before)s”, and keeps its earlier answers",
+            before=old.key,
+            after=new.key,
+        )
     if old.label != new.label:
         yield _("was called “%(before)s”", before=old.label)
     if old.required != new.required:
         yield _("is now required") if new.required else _("is now optional")
-    if old.type != new.type or old.subtype != new.subtype:
+    if (old.type, old.subtype, old.reference) != (new.type, new.subtype, new.reference):
         yield _("has a different field type")
     old_options = [option.label for option in old.options]
     new_options = [option.label for option in new.options]

@@ -10,7 +10,7 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache, lru_cache
 from itertools import takewhile
 from typing import Final
@@ -24,6 +24,7 @@ from web.core.display.instance_labels import element_names
 from web.core.task_panels.slots import Contribution
 from web.core.text.labels import history_entry_label
 from web.processes.repairs.values import InstanceValues
+from web.processes.tasks.form_drafts.renamed_answers import answers_in_version
 from web.processes.text.expressions.instance_data import (
     DescribedData,
     LabelledValue,
@@ -32,6 +33,7 @@ from web.processes.text.expressions.instance_data import (
 )
 from web.processes.text.repairs import describe_applied_repair
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from workflows.deadlines.conversation.form_files import is_file_answer
 from workflows.organization.custom_cases import is_multi_instance_step
 from workflows.organization.safeguards.excluded_people import has_rounds, round_task_ids
 from workflows.processes import definitions
@@ -107,7 +109,9 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
         if entry.kind == _TASK_COMPLETED and (
             entry.element_id in rounds or not is_multi_instance_step(process, entry.element_id or "")
         ):
-            if latest[entry.element_id] is not entry and entry.details["task"] not in rounds.get(entry.element_id, ()):
+            if latest[entry.element_id].seq != entry.seq and entry.details["task"] not in rounds.get(
+                entry.element_id, ()
+            ):
                 section = replaced_steps
                 round_label = _("replaced since")
             elif entry.element_id == task.element_id:
@@ -168,7 +172,10 @@ def _entries_before_task(read: Reading, task: Task, entries: Sequence[HistoryEnt
             and int(earlier_task.id) < int(task.id)
             and entry.at <= task.created_at
         ):
-            yield entry
+            answers = answers_in_version(read, earlier_task, entry.details.get("variables"), task.definition_id)
+            # Files have their own line on the task page.
+            typed = {key: answer for key, answer in answers.items() if not is_file_answer(answer)}
+            yield replace(entry, details={**entry.details, "variables": typed})
 
 
 def added_steps(process: Process) -> frozenset[str]:

@@ -8,10 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import replace
+from functools import partial
 
 from flask_babel import gettext as _
 
-from engine import MigrationPromise, MigrationVerdict, Process
+from engine import MigrationPromise, MigrationVerdict, Process, rename_answers, renamed_variables
 from web.core.composition import Reading
 from web.core.display.instance_labels import element_names
 from web.processes.text.expressions.instance_data import known_values_of_bundle
@@ -28,6 +29,11 @@ class MissingValueCheck:
             (element_id, place, text)
             for element_id, _line, place, text in expressions_read(*_load_version(read, source))
         }
+        self._renamed = renamed_variables(
+            (read.deployments.process(source), partial(read.deployments.form, source)),
+            (self._process, partial(read.deployments.form, target)),
+            {step: step for step in self._process.elements},
+        )
         supplied = StepResults(self._process, files)
         self._supplied_by_step = supplied.exported_variables
         labels = {
@@ -53,6 +59,7 @@ class MissingValueCheck:
         ahead = _reachable_steps(self._process, (place for _step, place in verdict.steps))
         supplied_later = {name for step in ahead for name in self._supplied_by_step[step]}
         variables = read.instances.variables(verdict.instance_id)
+        variables = {**variables, **rename_answers(variables, self._renamed)}
         return [
             _(
                 "“%(step)s” needs “%(name)s”, which this one does not have: it may get stuck there. Leave it in its "

@@ -8,6 +8,7 @@ from web.processes.tasks import (  # noqa: F401 - they add their pages to the bl
     due_date_explanation,
     reassign,
     required_files_view,
+    uploads,
 )
 from web.processes.tasks.completion import (  # noqa: F401 - they add their pages to the blueprint
     complete,

@@ -34,6 +34,7 @@ from web.core.users.current_user import Capacity, SignedIn
 from web.processes.tasks.assignees import describe_task_holders
 from web.processes.tasks.form_drafts.merging import merge_base_of_form
 from web.processes.tasks.form_drafts.others_drafts import OthersDraft, describe_others_draft, is_others_decision_draft
+from web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
 from web.processes.tasks.form_drafts.rows import EarlierDraft, earlier_draft, restore_row_answers, unrestored_row_names
 from web.processes.tasks.form_drafts.store import Draft, find_draft
 from web.processes.tasks.form_drafts.unsent_answers import is_unsent, submitted_variables, unrecorded_answers
@@ -45,7 +46,11 @@ from web.processes.tasks.page_sections.history_and_diagram import own_slots
 from web.processes.tasks.page_sections.newer_drafts import NewerDraft, newer_draft_for_task, with_new_editions
 from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
 from web.processes.tasks.page_sections.other_signers import describe_other_signers, own_work_elsewhere, own_work_warning
-from web.processes.tasks.page_sections.panel_answers import without_others_comments, without_parallel_answers
+from web.processes.tasks.page_sections.panel_answers import (
+    with_own_last_answers,
+    without_others_comments,
+    without_parallel_answers,
+)
 from web.processes.tasks.page_sections.recorded_decisions import RecordedInTask, decisions_recorded_by
 from web.processes.tasks.page_sections.required_files import EditionCheck, check_task_edition, find_edition_control
 from web.processes.tasks.page_sections.round_answers import RoundAnswer, other_answers_in_round
@@ -488,6 +493,7 @@ def _masked(contribution: Contribution, mask: PartnerMask) -> Contribution:
 def _load_drafts(read: Reading, task: Task, user: SignedIn) -> tuple[Draft | None, OthersDraft | None]:
     """Return either the draft that fills in the form, or a colleague's draft that is only offered."""
     draft = find_draft(read.session, task.id)
+    draft = draft_in_current_version(read, task, draft) if draft else None
     if draft is None or draft.person_id == user.person_id or task.ended_at is not None:
         return draft, None
     form = _read_form_or_none(read, task)
@@ -617,7 +623,9 @@ def _open_form(
     proposed = composition().panels.proposed(read, task)
     variables = form.without_decision(without_parallel_answers(read, task, composition().panels.variables(read, task)))
     variables = without_others_comments(read, task, form.written_keys(), variables)
-    variables = masked_variables(task.process_id, variables) if masked else variables
+    variables = (
+        masked_variables(task.process_id, variables) if masked else with_own_last_answers(read, task, form, variables)
+    )
     inputs: FormInputs | None = draft.typed if draft else None
     if inputs is None and earlier is not None:
         fresh = form.open(variables, chosen=chosen, proposed=proposed)

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from flask import request
+from werkzeug.datastructures import FileStorage
+
 from web.core.forms.confirm_questions import GO_BACK
 from web.core.inputs import Action, Button, Code, Parameter, Query
 from web.processes.tasks.form_drafts.store import sent_version
@@ -14,6 +17,7 @@ class TaskSubmission(Action):
     # The task page sends this. A program that omits it is not asked to confirm a signature or a publication.
     is_from_page = Button(name="check_answers")
     goes_back = Button(name=GO_BACK)
+    attaches = Button(name="attach_file")  # The user only saves the chosen files with the draft.
     has_omission_reason = Button(name=f"v:{OMISSION_REASON}")
     shown = Code()  # identifies the plan editions that the page displayed
     once = Code(limit=64)  # the idempotency token
@@ -26,6 +30,11 @@ class TaskSubmission(Action):
     def draft_version(self) -> int:
         """The version of the draft that the page last saw."""
         return sent_version(self.sent_values())
+
+    @property
+    def files(self) -> dict[str, FileStorage]:
+        """The files that were chosen in upload fields, by input name."""
+        return {name: file for name, file in request.files.items() if file.filename and name.startswith("v:")}
 
     @property
     def answers(self) -> dict[str, list[str]]:

@@ -29,6 +29,7 @@ from web.core.task_forms import BoundForm
 from web.core.text.formatting import bangkok_date
 from web.processes.blueprint import blueprint
 from web.processes.tasks.assignees import describe_task_holders
+from web.processes.tasks.page_sections.panel_answers import with_own_last_answers
 from web.processes.tasks.submission import TaskSubmission
 from web.processes.test_runs.forms import (
     AdvanceTimeForm,
@@ -258,7 +259,9 @@ def _show_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, boun
     """Show a task as its assignee would see it."""
     answer = parse_task_url_key(TrialTarget().task)
     task = trial_run.task(answer)
-    form = bound or task_form(trial_run, task).open(task.variables)
+    declared = task_form(trial_run, task)
+    with trial_run.reading() as simulated:
+        form = bound or declared.open(with_own_last_answers(simulated, task, declared, task.variables))
     has_conditional_fields = bool(form.hidden_boxes)
     for control in form.walk():
         # This page does not react to input. Fields that do not apply are dropped on submission.

@@ -67,12 +67,13 @@ class CaseNote(Base):
 
 
 class CaseFile(Base):
-    """A file in the file store that is attached to a note."""
+    """A file in the file store that is attached either to a note or to the form of a task."""
 
     __tablename__ = "case_file"
 
     id: Mapped[Key]
-    note_id: Mapped[Ref] = mapped_column(ForeignKey("case_note.id"), index=True)
+    note_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("case_note.id"), index=True)
+    task_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_task.id"), index=True)
     author: Mapped[Txt]
     name: Mapped[Txt]
     sha256: Mapped[Txt]

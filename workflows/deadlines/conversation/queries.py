@@ -139,6 +139,7 @@ def files_of(session: Session, notes: Collection[CaseNote]) -> dict[int, list[Ca
     files: dict[int, list[CaseFile]] = {note.id: [] for note in notes}
     if files:
         for file in session.scalars(select(CaseFile).where(CaseFile.note_id.in_(files)).order_by(CaseFile.id)):
+            assert file.note_id is not None
             files[file.note_id].append(file)
     return files
 
@@ -151,5 +152,5 @@ def addressable_sides(writer: Participant, notes: Collection[CaseNote]) -> list[
 
 
 def unused_by_notes(session: Session, hashes: frozenset[str]) -> frozenset[str]:
-    """Return the file hashes among `hashes` that no note uses."""
+    """Return the file hashes among `hashes` that no note or task form uses."""
     return hashes.difference(session.scalars(select(CaseFile.sha256).where(CaseFile.sha256.in_(hashes))))

@@ -122,3 +122,10 @@ def _files(folder: Path, name: str) -> dict[str, bytes]:
 
 def _tree(name: str, folder: Path = _FOLDER) -> etree._ElementTree:
     return etree.parse(folder / f"{name}.bpmn", etree.XMLParser(resolve_entities=False, no_network=True))
+
+
+@cache
+def task_ids(process_id: str) -> frozenset[str]:
+    """Return the IDs of the user tasks of any shipped process."""
+    diagram = etree.fromstring(bundle(process_id)[f"{process_id}.bpmn"])
+    return frozenset(str(task.get("id")) for task in diagram.iter(f"{_BPMN}userTask"))

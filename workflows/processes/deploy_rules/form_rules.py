@@ -28,6 +28,7 @@ FORM_FIELD_TWICE: Final = Rule(
     "Expected every key once in form `{form}`, but `{key}` appears twice.",
     "Rename one of the fields.",
 )
+FILE_PICKER: Final = "filepicker"  # The rows of a list cannot have one.
 FIELD_TYPES = frozenset(
     {
         "textfield",
@@ -41,6 +42,7 @@ FIELD_TYPES = frozenset(
         "text",
         "group",
         "dynamiclist",
+        FILE_PICKER,
     }
 )
 IGNORED_TYPES: Final = frozenset({"spacer", "separator", "button"})  # Task pages have their own layout and buttons.
@@ -63,7 +65,7 @@ def form_problems(form: Mapping[str, object]) -> Iterator[tuple[Rule, dict[str, 
             kind = str(component.get("type"))
             if kind in IGNORED_TYPES:
                 continue
-            if kind not in FIELD_TYPES:
+            if kind not in FIELD_TYPES or (in_list and kind == FILE_PICKER):
                 yield FORM_FIELD_TYPE, {"field": kind}
                 continue
             key = str(component.get("path" if kind == "dynamiclist" else "key") or "")

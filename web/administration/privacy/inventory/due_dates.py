@@ -21,6 +21,12 @@ from web.administration.privacy.inventory.terms import (
 from web.administration.privacy.table_descriptions import Treatment
 
 _CONVERSATION: Final = ("the conversation on a task", PUBLIC_TASK, "the readers of each note", "as long as the case")
+_FILES: Final = (
+    "files in notes and task forms",
+    PUBLIC_TASK,
+    "the readers of each note or form",
+    "as long as the case",
+)
 
 TABLES: Final = (
     table(
@@ -29,7 +35,7 @@ TABLES: Final = (
         "plain:kind,capacity,side,responsible,shared_with,deciders,cause person:author,addressee text:text",
         _CONVERSATION,
     ),
-    table("case_file", Treatment.DELETED, "plain:sha256,media_type person:author text:name", _CONVERSATION),
+    table("case_file", Treatment.DELETED, "plain:sha256,media_type person:author text:name", _FILES),
     table(
         "clock_clock",
         Treatment.REPLACED,

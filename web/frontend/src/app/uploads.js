@@ -16,6 +16,8 @@ export function startUploads(htmx) {
   // Upload at once, because submitting the neighbouring form would discard the selected file.
   document.addEventListener("change", ({ target }) => {
     if (target.matches("[data-upload-at-once] [type=file]") && target.files.length > 0) target.form.requestSubmit();
+    // A task's upload field is saved with the draft through a hidden button, which does not complete the task.
+    if (target.matches("[data-attach-with]") && target.files.length > 0) document.getElementById(target.dataset.attachWith).click();
   });
 
   document.addEventListener("htmx:xhr:progress", (event) => {

@@ -21,9 +21,9 @@ from web.core.task_forms import DifferentLine, FormSchemaError
 from web.core.text.typed_text import too_long_message, validate_text_length
 from web.processes.drafts.file_pages import ChangedMeanwhile, Changes, Files, change_steps_using, is_background_request
 from web.processes.editor.forms.document import FormDocument, component_hash
-from web.processes.editor.forms.field_keys import feel_name, is_valid_key
+from web.processes.editor.forms.field_keys import CASE_VARIABLES, feel_name, is_valid_key
 from web.processes.editor.forms.field_settings import Settings, apply_settings
-from web.processes.editor.forms.field_types import KINDS, add_component, answer_key_of, repeating_list_ids
+from web.processes.editor.forms.field_types import KINDS, NOT_IN_LISTS, add_component, answer_key_of, repeating_list_ids
 
 MAX_LABEL_LENGTH: Final = 300
 
@@ -43,12 +43,16 @@ class EditorSubmission:
     target: str
     # For "add": the new field's `kind`, its `label`, and the group that it goes `inside`.
     new_field: Mapping[str, str]
-    reserved_keys: Collection[str] = ()  # The field keys that other forms use.
+    reserved_keys: Collection[str] = ()  # The names that other forms and the process use.
 
-    @property
-    def label_error(self) -> str:
-        """The message for a new field's label that is too long, or an empty text."""
-        length = len(self.new_field["label"]) if self.action == "add" else 0
+    def new_field_error(self, document: FormDocument) -> str:
+        """Return why the new field cannot be added to a form, or an empty text."""
+        if self.action != "add":
+            return ""
+        kind = self.new_field["kind"]
+        if kind in NOT_IN_LISTS and self.new_field["inside"] in repeating_list_ids(document):
+            return str(_("A repeating list cannot hold “%(kind)s”. Choose another position.", kind=KINDS[kind].label))
+        length = len(self.new_field["label"])
         return too_long_message(length, MAX_LABEL_LENGTH) if length > MAX_LABEL_LENGTH else ""
 
 
@@ -137,7 +141,8 @@ def apply_submission(files: Files, submission: EditorSubmission, values: Setting
     if name is None:
         raise ChangedMeanwhile
     document = FormDocument(files[name])
-    old_keys = {part.id: answer_key_of(part.component) for part in document.parts()}
+    old_lists = repeating_list_ids(document)
+    old_keys = {part.id: answer_key_of(part.component) for part in document.parts() if part.inside not in old_lists}
     if values is not None:
         part = document.part(submission.field)
         if part is None:
@@ -147,7 +152,7 @@ def apply_submission(files: Files, submission: EditorSubmission, values: Setting
         if stored_hash != submission.seen_hash and component_hash(part.component) != stored_hash:
             raise ChangedMeanwhile
     next_field = FORM_ACTIONS[submission.action].do(
-        document, replace(submission, reserved_keys=_keys_of_other_forms(files, name))
+        document, replace(submission, reserved_keys=_keys_of_other_forms(files, name) | CASE_VARIABLES)
     )
     changes = {name: document.written()} if document.changed else {}
     lists = repeating_list_ids(document)

@@ -12,6 +12,24 @@ from web.core.text.typed_text import clean_text
 from web.processes.editor.forms.document import FormDocument
 
 MAX_KEY_LENGTH: Final = 100
+CASE_VARIABLES: Final = frozenset(
+    {
+        "unit",
+        "unit_name",
+        "starting_office",
+        "matter",
+        "level",
+        "convener",
+        "secretariat",
+        "cycle",
+        "kind",
+        "fiscal_year",
+        "plan_key",
+        "cluster_key",
+        "plan_total",
+    }
+)
+"""The variables that Saanphaen gives a case or plan. An answer with such a name would overwrite one."""
 _MAX_DERIVED_KEY_LENGTH: Final = 40
 _NON_NAME_CHARACTERS: Final = re.compile(rf"[^\w{THAI_MARKS}]+")
 _PLAIN_NAME: Final = re.compile(ONE_WORD)

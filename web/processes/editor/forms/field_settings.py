@@ -14,6 +14,7 @@ from typing import Any, Final
 
 from flask_babel import gettext as _
 
+from engine import field_identity
 from web.core.composition import Reading
 from web.core.record_forms import Checkbox, Choice, LongText, Number, Text
 from web.core.task_forms import BoundForm
@@ -39,6 +40,7 @@ from web.processes.editor.forms.field_keys import (
 )
 from web.processes.editor.forms.field_types import (
     KINDS,
+    NOT_IN_LISTS,
     OUTCOME,
     WITHOUT_ANSWER,
     answer_key_of,
@@ -142,11 +144,22 @@ def apply_settings(document: FormDocument, part: PlacedComponent, values: Settin
         write_options(component, _list_setting_rows(values, "options"))
     if "name" in changed:
         taken = keys_in_scope(document, part.inside, excluded_id=part.id)
-        name = str(changed["name"] or key_from_label(label, taken))
-        rename_key_references(document, answer_key_of(component), name)
-        component[key_property(component)] = name
+        _rename(document, part, str(changed["name"] or key_from_label(label, taken)))
     if "inside" in changed:
         document.move_into(part, str(changed["inside"] or ""))
+
+
+def _rename(document: FormDocument, part: PlacedComponent, key: str) -> None:
+    """Change a field's key, and store the identity by which a migration finds its earlier answers."""
+    component = part.component
+    parent = document.part(part.inside)
+    scope = parent.component if parent and parent.component.get("type") == LIST else document.root
+    identity = field_identity(component, scope)
+    rename_key_references(document, answer_key_of(component), key)
+    if component_kind(component) == OUTCOME:  # Its key alone may have made it the outcome.
+        _write_path(component, ("saanphaen", "role"), OUTCOME)
+    component[key_property(component)] = key
+    _write_path(component, ("saanphaen", "identity"), "" if identity == key else identity)
 
 
 def _list_setting_rows(values: Settings, name: str) -> Sequence[Mapping[str, Any]]:
@@ -232,7 +245,7 @@ def _kind_specific_fields(kind: str, component: Component) -> Fields:
 
 def _parent_choices(document: FormDocument, part: PlacedComponent) -> list[PickerOption]:
     """Return the groups and lists into which a component can be put; lists hold plain fields only."""
-    is_plain_field = component_kind(part.component) not in {GROUP, LIST, OUTCOME}
+    is_plain_field = component_kind(part.component) not in NOT_IN_LISTS
     subtree_ids = document.subtree_ids(part)
     containers = [
         other

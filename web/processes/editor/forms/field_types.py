@@ -18,6 +18,8 @@ from flask_babel import lazy_gettext as _l
 from web.core.text.labels import OUTCOMES
 from web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, extension_settings
 from web.processes.editor.forms.field_keys import key_from_label
+from workflows.core.process_ids import PLAN_PROCESSES
+from workflows.processes.deploy_rules.form_rules import FILE_PICKER
 
 OUTCOME: Final = "outcome"
 COMMENT: Final = "comment"
@@ -41,6 +43,7 @@ KINDS: Final[dict[str, ComponentKind]] = {
     "radio": ComponentKind(_l("Single choice (radio buttons)"), {"type": "radio", "values": []}),
     "select": ComponentKind(_l("Single choice (drop-down list)"), {"type": "select", "values": []}),
     "checklist": ComponentKind(_l("Multiple choice"), {"type": "checklist", "values": []}),
+    FILE_PICKER: ComponentKind(_l("File upload"), {"type": FILE_PICKER}),
     "file": ComponentKind(_l("A file of the plan"), {"type": "textfield", "saanphaen": {"reference": "file"}}),
     "edition": ComponentKind(
         _l("An edition of the plan"), {"type": "textfield", "saanphaen": {"reference": "edition"}}
@@ -51,6 +54,17 @@ KINDS: Final[dict[str, ComponentKind]] = {
     LIST: ComponentKind(_l("Repeating list"), {"type": LIST}),
 }
 WITHOUT_ANSWER: Final = frozenset({"text", GROUP})
+NOT_IN_LISTS: Final = frozenset({GROUP, LIST, OUTCOME, FILE_PICKER})
+_PLAN_RECORDS: Final = frozenset({"file", "edition"})
+_ABOUT_ONE_PLAN: Final = frozenset({*PLAN_PROCESSES, "consultation", "external-review"})
+
+
+def offered_kinds(document: FormDocument, process_ids: Collection[str]) -> list[str]:
+    """Return the kinds that work in a form of these processes. A form has at most one outcome field."""
+    excluded = {component_kind(part.component) for part in document.parts()} & {OUTCOME}
+    if _ABOUT_ONE_PLAN.isdisjoint(process_ids):
+        excluded |= _PLAN_RECORDS
+    return [kind for kind in KINDS if kind not in excluded]
 
 
 def component_kind(component: Mapping[str, Any]) -> str:

@@ -39,9 +39,16 @@ from web.processes.editor.concurrent_edits import (
     merge_inputs,
 )
 from web.processes.editor.forms.document import GROUP, LIST, FormDocument, PlacedComponent, component_hash
-from web.processes.editor.forms.field_keys import feel_name, refers_to
+from web.processes.editor.forms.field_keys import CASE_VARIABLES, feel_name, key_from_label, refers_to
 from web.processes.editor.forms.field_settings import open_settings, submit_settings
-from web.processes.editor.forms.field_types import KINDS, OUTCOME, answer_key_of, component_kind, component_label
+from web.processes.editor.forms.field_types import (
+    KINDS,
+    answer_key_of,
+    component_kind,
+    component_label,
+    offered_kinds,
+    repeating_list_ids,
+)
 from web.processes.editor.forms.form_properties import FormProperties
 from web.processes.editor.views import last_editor_name
 from web.processes.text.diagrams import step_names_by_setting
@@ -51,6 +58,7 @@ from web.processes.text.forms import form_title
 
 _EXPRESSIONS: Final = re.compile(r""""=([^"]*)"|'=([^']*)'|>\s*=([^<]*)<|<(?:\w+:)?text>([^<]*)<""")
 """Matches the expressions in BPMN and DMN: attributes and texts that begin with `=`, and table cells."""
+_PROCESS_ID: Final = re.compile(r"""<(?:\w+:)?process\b[^>]*?\sid=["']([^"']+)""")
 
 SubmittedInputs = Mapping[str, Sequence[str]]
 _PLACEHOLDER: Final = re.compile(r"\{\{\s*([^\W\d]\w*)\s*\}\}")
@@ -103,9 +111,11 @@ class FormPage:
 
     @property
     def kinds(self) -> dict[str, str]:
-        """The kinds of components that can be added. A form can have only one outcome field."""
-        present = {component_kind(row.part.component) for row in self.lines}
-        return {code: str(kind.label) for code, kind in KINDS.items() if code != OUTCOME or code not in present}
+        """The kinds of components that can be added."""
+        process_ids = [
+            match[1] for text in _diagram_and_table_texts(self.files) for match in _PROCESS_ID.finditer(text)
+        ]
+        return {code: str(KINDS[code].label) for code in offered_kinds(self.document, process_ids)}
 
     @property
     def can_undo(self) -> bool:
@@ -118,8 +128,16 @@ class FormPage:
             return None
         bound = submit_settings(self.read, self.document, self.open_component, form_data)
         current_name = answer_key_of(self.open_component.component)
-        name = bound.values.get("name") or ""
-        if current_name and name not in ("", current_name) and is_answer_referenced(self.files, current_name):
+        if not current_name or "name" not in bound.values:
+            return bound
+        name = bound.values["name"] or key_from_label(str(bound.values.get("label") or ""), ())
+        if (
+            name != current_name
+            and name in CASE_VARIABLES
+            and self.open_component.inside not in repeating_list_ids(self.document)
+        ):
+            refuse_setting(bound, "name", _("The process already uses this name. Enter another."))
+        elif name != current_name and is_answer_referenced(self.files, current_name):
             message = _("Steps or tables refer to this answer as “%(name)s”, so the name is kept.", name=current_name)
             refuse_setting(bound, "name", message)
         return bound

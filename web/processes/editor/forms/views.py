@@ -118,12 +118,13 @@ def save_form(draft_id: int) -> ViewResult:
         # `over` is the hash of a conflicting state that the user has seen and chosen to overwrite.
         if merged is not None and merged.conflicts and FormChange().over != page.content_hash:
             return _conflict_response(page, page.compare_settings(bound, merged.conflicts), bound)
-        if submission.label_error or (bound is not None and bound.errors):
+        new_field_error = submission.new_field_error(page.document)
+        if new_field_error or (bound is not None and bound.errors):
             return (
                 _autosave_failure(page, wrong=bound.errors)
                 if bound is not None and is_background_request()
                 else (
-                    page.render(settings=bound, new_field=submission.new_field, label_error=submission.label_error),
+                    page.render(settings=bound, new_field=submission.new_field, label_error=new_field_error),
                     422,
                 )
             )

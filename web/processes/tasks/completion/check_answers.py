@@ -90,6 +90,8 @@ def confirmation_page(read: Reading, page: TaskPageView, effects: Effects, quest
     outcome = str(form.outcome.value) if form and form.outcome else None
     # `SURE` is the field with which the user confirms the questions about unusual answers.
     updated_fields = {SURE: questions.mark, "draft_version": str(page.draft_version), "draft_base": page.draft_base}
+    if form:  # The page carries the files that came with the submission by their answers.
+        updated_fields |= {control.field.name: control.value() for control in form.walk() if control.field.is_upload}
     return render_template(
         "tasks/confirm.html",
         page=page,

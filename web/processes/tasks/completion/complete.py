@@ -32,7 +32,7 @@ from web.core.forms.confirm_effects import NotShown
 from web.core.forms.confirm_questions import Questions, read_answers
 from web.core.http.post_redirect_get import keep_page
 from web.core.http.prefetch import prefetches
-from web.core.http.request_limits import takes_long_form
+from web.core.http.request_limits import takes_files, takes_long_form
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
@@ -67,6 +67,7 @@ from web.processes.tasks.page_sections.newer_drafts import (
 from web.processes.tasks.page_sections.required_files import chosen_edition
 from web.processes.tasks.return_url import list_from_form, redirect_to_task
 from web.processes.tasks.submission import TaskSubmission
+from web.processes.tasks.uploads import receive_uploads
 from web.processes.tasks.views import blueprint
 from workflows.core.errors import DomainError
 from workflows.plans.editions.integrity import ensure_screened_edition_intact
@@ -87,6 +88,7 @@ blueprint.add_app_template_global(is_irreversible)
 @blueprint.post("/tasks/<task_id>/complete")
 @prefetches(lambda read, task_id: read.tasks.prefetch(task_id))
 @takes_long_form
+@takes_files
 @signed_in
 @describe_route(_l("Complete a task"), expect.TASK_WORKERS)
 def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
@@ -100,7 +102,8 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
 def _handle_submission(task_id: str) -> str | tuple[str, int] | AnyResponse:
     """Validate a submission, merge it with any newer draft, and complete the task if nothing prevents it."""
     submission = TaskSubmission()
-    answers = submission.answers
+    uploaded, upload_errors = receive_uploads(task_id)
+    answers = submission.answers | uploaded
     with reading() as read:
         task = visible_task(read, present_user(), task_id)
         shown_editions = editions_shown_by_task(read.session, task)
@@ -114,11 +117,13 @@ def _handle_submission(task_id: str) -> str | tuple[str, int] | AnyResponse:
         bound = None
         questions = Questions()
         if form:
+            form.upload_errors = upload_errors
             bound, questions = read_answers(form, composition().panels.variables(read, task), answers)
         merge = _merge_with_newer_draft(read, task, form, answers) if form else None
     version = merge.version if merge else submission.draft_version
     needs_review = submission.draft_keep is not None or bool(merge and (merge.lines or merge.has_unseen_answers))
-    if task.ended_at and (needs_review or submission.goes_back or (bound and bound.errors)):
+    only_saves = submission.goes_back or (submission.attaches and not (upload_errors and bound and bound.errors))
+    if task.ended_at and (needs_review or only_saves or (bound and bound.errors)):
         return _render_lost_race(task_id)
     if form and needs_review:
         adopts_draft = submission.draft_keep == "take"
@@ -127,11 +132,19 @@ def _handle_submission(task_id: str) -> str | tuple[str, int] | AnyResponse:
             if adopts_draft
             else _show_merge_for_review(task_id, form.keep_declared(answers), merge)
         )
-    if submission.goes_back:
-        return _save_and_redisplay(task_id, bound, version), 200
+    if only_saves:
+        return _return_to_form(task_id, bound, version)
     if bound and bound.errors:
         return _render_errors(task_id, bound, version), 422
     return _complete_valid_task(task, bound, questions, shown_editions, version)
+
+
+def _return_to_form(task_id: str, bound: BoundForm | None, version: int) -> tuple[str, int] | AnyResponse:
+    """Save the draft after the user has attached a file or left the confirmation page."""
+    if not TaskSubmission().attaches:
+        return _save_and_redisplay(task_id, bound, version), 200
+    _save_answers(task_id, bound, version)
+    return redirect_to_task(task_id)
 
 
 def _complete_valid_task(

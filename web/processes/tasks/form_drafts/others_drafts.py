@@ -13,6 +13,7 @@ from web.core.composition import Reading, composition, directory
 from web.core.task_forms import TaskForm
 from web.core.task_forms.descriptions import describe_with_row_numbers
 from web.core.task_forms.schema import CHOSEN
+from web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
 from web.processes.tasks.form_drafts.store import Draft, DraftAnswers, find_draft
 from workflows.plans.handover.shown_content import editions_shown_by_task
 
@@ -52,7 +53,7 @@ def answers_to_adopt(read: Reading, task: Task, form: TaskForm, person_id: str) 
     draft = find_draft(read.session, task.id)
     if draft is None:
         return None
-    answers = draft.previous if draft.person_id == person_id else draft.typed
+    answers = draft.previous if draft.person_id == person_id else draft_in_current_version(read, task, draft).typed
     return _without_outcome(form, answers) if answers else None
 
 

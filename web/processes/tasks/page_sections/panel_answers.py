@@ -1,4 +1,4 @@
-"""Keeps the answers of parallel tasks, and the comments of other steps, from prefilling a task's form."""
+"""Decides what prefills a task's form: its own last answers, but no parallel answers or other steps' comments."""
 
 from __future__ import annotations
 
@@ -7,12 +7,21 @@ from collections.abc import Collection, Mapping
 from itertools import takewhile
 from typing import Final
 
-from engine import Task
+from sqlalchemy.orm import Session
+
+from engine import HistoryEntry, Task
 from web.core.composition import Reading
+from web.core.task_forms import TaskForm
+from web.processes.tasks.form_drafts.renamed_answers import answers_in_version
+from workflows.core.database.read_cache import once_per_reading
+from workflows.core.process_ids import SHIPPED
 from workflows.organization.assignees import PLANNING_PROCESSES
+from workflows.organization.custom_cases import is_multi_instance_step
+from workflows.processes import definitions
 from workflows.processes.deploy_rules.lost_results import answers_in
 
 _MAX_ENTRIES_READ: Final = 200
+_WITHOUT_DECISION: Final = frozenset({None, "submit", "done"})
 _COMMENT: Final = "comment"
 _TASK_CREATED = "task_created"
 _TASK_COMPLETED = "task_completed"
@@ -22,7 +31,7 @@ def without_parallel_answers(read: Reading, task: Task, variables: Mapping[str, 
     """Remove the variables that the form asks for and that another task has set since this one began."""
     if task.process_id in PLANNING_PROCESSES or task.form_id is None:
         return variables
-    entries = read.history.latest(task.instance_id, limit=_MAX_ENTRIES_READ, kinds=(_TASK_CREATED, _TASK_COMPLETED))
+    entries = _task_entries(read.session, read, task.instance_id)
     newer_entries = takewhile(lambda entry: entry.details.get("task") != task.id, entries)
     submissions = (entry.details.get("variables") for entry in newer_entries if entry.kind == _TASK_COMPLETED)
     answered = {name for answers in submissions if isinstance(answers, Mapping) for name in answers}
@@ -52,3 +61,42 @@ def without_others_comments(
         # Entries are newest first, and only the latest step that wrote a name counts.
         text_names -= answers.keys()
     return {name: value for name, value in variables.items() if name not in excluded}
+
+
+def with_own_last_answers(
+    read: Reading, task: Task, form: TaskForm, variables: Mapping[str, object]
+) -> Mapping[str, object]:
+    """Add the answers of this step's previous round, so that returned work comes back as it was sent.
+
+    A variable in which the step stores an answer wins, because a later step or a repair may have corrected it. So does
+    an input mapping. Decisions and their reasons start empty. Shipped steps prefill themselves through `source`.
+    """
+    process = read.deployments.process(task.definition_id)
+    is_shipped = task.process_id in SHIPPED and task.element_id in definitions.task_ids(task.process_id)
+    if is_shipped or is_multi_instance_step(process, task.element_id):
+        return variables
+    step = process.elements[task.element_id]
+    answers = _last_answers(read, task, form)
+    stored = set(answers) if step.brings_all or not step.outputs else {output.target for output in step.outputs}
+    current = ((stored - {_COMMENT}) | {mapping.target for mapping in step.inputs}) & variables.keys()
+    return {**variables, **{key: answers[key] for key in answers.keys() & form.written_keys() - current}}
+
+
+def _last_answers(read: Reading, task: Task, form: TaskForm) -> Mapping[str, object]:
+    """Return the last answers at the task's step, unless the step was somebody else's then."""
+    entries = _task_entries(read.session, read, task.instance_id)
+    last = next(
+        (entry for entry in entries if (entry.kind, entry.element_id) == (_TASK_COMPLETED, task.element_id)), None
+    )
+    if last is None:
+        return {}
+    (earlier,) = read.tasks.named([str(last.details["task"])]).values()
+    if not task.is_offered_to(last.actor, earlier.candidate_groups):
+        return {}
+    answers = answers_in_version(read, earlier, last.details.get("variables"), task.definition_id)
+    return answers if last.details.get("outcome") in _WITHOUT_DECISION else form.without_decision(answers)
+
+
+@once_per_reading
+def _task_entries(_session: Session, read: Reading, instance_id: str) -> list[HistoryEntry]:
+    return read.history.latest(instance_id, limit=_MAX_ENTRIES_READ, kinds=(_TASK_CREATED, _TASK_COMPLETED))

@@ -15,6 +15,7 @@ from web.core.task_forms.process_variables import Excerpt, Variable, describe_va
 from web.core.text.formatting import date_time, long_date
 from web.processes.text.expressions.known_values import KnownValue, KnownValues
 from workflows.core.numbers import format_number, format_plain
+from workflows.deadlines.conversation.form_files import is_file_answer
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.access.masked_variables import masked_variables
 
@@ -111,4 +112,5 @@ def _format_item(value: object, known_value: KnownValue) -> str:
         return long_date(value)
     if isinstance(value, int | float | Decimal):
         return format_plain(value) if -_MAX_YEAR <= value <= _MAX_YEAR else format_number(value)
-    return dict(known_value.choices).get(str(value), str(value))
+    text = str(_("Attached file") if is_file_answer(value) else value)
+    return dict(known_value.choices).get(text, text)

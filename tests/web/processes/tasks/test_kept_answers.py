@@ -1,0 +1,132 @@
+"""Forms keep their answers and files through drafts, returns and migrations, and forget hidden answers."""
+
+import io
+import re
+
+import pytest
+
+from tests.support.pages.edit_forms import OpenForm
+from tests.support.processes.trip_requests import GOVERNOR, PLANNER, QUOTATION, TripRequest, browser_of
+from tests.support.security.permissions import PDF
+from web.processes.changes.forms import describe_form_changes
+from web.processes.editor.forms.actions import EditorSubmission, apply_submission
+from web.processes.editor.forms.document import component_hash
+from workflows.deadlines.conversation import form_files
+
+ABROAD = {"type": "checkbox", "key": "abroad", "label": "Abroad"}
+FARE = {"id": "fare", "type": "number", "key": "fare", "label": "Air fare"}
+
+
+@pytest.fixture(scope="module")
+def product(shared_product):
+    return shared_product
+
+
+def upload(name="offer.pdf", content=PDF):
+    return {"v:quotation:file": (io.BytesIO(content), name)}
+
+
+def links(page):
+    return re.findall(r'href="(/task-files/[^"]+)"', page)
+
+
+@pytest.mark.parametrize("mapped", [True, False])
+def test_a_returned_request_keeps_its_text_and_forgets_a_hidden_answer(product, mapped):
+    trip = TripRequest(product, ABROAD, FARE | {"conditional": {"hide": "=abroad != true"}}, mapped=mapped)
+    trip.send({"v:comment": "Inspect the weir", "v:abroad": "1", "v:fare": "90000"})
+    trip.give_back()
+    form = trip.form()
+    assert (form["v:comment"], form["v:fare"]) == ("Inspect the weir", "90000")
+
+    form.send({"v:abroad": None})
+
+    assert trip.variables["fare"] is None
+    assert trip.form()["v:comment"] == ""
+
+
+def rename_fare(trip):
+    submission = EditorSubmission("ask", "fare", component_hash(FARE), "", "", "", {})
+    changes, _field = apply_submission(trip.files, submission, {"name": "cost"})
+    engine = trip.product.engine
+    engine.deploy(trip.files | changes)
+    assert engine.migrate(engine.plan_migration(trip.key, 1, 2), trip.id).moves
+    return changes["ask.form"]
+
+
+def test_a_renamed_field_keeps_its_answer(product):
+    trip = TripRequest(product, FARE)
+    trip.send({"v:fare": "90000"})
+
+    new_form = rename_fare(trip)
+
+    assert trip.variables["cost"] == 90000
+    assert "90,000" in trip.page()
+    with product.app.test_request_context():
+        (change,) = describe_form_changes("ask", trip.files["ask.form"], new_form)
+    assert "“cost”" in change
+    product.engine.undo_migration(trip.id)
+    assert "cost" not in trip.variables
+
+
+def test_a_renamed_field_keeps_its_draft(product):
+    trip = TripRequest(product, FARE)
+    trip.browser.post(f"/tasks/{trip.task.id}/draft", {"v:fare": "700"})
+
+    rename_fare(trip)
+
+    assert trip.form()["v:cost"] == "700"
+
+
+def test_a_file_stays_with_the_draft_reaches_the_approver_and_comes_back(product):
+    trip = TripRequest(product, QUOTATION)
+    governor = browser_of(product, GOVERNOR)
+    assert trip.form().send().status_code == 422
+    trip.send(upload("mistake.pdf") | {"attach_file": "1"})
+    (replaced,) = links(trip.page())
+
+    trip.send(upload())
+
+    (link,) = links(trip.page())
+    with governor.get(link) as download:
+        assert download.data == PDF
+    assert governor.get(replaced).status_code == 404
+    assert governor.get(f"{replaced.partition('?')[0]}?task={trip.task.id}").status_code == 404
+    assert browser_of(product, "governor@TH-50").get(link).status_code == 404
+    trip.give_back()
+    trip.send()
+    page = trip.page()
+    assert "offer.pdf" in page
+    assert "case-file" not in page
+
+
+def test_a_refused_file_is_named_and_the_text_stays(product, monkeypatch):
+    monkeypatch.setattr(form_files, "MAX_FILES_PER_TASK", 1)
+    trip = TripRequest(product, QUOTATION)
+
+    refused = trip.form().send(upload("notes.pdf", b"plain text") | {"v:comment": "Kept", "attach_file": "1"})
+
+    assert refused.status_code == 422
+    assert "“notes.pdf”" in refused.text
+    assert trip.form()["v:comment"] == "Kept"
+    trip.send(upload() | {"attach_file": "1"})
+    assert trip.form().send(upload("second.pdf")).status_code == 422
+    assert "offer.pdf" in trip.page()
+
+
+def test_a_file_of_another_case_is_refused(product):
+    first, second = (TripRequest(product, QUOTATION) for _case in range(2))
+    first.send(upload())
+
+    assert second.form().send({"v:quotation": first.variables["quotation"]}).status_code == 422
+
+
+def test_a_file_survives_the_confirmation_page_and_reopening(product):
+    trip = TripRequest(product, QUOTATION, FARE | {"saanphaen": {"checks": [{"when": "=fare > 9", "say": "Sure?"}]}})
+    planner = browser_of(product, PLANNER)
+    request_id = trip.task.id
+    question = trip.form().send(upload() | {"v:fare": "10"})
+
+    assert OpenForm(planner, question, "v:quotation").send().status_code == 303
+    assert planner.confirm(f"/tasks/{request_id}/take-back", {"reason": "Wrong fare"}).status_code == 303
+
+    assert trip.form()["v:quotation"].startswith("case-file:")

@@ -1,0 +1,137 @@
+"""Stores the files of upload fields in task forms, and decides who reads them.
+
+A field's answer names its file, as in `case-file:12`. The answer alone grants nothing: a file is read through a task.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import func, select
+
+from engine import Base, Task, TaskState
+from workflows.core.files.errors import FileRefused
+from workflows.core.form_values import mapping
+from workflows.deadlines.conversation.models import CaseFile
+from workflows.deadlines.conversation.permissions import TASKS
+from workflows.organization.approvals.commands import Attachment
+from workflows.organization.custom_cases import is_custom_case
+from workflows.organization.supervision import is_outside_office
+from workflows.processes.claiming import claim_for_work
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+MAX_FILES_PER_TASK: Final = 100
+"""The most files that one task receives, including those that were replaced."""
+_PREFIX: Final = "case-file:"
+_INSTANCES: Final = Base.metadata.tables["bpm_process_instance"]
+_MAX_COMPLETIONS_READ: Final = 1_000
+
+
+@dataclass(frozen=True, slots=True)
+class CompletedForm:
+    """A completed task with the files that it submitted, by field key."""
+
+    task: Task
+    files: Mapping[str, CaseFile]
+
+
+@dataclass(frozen=True, slots=True)
+class TaskFiles:
+    """The files that a task's people can read, by answer, and the forms up to that task, oldest first."""
+
+    readable: Mapping[str, CaseFile]
+    forms: tuple[CompletedForm, ...] = ()
+
+
+def file_answer(file_id: int) -> str:
+    """Return the answer that names a file."""
+    return f"{_PREFIX}{file_id}"
+
+
+def is_file_answer(answer: object) -> bool:
+    """Return whether an answer names a file."""
+    return isinstance(answer, str) and answer.startswith(_PREFIX)
+
+
+def attach_to_form(uow: UnitOfWork, task_id: str, file: Attachment, *, quota: int) -> str:
+    """Claim a task, record a file for its form and return the answer. A file that is sent twice is stored once.
+
+    Raises:
+        FileRefused: The task has too many files, or those of its instance would exceed `quota` bytes.
+    """
+    task = claim_for_work(uow, task_id)
+    existing = uow.session.scalars(select(CaseFile).filter_by(task_id=int(task.id))).all()
+    for other in existing:
+        if (other.name, other.sha256) == (file.name, file.stored.sha256):
+            return file_answer(other.id)
+    if len(existing) >= MAX_FILES_PER_TASK:
+        raise FileRefused(reason="many", limit=MAX_FILES_PER_TASK)
+    sizes = select(func.sum(CaseFile.size)).join(TASKS, TASKS.c.id == CaseFile.task_id)
+    used_bytes = uow.session.scalar(sizes.where(TASKS.c.instance_id == int(task.instance_id)))
+    if int(used_bytes or 0) + file.stored.size > quota:
+        raise FileRefused(reason="case_quota", limit=quota)
+    row = CaseFile(
+        task_id=int(task.id),
+        author=uow.actor.id,
+        name=file.name,
+        sha256=file.stored.sha256,
+        size=file.stored.size,
+        media_type=file.stored.media_type,
+    )
+    uow.session.add(row)
+    uow.session.flush()
+    return file_answer(row.id)
+
+
+def may_read_files(task: Task, person: str, positions: Collection[str]) -> bool:
+    """Return whether a person who can see a task also reads its files. Waiting for the task is not enough."""
+    return task.is_offered_to(person, positions) or person in {task.assignee, task.completed_by}
+
+
+def files_of_task(read: UnitOfWork, task: Task) -> TaskFiles:
+    """Return a task's own files, and those that were submitted in its case before it began.
+
+    A custom case includes the processes that it calls. In any other process, an agency or partner reads only its own
+    position's files, because files are not masked.
+    """
+    is_custom = is_custom_case(task.process_id, task.business_key)
+    in_case = _INSTANCES.c.id == int(task.instance_id)
+    if is_custom:
+        own = _INSTANCES.alias()
+        root = select(own.c.root_id).where(own.c.id == int(task.instance_id)).scalar_subquery()
+        in_case = _INSTANCES.c.root_id == root
+    query = select(CaseFile, TASKS.c.instance_id).join(TASKS, TASKS.c.id == CaseFile.task_id)
+    rows = read.session.execute(query.join(_INSTANCES, _INSTANCES.c.id == TASKS.c.instance_id).where(in_case)).all()
+    files: dict[str, CaseFile] = {file_answer(file.id): file for file, _instance in rows}
+    answers_by_task = {
+        str(entry.details["task"]): mapping(entry.details.get("variables"))
+        for instance in {str(instance) for _file, instance in rows}
+        for entry in reversed(read.history.latest(instance, limit=_MAX_COMPLETIONS_READ, kinds=("task_completed",)))
+    }
+    readable = {answer: file for answer, file in files.items() if str(file.task_id) == task.id}
+    is_guest = not is_custom and any(map(is_outside_office, task.candidate_groups))
+    forms = []
+    for earlier in sorted(read.tasks.named(answers_by_task).values(), key=lambda earlier: int(earlier.id)):
+        if not _precedes(earlier, task) or (is_guest and earlier.candidate_groups != task.candidate_groups):
+            continue
+        named = {key: str(answer) for key, answer in answers_by_task[earlier.id].items() if is_file_answer(answer)}
+        readable |= {
+            answer: files[answer]
+            for answer in named.values()
+            if answer in files and str(files[answer].task_id) == earlier.id
+        }
+        forms.append(
+            CompletedForm(earlier, {key: readable[answer] for key, answer in named.items() if answer in readable})
+        )
+    return TaskFiles(readable, tuple(forms))
+
+
+def _precedes(earlier: Task, task: Task) -> bool:
+    """Return whether a task was completed before `task` began, or is `task` itself and completed."""
+    if earlier.state is not TaskState.COMPLETED or earlier.ended_at is None:
+        return False
+    return earlier.id == task.id or (int(earlier.id) < int(task.id) and earlier.ended_at <= task.created_at)
