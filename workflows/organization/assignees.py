@@ -31,6 +31,8 @@ PLANNING_PROCESSES: Final = frozenset(
 """The processes that a planning cycle starts, or that start each other."""
 PART_OF_A_PLAN: Final = "plan-part"
 """The process that begins when the writers of a plan give a part of it to an office."""
+PROPOSAL_FOLLOW_UP: Final = "proposal-follow-up"
+"""The process in which a unit deals with returned proposals or with disagreements about proposals."""
 ANSWERS_OF_AN_OFFICE: Final = "opinion-answers"
 """The process that begins when the writers of a plan give an office opinions to answer."""
 DATA_UPDATE: Final = "data-update"
@@ -65,6 +67,7 @@ FEATURE_PROCESSES: Final = frozenset(
     {
         PART_OF_A_PLAN,
         ANSWERS_OF_AN_OFFICE,
+        PROPOSAL_FOLLOW_UP,
         AGENCY_OBJECTION,
         COMMITTEE_MEETING,
         DATA_UPDATE,

@@ -28,9 +28,11 @@ from workflows.plans.content.linking.offices import apply_merges, link_offices
 from workflows.plans.content.live.draft_hash import follow_release, refresh_draft
 from workflows.plans.content.live.resolving import resolve_rows
 from workflows.plans.content.named_offices import offices_in_plans
+from workflows.plans.content.offers.follow_up import FOLLOW_UP_BINDING, ProposalsOfMovedPlans, follow_changed_money
 from workflows.plans.content.offers.sending import detach_offers
 from workflows.plans.content.projects.project_index import seal_and_index
 from workflows.plans.content.queries import changed_by
+from workflows.plans.content.storage.removed_offers import MONEY_LISTENER
 from workflows.plans.content.storage.sealing import LIVE_BLOCK_RESOLVER
 from workflows.plans.data_requests.expiry_tasks import ExpiryTasks
 from workflows.plans.data_requests.process import PLAN_REQUESTS, UPDATE_REQUEST
@@ -108,6 +110,7 @@ def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
     return [
         Ordered(40, NewTaskNotifier(positions=OrganizationPositions(), find_return_reason=notify_custom_step_returns)),
         Ordered(90, PartsOfEndedPlans()),
+        Ordered(94, ProposalsOfMovedPlans()),
         Ordered(110, ExpiryTasks()),
     ]
 
@@ -119,6 +122,7 @@ AREA: Final = PlanningArea(
     bindings=(
         Ordered(10, PLAN_REQUESTS),
         Ordered(20, PART_BINDING),
+        Ordered(24, FOLLOW_UP_BINDING),
         Ordered(160, UPDATE_REQUEST),
     ),
     contracts=(
@@ -147,6 +151,7 @@ AREA: Final = PlanningArea(
     ),
     provides=(
         DETACH_OFFERS.provided_by(detach_offers),
+        MONEY_LISTENER.provided_by(follow_changed_money),
         PLAN_AUTHORS.provided_by(partial(authors_among, changed_by=changed_by)),
         OFFICES_IN_PLANS.provided_by(offices_in_plans),
         OFFICE_LISTENER.provided_by(link_offices),

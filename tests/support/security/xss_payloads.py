@@ -77,6 +77,7 @@ COLUMNS: Final = {
     "plan_cycle_unit": ("name",),
     "plan_document": ("title", "submission_number", "url", "emenscr_code"),
     "plan_cluster_input": ("projects", "summary", "comment"),
+    "proposal_event": ("reason", "target_name"),
     "content_offer": ("name", "note", "reason", "into_name"),
     "plan_consultation": ("place", "channel", "letter_number", "summary"),
     "plan_cycle_reissue": ("reason", "order_ref"),

@@ -97,6 +97,7 @@ TABLE_LABELS: Final[dict[str, LazyString]] = {
     "plan_return_file": _l("Files sent with the data"),
     "content_object": _l("Draft plan content"),
     "content_change": _l("Changes to the content of plans"),
+    "proposal_event": _l("History of proposals"),
     "content_offer": _l("Offers to the cluster"),
     "content_comment": _l("Comments on the content"),
     "content_presence": _l("Who is writing where in a plan"),

@@ -10,7 +10,13 @@ from typing import Final
 
 from workflows.deadlines.due_dates.escalation_policy import ROLE, EscalationLevel, EscalationPolicy
 from workflows.notifications.kinds import Audience
-from workflows.organization.assignees import COMMITTEE_MEETING, PARTNER_COMMITMENT, PARTNERSHIP, SUPPORT_OFFER
+from workflows.organization.assignees import (
+    COMMITTEE_MEETING,
+    PARTNER_COMMITMENT,
+    PARTNERSHIP,
+    PROPOSAL_FOLLOW_UP,
+    SUPPORT_OFFER,
+)
 
 DEFAULT: Final = "default"
 INVITED: Final = "invited"
@@ -43,5 +49,6 @@ FOR_ROLES: Final[Mapping[str, str]] = {"civil_society": INVITED, "business": INV
 # Keyed by process and step. An empty step means the whole process.
 FOR_STEPS: Final[Mapping[tuple[str, str], str]] = {
     **{(process, ""): LOCAL for process in (COMMITTEE_MEETING, PARTNERSHIP, PARTNER_COMMITMENT, SUPPORT_OFFER)},
+    (PROPOSAL_FOLLOW_UP, ""): LOCAL,
     (COMMITTEE_MEETING, "sign_minutes"): INVITED,  # the chair's superior is a national office
 }

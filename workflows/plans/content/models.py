@@ -10,7 +10,7 @@ from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.core.database.columns import Key, Moment, Ref, Txt
+from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from workflows.core.database.running_command import FromRequest
 from workflows.core.jobs.models import LeasedRow
 
@@ -155,7 +155,7 @@ class DuplicateSearch(LeasedRow):
 
 
 class Offer(Base):
-    """A project that a province offers to its cluster, sealed in its own file, with the cluster's answer."""
+    """One sealed revision of a proposal. Its state and answer are derived from the proposal's events."""
 
     __tablename__ = "content_offer"
     __table_args__ = (Index("ix_content_offer_project", "document_id", "province", "uid"),)
@@ -163,7 +163,7 @@ class Offer(Base):
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))  # the plan that `find_offer_holder` names
     reference: Mapped[Txt] = mapped_column(default="", server_default="")  # the offer's ID in an imported file
-    province: Mapped[Txt]
+    province: Mapped[Txt]  # the code of the sender, which is a province or one of its offices
     uid: Mapped[Txt]  # the project's uid in the province's plan
     edition: Mapped[int]  # the draft or sealed edition of the province's plan
     sha256: Mapped[Txt]  # the hash of the offer's file in content_file
@@ -180,6 +180,41 @@ class Offer(Base):
     into_name: Mapped[Txt]  # that project's name, as it was reported to the province
     answered_at: Mapped[Moment | None]
     answered_by: Mapped[Txt | None]
+
+
+class ProposalEvent(Base):
+    """One act of a proposal's sender or receiver. Events are only added, and `id` orders those of one side."""
+
+    __tablename__ = "proposal_event"
+
+    id: Mapped[Key]
+    offer_id: Mapped[Ref] = mapped_column(ForeignKey("content_offer.id"), index=True)  # the revision
+    side: Mapped[Txt]
+    act: Mapped[Txt]
+    reference: Mapped[Txt]  # its ID in files; empty if it was inferred from a partner's list or edition
+    reason: Mapped[Txt]
+    due: Mapped[Day | None]  # when a returned proposal is expected back
+    target: Mapped[Txt]  # the receiver's project, what a plan requests, or the acknowledged disagreement
+    target_name: Mapped[Txt]  # that project's name, or the funder of a referral
+    scope: Mapped[Txt]
+    basis: Mapped[Txt]  # identifies the events to which this one responds
+    author: Mapped[Txt | None]
+    at: Mapped[Moment]
+    file: Mapped[Txt]  # the number of the file that brought it
+
+
+class ProposalTask(Base):
+    """A unit's task for the returned proposals, or the disagreements, that one plan holds."""
+
+    __tablename__ = "proposal_task"
+
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), primary_key=True)
+    unit: Mapped[Txt] = mapped_column(primary_key=True)
+    kind: Mapped[Txt] = mapped_column(primary_key=True)
+    plan_key: Mapped[Txt]  # the plan in which the unit works; a foreign key would make the other side wait for its lock
+    plan_state: Mapped[Txt]  # that plan's state when the proposals were last checked
+    run: Mapped[Txt] = mapped_column(index=True)  # the id of the instance, or empty if there is nothing to do
+    due: Mapped[Day | None]  # the earliest date of the returns
 
 
 class ContentComment(Base):

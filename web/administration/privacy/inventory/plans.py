@@ -132,6 +132,13 @@ TABLES: Final = (
         "person:sent_by,answered_by",
         ("what a province offered to its cluster, and the answer", PUBLIC_TASK, "the province; its cluster", ARCHIVED),
     ),
+    table(
+        "proposal_event",
+        Treatment.REPLACED,
+        "plain:side,act,reference,target,scope,basis,file text:reason,target_name person:author",
+        ("who proposed or answered a project, and why", PUBLIC_TASK, "the sender; the receiver", ARCHIVED),
+    ),
+    table("proposal_task", Treatment.NONE, "plain:unit,kind,plan_key,plan_state,run", NO_PERSONAL_DATA),
     table("content_image", Treatment.NONE, "plain:sha256,holder", NO_PERSONAL_DATA),
     table("content_assignment", Treatment.NONE, "plain:uid,position,run", NO_PERSONAL_DATA),
     table(

@@ -7,7 +7,7 @@ from flask_babel import lazy_gettext as _l
 from web.core.inputs import Button, Code, Many, Parameter
 from web.core.record_forms import Form, LongText
 from workflows.plans.content.offers.answering import OfferReply
-from workflows.plans.content.offers.sending import MAX_TEXT_LENGTH
+from workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
 
 
 class OfferForm(Form):

@@ -183,18 +183,18 @@ def _add_carried(copy: WorkingCopy, source: Content, item: Item[Body]) -> None:
     copy.add(replace(item, body=shift_years(body, year_offset) if year_offset else body, unseen=True))
 
 
-def detach_with_parts(source: Content, uid: str) -> list[Item[Body]]:
+def detach_with_parts(source: Content, uid: str, *, keeps_links: bool = False) -> list[Item[Body]]:
     """Return an object and its parts, prepared for copying into another plan.
 
-    Links to other objects of the source plan keep only the name. Codes, answers to findings and all amounts except
-    requests are dropped.
+    Links to other objects of the source plan keep only the name, unless `keeps_links` is set. Codes, answers to
+    findings and all amounts except requests are dropped.
     """
     items = source.subtree(uid)
     copied_uids = {item.uid for item in items}
     copies = []
     for item in items:
         links = tuple(
-            replace(link, uid=linked.uid if linked.uid in copied_uids else None, typed=linked.body.name)
+            replace(link, uid=linked.uid if keeps_links or linked.uid in copied_uids else None, typed=linked.body.name)
             if (linked := source.linked(link))
             else replace(link, uid=None)
             for link in item.body.links
@@ -206,12 +206,17 @@ def detach_with_parts(source: Content, uid: str) -> list[Item[Body]]:
 
 
 def add_detached(
-    copy: WorkingCopy, items: Sequence[Item[Body]], origin: ObjectOrigin, *, into: str | None = None
+    copy: WorkingCopy,
+    items: Sequence[Item[Body]],
+    origin: ObjectOrigin,
+    *,
+    into: str | None = None,
+    keeps_links: bool = False,
 ) -> str:
     """Add a detached object and its parts under new uids, and return the object's new uid.
 
     With `into`, only the parts are added, below that object. Parts that were copied there before are overwritten with
-    the current version of their origin.
+    the current version of their origin. With `keeps_links`, links to objects that the plan has are kept.
     """
     root, *parts = items
     existing_items = copy.subtree_content(into).items.values() if into is not None else ()
@@ -219,6 +224,8 @@ def add_detached(
         existing.derived_from.uid: existing.uid for existing in existing_items if existing.derived_from is not None
     }
     uids = {part.uid: copy_uids.get(part.uid) or new_uid() for part in parts} | {root.uid: into or new_uid()}
+    linked_uids = (link.uid for item in items for link in item.body.links if keeps_links and link.uid)
+    uids = {uid: uid for uid in linked_uids if copy.can_edit(uid)} | uids
     for item in parts if into is not None else items:
         body = replace(item.body, links=tuple(replace(link, uid=uids.get(link.uid or "")) for link in item.body.links))
         if item.uid in copy_uids:

@@ -1,59 +1,65 @@
-"""Lets a cluster take, merge or decline an offer.
+"""The receiver's acts: accepting, merging, returning, referring and declining proposals.
 
-An offer is a project that a province proposes for its cluster's plan. Taking it creates a project, and merging it adds
-its parts, such as activities, to the project whose uid is `into`. A late offer belongs to an addendum, which the
-cluster must accept first.
+Accepting (taking) a proposal creates a project, and merging it adds its parts, such as activities, to the project whose
+uid is `into`. A late offer belongs to an addendum, which the cluster must accept first.
 
 A project that the cluster copies from a province's submitted (sealed) edition is recorded as a taken offer.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+import datetime as dt
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
+from workflows.core.calendar import day_of
 from workflows.plans.access.edition_access import Reader, find_readable_editions
-from workflows.plans.content.models import Offer
-from workflows.plans.content.new_plan.copying import add_detached, copies_by_origin
+from workflows.plans.content.models import Offer, ProposalEvent
+from workflows.plans.content.new_plan.copying import copies_by_origin
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, ObjectOrigin
+from workflows.plans.content.offers.copies import CLUSTER_SOURCE, add_revision, is_unedited, update_project_fields
 from workflows.plans.content.offers.errors import (
+    FunderMissing,
     NoAnswerChosen,
-    NothingToMergeInto,
+    NothingToAnswer,
     OfferChanged,
     OfferInThePlan,
     OfferNotAdmitted,
+    ReturnDateMissing,
 )
+from workflows.plans.content.offers.events import POSITION_ACTS, Act, Requested, Scope, Side, new_event
+from workflows.plans.content.offers.follow_up import reconcile
+from workflows.plans.content.offers.funding import PlanRequests
 from workflows.plans.content.offers.merged import (
     parts_from_offers,
     remnants_of_offer,
     source_province,
     stray_parts_by_project,
     undo_merge,
-    with_project_defaults,
 )
 from workflows.plans.content.offers.queries import (
-    ACCEPTED_OFFER_STATES,
-    ANSWERED_OFFER_STATES,
-    VOID_OFFER_STATES,
     OfferState,
     OfferWithState,
     cluster_project_uids,
     filter_current_offers,
-    get_offer_with_history,
+    find_offer_holder,
     offered_content,
     offers_of_project,
     offers_to,
 )
 from workflows.plans.content.offers.received_editions import received_edition
-from workflows.plans.content.offers.sending import clean_offer_text, create_offer
+from workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, load_proposals
+from workflows.plans.content.offers.recording import add_event
+from workflows.plans.content.offers.sending import create_offer, offer_projects, withdraw
+from workflows.plans.content.offers.texts import clean_offer_text, required_reason
 from workflows.plans.content.queries import edition_content
 from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers, source_plan_key
 from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
 from workflows.plans.data_requests.inputs import find_cluster, is_signed
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.errors import InputTooLate, PlanNotFound, ReasonRequired
+from workflows.plans.errors import InputTooLate, PlanNotFound
 from workflows.plans.models import Document
 from workflows.plans.states import PlanLevel
 
@@ -61,112 +67,212 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
+MAX_FUNDER_LENGTH: Final = 200
+_ACT_BY_OUTCOME: Final[Mapping[str, Act]] = {
+    state: Act(act) for act, state in STATE_BY_ANSWER.items() if act != Act.DEFER
+}
+_NO_POSITION: Final = "0" * 32
+"""The basis of a copy from an edition if the cluster knew of no proposal."""
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OfferReply:
-    """A cluster's answer to an offer."""
+    """An answer to a proposal."""
 
-    outcome: str  # one of `ANSWERED_OFFER_STATES`
+    outcome: str  # the `OfferState` to which it leads
     reason: str
     turn: int = 0  # the offer's change counter when it was shown, which detects concurrent changes
     into: str = ""  # the uid of the project into which the offer is merged
     with_parts: bool = True  # whether the offer's activities and their money are merged too
+    due: dt.date | None = None  # when a returned proposal is expected back
+    funder: str = ""  # to whom the proposal is referred
+    to_cluster: bool = False  # whether a province refers it to its cluster, which starts a linked proposal
+    keeps_accepted: bool = False  # whether declining a revision leaves an earlier one in the plan
 
 
 def record_offer_answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: OfferReply) -> str:
-    """Answer an offer or change the answer, and notify the province.
+    """Answer one proposal as `answer_together` does. Return the project that keeps some of it, or an empty string."""
+    return answer_together(uow, plan_key, {offer_id: reply.turn}, reply)[offer_id]
 
-    Whatever an earlier merge added and the new answer does not is removed, unless it was edited or the plan is signed.
-    Return the uid of the project in which some of it remains, or an empty string. Repeating an answer changes only its
-    reason.
+
+def answer_together(uow: UnitOfWork, plan_key: str, turns: Mapping[int, int], reply: OfferReply) -> dict[int, str]:
+    """Give all these proposals the same answer, and notify their senders. `turns` has each offer's `turn` by its ID.
+
+    Whatever an earlier answer added and the new one does not is removed, unless it was edited or the plan is signed.
+    Return for each offer the uid of the project in which some of it remains, or an empty string. A return changes
+    nothing in the plan, and repeating an answer changes only its reason.
 
     Raises:
-        NotAuthorized: The actor is not a writer of the cluster's plan.
-        PlanNotFound: The plan has no such offer.
-        OfferChanged: The offer was answered, withdrawn or sent again since it was shown.
-        NoAnswerChosen: The outcome is not in `ANSWERED_OFFER_STATES`.
+        NotAuthorized: The actor is not a writer of the plan.
+        PlanNotFound: The plan has received no such offer.
+        OfferChanged: An offer was answered, withdrawn or sent again since it was shown.
+        NoAnswerChosen: The outcome is not an answer.
         ReasonRequired: The reason is empty.
-        InputTooLate: The offer is to be taken or merged, but the plan is signed.
-        OfferNotAdmitted: The offer is to be taken or merged, but its addendum has not been accepted.
-        OfferInThePlan: The offer is to be merged, or declined after being taken, but its copy is still in the plan.
+        InputTooLate: An offer is to go into the plan, but the plan is signed.
+        OfferNotAdmitted: An offer is to go into the plan, but its addendum has not been accepted.
+        OfferInThePlan: An offer's copy would have to go, but it was edited or has another offer merged into it.
         NothingToMergeInto: The plan has no such project.
     """
+    remnants = {}
     with edit_working_copy(uow, plan_key) as copy:
-        offered, project_offers = get_offer_with_history(uow.session, copy.document, offer_id)
-        row = offered.row
+        plan = copy.document
+        proposals = _proposals_to_answer(uow, plan, turns, reply)
+        reply = _checked_reply(uow, plan, reply)
         content = copy.content()
-        if (
-            offered.state in VOID_OFFER_STATES
-            or filter_current_offers(project_offers)[offered.key] is not offered
-            or row.turn != reply.turn
-        ):
+        copy_uids = {key: item.uid for key, item in copies_by_origin(content).items()}
+        events = []
+        for proposal in proposals:
+            into = _change_plan(uow, copy, content, proposal, reply, copy_uid=copy_uids.get(proposal.key))
+            events.append(_record_answer(uow, copy, proposal, reply, into))
+        copy.offer_removals.forget()
+    reconcile(uow, plan)
+    for proposal, event in zip(proposals, events, strict=True):
+        _notify_sender(uow, copy, proposal.current.row, event)
+        remnants[event.offer_id] = _project_with_remnants(uow, copy, proposal, event)
+    if plan.level == PlanLevel.PROVINCE:
+        _update_linked_proposals(uow, plan, proposals, events, reply)
+    return remnants
+
+
+def _proposals_to_answer(
+    uow: UnitOfWork, plan: Document, turns: Mapping[int, int], reply: OfferReply
+) -> list[Proposal]:
+    if not turns:
+        raise NothingToAnswer(field="proposal")
+    received = load_proposals(uow.session, plan, Offer.province != plan.unit)
+    by_offer = {revision.row.id: proposal for proposal in received for revision in proposal.revisions}
+    for offer_id, turn in turns.items():
+        if (proposal := by_offer.get(offer_id)) is None:
+            raise PlanNotFound(f"Expected an offer {offer_id} to {plan.plan_key}, but there is none.")
+        row = proposal.current.row
+        is_closed = proposal.position is Position.WITHDRAWN and reply.outcome not in possible_outcomes(proposal)
+        if is_closed or (row.id, row.turn) != (offer_id, turn):
             raise OfferChanged(state=row.state)
-        if reply.outcome not in ANSWERED_OFFER_STATES:
-            raise NoAnswerChosen(field="outcome")
-        if not (reason := clean_offer_text(reply.reason, field="reason")):
-            raise ReasonRequired
-        copied_project = copies_by_origin(content).get(offered.key)
-        project_by_outcome = {
-            OfferState.TAKEN: copied_project.uid if copied_project else None,
-            OfferState.MERGED: reply.into,
-        }
-        into = project_by_outcome.get(OfferState(reply.outcome))
-        if (
-            copied_project
-            and reply.outcome != OfferState.TAKEN
-            and (reply.outcome == OfferState.MERGED or offered.state is OfferState.TAKEN)
+    return [by_offer[offer_id] for offer_id in turns]
+
+
+def possible_outcomes(proposal: Proposal) -> list[str]:
+    """Return the answers that a proposal can get now. A withdrawn one can only be taken out of the plan."""
+    if proposal.position is Position.WITHDRAWN:
+        is_listed = proposal.requested_by(Side.RECEIVER) is not Requested.ABSENT
+        return [OfferState.DECLINED] if proposal.acceptance or is_listed else []
+    if proposal.current.is_admitted and not is_signed(proposal.holder):
+        return list(_ACT_BY_OUTCOME)
+    return [OfferState.DECLINED] if proposal.current.is_deferred else [OfferState.RETURNED, OfferState.DECLINED]
+
+
+def _checked_reply(uow: UnitOfWork, plan: Document, reply: OfferReply) -> OfferReply:
+    """Return the reply with cleaned texts, and without the values that belong to other outcomes."""
+    if reply.outcome not in _ACT_BY_OUTCOME:
+        raise NoAnswerChosen(field="outcome")
+    checked = replace(reply, reason=required_reason(reply.reason), due=None, funder="", to_cluster=False)
+    if reply.outcome == OfferState.RETURNED:
+        if reply.due is None or reply.due < day_of(uow.now):
+            raise ReturnDateMissing(field="due")
+        return replace(checked, due=reply.due)
+    if reply.outcome != OfferState.REFERRED:
+        return checked
+    if reply.to_cluster and plan.level == PlanLevel.PROVINCE:
+        return replace(checked, funder=CLUSTER_SOURCE, to_cluster=True)
+    if not (funder := " ".join(clean_offer_text(reply.funder, field="funder").split())):
+        raise FunderMissing(field="funder")
+    return replace(checked, funder=funder)
+
+
+def _declines_only_revision(proposal: Proposal, reply: OfferReply) -> bool:
+    has_earlier = proposal.acceptance is not None and proposal.acceptance.offer_id != proposal.current.row.id
+    return reply.outcome == OfferState.DECLINED and reply.keeps_accepted and has_earlier
+
+
+def _change_plan(
+    uow: UnitOfWork, copy: WorkingCopy, content: Content, proposal: Proposal, reply: OfferReply, *, copy_uid: str | None
+) -> str | None:
+    """Make the plan agree with an answer, and return the uid of the project that now has the proposal."""
+    if reply.outcome == OfferState.RETURNED or _declines_only_revision(proposal, reply):
+        return None
+    offered = proposal.current
+    row = offered.row
+    is_merge = reply.outcome == OfferState.MERGED
+    has_own_copy = reply.outcome == OfferState.TAKEN or (bool(reply.funder) and proposal.is_from_office)
+    into = copy_uid if has_own_copy else None
+    if is_merge:
+        into = reply.into
+    if is_merge or has_own_copy:
+        _ensure_may_enter(proposal)
+        if not reply.funder and _repeats_answer(
+            uow, content, offered, proposal.revisions, replace(reply, into=into or "")
         ):
-            raise OfferInThePlan(uid=copied_project.uid)
-        accepted_row = next(
-            (offer.row for offer in reversed(project_offers) if offer.state in ACCEPTED_OFFER_STATES), None
-        )
-        with_parts = reply.with_parts or reply.outcome == OfferState.TAKEN
-        is_repeat = False
-        # The project that received the offer earlier, if the new answer no longer puts the offer's parts there.
-        former_project = (
-            accepted_row.into if accepted_row is not None and (accepted_row.into != into or not with_parts) else ""
-        )
-        related_offers = (
-            [*project_offers, *offers_to(uow.session, copy.document, Offer.into == accepted_row.into)]
-            if accepted_row
-            else project_offers
-        )
-        if reply.outcome != OfferState.DECLINED:
-            if is_signed(copy.document):
-                raise InputTooLate
-            if not offered.is_admitted:
-                raise OfferNotAdmitted
-            is_repeat = _repeats_answer(uow, content, offered, project_offers, replace(reply, into=into or ""))
-        # Declining a later offer leaves the earlier one untouched. If the target project stays the same, the earlier
-        # offer's parts are replaced in place.
-        is_undone = not is_repeat and (
-            accepted_row is row or bool(former_project and reply.outcome != OfferState.DECLINED)
-        )
-        if accepted_row and accepted_row.state == OfferState.MERGED and is_undone and not is_signed(copy.document):
-            undo_merge(uow.session, copy, accepted_row, related_offers)
-        if reply.outcome != OfferState.DECLINED and not is_repeat:
-            origin = ObjectOrigin(
-                plan=source_plan_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256
-            )
-            into = _add_offer_to_plan(uow, copy, row, origin, project_offers, into=into, with_parts=with_parts)
-        merged_without_parts = (
-            into is not None
-            and reply.outcome == OfferState.MERGED
-            and not parts_from_offers(copy.subtree_content(into), into, row, project_offers)
-        )
-        _record_answer(
-            uow,
-            copy,
-            row,
-            OfferState(reply.outcome),
-            reason=reason,
-            into=into,
-            merged_without_parts=merged_without_parts,
-            is_repeat=is_repeat,
-        )
-        has_remnants = former_project and any(
-            remnants_of_offer(copy.subtree_content(former_project), former_project, row, related_offers)
-        )
-        return former_project if has_remnants else ""
+            return into
+    with_parts = reply.with_parts or has_own_copy
+    if not is_signed(copy.document):
+        if copy_uid and not has_own_copy:
+            _remove_copy(uow, copy, proposal, copy_uid, into)
+        _undo_earlier_merge(uow, copy, proposal, into if with_parts else None)
+    # This time identifies what the answer added, and to which edition.
+    row.answered_at = uow.now
+    row.answered_by = uow.actor.id
+    if not (is_merge or has_own_copy):
+        return None
+    if has_own_copy and copy_uid and (earlier := proposal.last(Side.RECEIVER, Act.ACCEPT, Act.REFER)):
+        update_project_fields(uow.session, copy, copy_uid, proposal.revision_of(earlier).row, row)
+    origin = ObjectOrigin(plan=source_plan_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256)
+    return add_revision(
+        uow.session, copy, row, origin, proposal.revisions, into=into, with_parts=with_parts, funder=reply.funder
+    )
+
+
+def _ensure_may_enter(proposal: Proposal) -> None:
+    if is_signed(proposal.holder):
+        raise InputTooLate
+    if not proposal.current.is_admitted:
+        raise OfferNotAdmitted
+
+
+def _remove_copy(uow: UnitOfWork, copy: WorkingCopy, proposal: Proposal, uid: str, into: str | None) -> None:
+    """Remove a proposal's own project. Declining leaves one that was carried over from an earlier cycle."""
+    if into is None and proposal.last(Side.RECEIVER, Act.ACCEPT, Act.REFER) is None:
+        return
+    if into == uid or not is_unedited(uow.session, copy, uid, proposal):
+        raise OfferInThePlan(uid=uid)
+    copy.remove(uid)
+
+
+def _undo_earlier_merge(uow: UnitOfWork, copy: WorkingCopy, proposal: Proposal, into: str | None) -> None:
+    """Undo a merge, unless a later revision replaces its parts in place in the project `into`."""
+    merge = proposal.acceptance
+    if merge is None or merge.act != Act.MERGE or copy.find(merge.target) is None:
+        return
+    if merge.target != into or merge.offer_id == proposal.current.row.id:
+        related = [*proposal.revisions, *offers_to(uow.session, copy.document, Offer.into == merge.target)]
+        undo_merge(uow.session, copy, proposal.revision_of(merge).row, related)
+
+
+def _project_with_remnants(uow: UnitOfWork, copy: WorkingCopy, before: Proposal, answer: ProposalEvent) -> str:
+    former = before.acceptance.target if before.acceptance else ""
+    stays = answer.act == Act.RETURN or answer.scope == Scope.REVISION_ONLY
+    if stays or copy.find(former) is None or (answer.target == former and answer.scope == Scope.WHOLE):
+        return ""
+    related = [*before.revisions, *offers_to(uow.session, copy.document, Offer.into == former)]
+    return former if any(remnants_of_offer(copy.subtree_content(former), former, before.current.row, related)) else ""
+
+
+def _update_linked_proposals(
+    uow: UnitOfWork, plan: Document, before: Sequence[Proposal], answers: Sequence[ProposalEvent], reply: OfferReply
+) -> None:
+    """Propose to the cluster what was referred to it, and withdraw what no longer is."""
+    if reply.to_cluster:
+        offer_projects(uow, plan.plan_key, [answer.target for answer in answers], note=reply.reason)
+        return
+    if reply.outcome == OfferState.RETURNED or (holder := find_offer_holder(uow.session, plan, uow.now)) is None:
+        return
+    decisions = (proposal.last(Side.RECEIVER, Act.ACCEPT, Act.MERGE, Act.REFER, Act.DECLINE) for proposal in before)
+    uids = [
+        event.target for event in decisions if event and (event.act, event.target_name) == (Act.REFER, CLUSTER_SOURCE)
+    ]
+    for linked in load_proposals(uow.session, holder, Offer.province == plan.unit, Offer.uid.in_(uids)):
+        withdraw(uow, plan.plan_key, linked.current.row.id, reply.reason)
+    if holder is not plan:
+        reconcile(uow, holder)
 
 
 def _repeats_answer(
@@ -208,87 +314,58 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> s
         )
         row.provinces = previous_offer.row.provinces if previous_offer is not None else row.provinces
         uow.session.add(row)
-        into = _add_offer_to_plan(uow, copy, row, origin, earlier_offers, into=None, with_parts=True)
-        _record_answer(uow, copy, row, OfferState.TAKEN, reason="", into=into)
+        uow.session.flush()
+        into = add_revision(uow.session, copy, row, origin, earlier_offers, into=None)
+        (proposal,) = load_proposals(uow.session, copy.document, Offer.province == key[0], Offer.uid == key[1])
+        position = proposal.last(Side.SENDER, *POSITION_ACTS)
+        basis = position.reference if position else _NO_POSITION
+        event = add_event(uow, row, Side.RECEIVER, Act.ACCEPT, target=into, target_name=row.name, basis=basis)
+        if proposal.requested_by(Side.SENDER) is None and find_source_plan(uow.session, copy.document, row) is None:
+            requested = PlanRequests(source).requested(proposal, Side.SENDER)
+            uow.session.add(new_event(row, Side.SENDER, Act.REPORT, at=uow.now, target=requested))
+        row.turn += 1
+        row.answered_at = uow.now
+        row.answered_by = uow.actor.id
+        copy.offer_removals.forget()
+    reconcile(uow, copy.document)
+    _notify_sender(uow, copy, row, event)
     return into
-
-
-def _add_offer_to_plan(
-    uow: UnitOfWork,
-    copy: WorkingCopy,
-    row: Offer,
-    origin: ObjectOrigin,
-    project_offers: Sequence[OfferWithState],
-    *,
-    into: str | None,
-    with_parts: bool,
-) -> str:
-    """Create a project from an offer, or add the offer's parts to the project `into`, and return its uid.
-
-    The offer's provinces are added to those that the project serves.
-    """
-    if into is not None and not isinstance(getattr(copy.find(into), "body", None), Project):
-        raise NothingToMergeInto(field="into")
-    project, *parts = offered_content(uow.session, row).subtree(row.uid)
-    if into is None:
-        into = add_detached(copy, [project, *parts], origin)
-    elif with_parts:
-        add_detached(copy, [project, *(with_project_defaults(project.body, part) for part in parts)], origin, into=into)
-        _drop_outdated(copy, row, project_offers, into, current_uids={part.uid for part in parts})
-    body = copy.subtree_content(into).items[into].body
-    assert isinstance(body, Project)
-    copy.change(into, replace(body, provinces=tuple(sorted({*body.provinces, *row.provinces.split()}))))
-    return into
-
-
-def _drop_outdated(
-    copy: WorkingCopy, row: Offer, project_offers: Sequence[OfferWithState], into: str, *, current_uids: Collection[str]
-) -> None:
-    """Remove the parts of earlier offers that the offered project no longer has, because they would count twice."""
-    hashes = {offer.row.sha256 for offer in project_offers}
-    project, *parts = copy.subtree_content(into).subtree(into)
-    for part in reversed(parts):
-        origin = part.derived_from
-        is_from_same_project = origin is not None and (
-            origin.offer in hashes or replace(origin, uid=row.uid) == project.derived_from
-        )
-        if origin is not None and is_from_same_project and origin.uid not in current_uids:
-            copy.remove(part.uid)
 
 
 def _record_answer(
-    uow: UnitOfWork,
-    copy: WorkingCopy,
-    row: Offer,
-    outcome: OfferState,
-    *,
-    reason: str,
-    into: str | None,
-    merged_without_parts: bool = False,
-    is_repeat: bool = False,
-) -> None:
-    """Store the answer and notify the province."""
-    project = copy.find(into) if into is not None else None
-    row.state = outcome
-    row.reason = reason
+    uow: UnitOfWork, copy: WorkingCopy, proposal: Proposal, reply: OfferReply, into: str | None
+) -> ProposalEvent:
+    row = proposal.current.row
     row.turn += 1
-    row.into = project.uid if project else ""
-    row.into_name = " ".join(project.body.name.split()) if project else ""
-    if not is_repeat:  # The original time identifies what the answer added, and to which edition.
-        row.answered_at = uow.now
-        row.answered_by = uow.actor.id
-    uow.session.flush()
-    copy.offer_removals.forget()
-    if (province_plan := find_source_plan(uow.session, copy.document, row)) is None:
+    project = copy.find(into) if into else None
+    scope = Scope.REVISION_ONLY if _declines_only_revision(proposal, reply) else Scope.WHOLE
+    if reply.outcome == OfferState.MERGED and not reply.with_parts:
+        scope = Scope.WITHOUT_PARTS
+    return add_event(
+        uow,
+        row,
+        Side.RECEIVER,
+        _ACT_BY_OUTCOME[reply.outcome],
+        reason=reply.reason,
+        due=reply.due,
+        target=into or "",
+        target_name=reply.funder or (" ".join(project.body.name.split()) if project else ""),
+        scope=scope,
+    )
+
+
+def _notify_sender(uow: UnitOfWork, copy: WorkingCopy, row: Offer, answer: ProposalEvent) -> None:
+    if (plan := find_source_plan(uow.session, copy.document, row)) is None:
         return
-    target_province = source_province(project, copy.document) if project and outcome is OfferState.MERGED else ""
+    host = copy.find(answer.target) if answer.act == Act.MERGE else None
     notify_of_offers(
         uow.session,
-        province_plan,
+        plan,
         [row],
         now=uow.now,
-        merged_without_parts=merged_without_parts,
-        into_from=target_province,
+        event=answer,
+        merged_without_parts=answer.scope == Scope.WITHOUT_PARTS,
+        into_from=source_province(host, copy.document) if host else "",
     )
 
 

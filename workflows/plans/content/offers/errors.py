@@ -72,3 +72,24 @@ class NothingToMergeInto(DomainError):
 
     code = "nothing_to_merge_into"
     user_message = N_("Choose the project of this plan into which it is merged.")
+
+
+class ReturnDateMissing(DomainError):
+    """Expected today or a later date for a returned proposal, but got none."""
+
+    code = "return_date_missing"
+    user_message = N_("Enter the date by which the revision is due. It cannot be in the past.")
+
+
+class FunderMissing(DomainError):
+    """Expected the funder to which a proposal is referred, but got none."""
+
+    code = "funder_missing"
+    user_message = N_("Name who should fund the project.")
+
+
+class NothingToAnswer(DomainError):
+    """Expected proposals to answer together, but none was chosen."""
+
+    code = "nothing_to_answer"
+    user_message = N_("Tick the proposals that get this answer.")

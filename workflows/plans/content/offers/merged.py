@@ -49,7 +49,7 @@ def parts_from_offers(content: Content, into: str, row: Offer, offers: Sequence[
 def source_province(project: Item[Body], cluster: Document) -> str:
     """Return the province from which a cluster's project was taken, or an empty string for its own project."""
     origin = project.derived_from
-    return origin.unit if origin is not None and origin.unit != cluster.unit else ""
+    return origin.unit if origin and cluster.level == PlanLevel.CLUSTER and origin.unit != cluster.unit else ""
 
 
 def remnants_of_offer(
@@ -69,7 +69,7 @@ def find_stray_offer_parts(session: Session, content: Content, *, sealed_at: dt.
     `sealed_at` is when the edition was submitted. A project whose offer was answered later is ignored, because the
     answer does not apply to that edition.
     """
-    items = content.items.values() if content.frame.level == PlanLevel.CLUSTER else ()
+    items = content.items.values()
     if not any(item.derived_from and item.derived_from.offer for item in items):
         return set()
     by_project: dict[tuple[str, str], list[OfferWithState]] = {}

@@ -1,4 +1,4 @@
-"""Reads offers, which are projects that a province proposes for its cluster's plan.
+"""Reads offers, which are the revisions of what a province proposes to its cluster, or an office to its province.
 
 Each offer has a read-only (sealed) copy of its project, and `into` is the uid of the cluster's project that received
 it. An offer after the cut-off date belongs to an addendum, which the cluster accepts or defers. An external cluster
@@ -16,11 +16,12 @@ from typing import Final
 from sqlalchemy import ColumnElement, exists, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.models import ContentObject, Offer, SealedProject
+from workflows.plans.content.models import ContentObject, Offer, ProposalEvent, SealedProject
 from workflows.plans.content.new_plan.copying import copies_by_origin
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.offers.events import Act
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.data_requests.inputs import external_cluster, find_cluster
 from workflows.plans.editions.lifecycle import find_edition, last_edition
@@ -36,6 +37,8 @@ class OfferState(StrEnum):
     TAKEN = "taken"
     MERGED = "merged"
     DECLINED = "declined"
+    RETURNED = "returned"
+    REFERRED = "referred"
     WITHDRAWN = "withdrawn"
     REPLACED = "replaced"  # a later offer of the same project replaced it before it was answered
     LATE = "late"  # never stored; the offer is open and its addendum is not decided yet
@@ -44,7 +47,7 @@ class OfferState(StrEnum):
 
 
 ACCEPTED_OFFER_STATES: Final = frozenset({OfferState.TAKEN, OfferState.MERGED})
-ANSWERED_OFFER_STATES: Final = (OfferState.TAKEN, OfferState.MERGED, OfferState.DECLINED)
+ANSWERED_OFFER_STATES: Final = (OfferState.TAKEN, OfferState.MERGED, OfferState.DECLINED, OfferState.REFERRED)
 VOID_OFFER_STATES: Final = frozenset({OfferState.WITHDRAWN, OfferState.REPLACED})
 
 
@@ -55,6 +58,7 @@ class OfferWithState:
     row: Offer
     state: OfferState
     addendum: ClusterInput | None
+    is_withdrawn: bool = False  # an answered offer keeps its state when it is withdrawn
 
     @property
     def key(self) -> tuple[str, str]:
@@ -71,7 +75,7 @@ class OfferWithState:
     @property
     def awaits_answer(self) -> bool:
         """Whether the cluster still has to answer, which includes an offer whose project it has removed."""
-        return self.state in {OfferState.OPEN, OfferState.LATE, OfferState.GONE}
+        return not self.is_withdrawn and self.state in {OfferState.OPEN, OfferState.LATE, OfferState.GONE}
 
     @property
     def is_deferred(self) -> bool:
@@ -82,6 +86,11 @@ class OfferWithState:
     def is_admitted(self) -> bool:
         """Whether the offer arrived in time or its addendum was accepted."""
         return self.addendum is None or self.addendum.state in {InputState.RECEIVED, InputState.ACCEPTED}
+
+
+def is_from_office(holder: Document, sender: str) -> bool:
+    """Return whether the sender of an offer that a plan holds is an office, and not a province."""
+    return holder.level == PlanLevel.PROVINCE and sender != holder.unit
 
 
 def find_offer_holder(session: Session, province: Document, now: dt.datetime) -> Document | None:
@@ -102,31 +111,27 @@ def get_offer_holder(session: Session, province: Document, now: dt.datetime) -> 
 def offers_to(session: Session, cluster: Document, *conditions: ColumnElement[bool]) -> list[OfferWithState]:
     """Return all offers ever made to a cluster's plan that meet the conditions, the earliest first."""
     project_exists = exists().where(ContentObject.document_id == Offer.document_id, ContentObject.uid == Offer.into)
-    query = select(Offer, ClusterInput, project_exists).outerjoin(ClusterInput, ClusterInput.id == Offer.input_id)
+    withdrawal_exists = exists().where(ProposalEvent.offer_id == Offer.id, ProposalEvent.act == Act.WITHDRAW)
+    query = select(Offer, ClusterInput, project_exists, withdrawal_exists).outerjoin(
+        ClusterInput, ClusterInput.id == Offer.input_id
+    )
     rows = session.execute(query.where(Offer.document_id == cluster.id, *conditions).order_by(Offer.id))
     return [
-        OfferWithState(row, _current_state(cluster, row, addendum, has_project=has_project), addendum)
-        for row, addendum, has_project in rows
+        OfferWithState(row, _current_state(cluster, row, addendum, has_project=has_project), addendum, is_withdrawn)
+        for row, addendum, has_project, is_withdrawn in rows
     ]
 
 
 def filter_current_offers(offers: Iterable[OfferWithState]) -> dict[tuple[str, str], OfferWithState]:
-    """Return each project's current offer, which is the latest one that is not void, or else the latest one."""
-    by_project: dict[tuple[str, str], OfferWithState] = {}
-    for offer in offers:
-        if (
-            offer.state not in VOID_OFFER_STATES
-            or offer.key not in by_project
-            or by_project[offer.key].state in VOID_OFFER_STATES
-        ):
-            by_project[offer.key] = offer
-    return by_project
+    """Return each project's latest offer. Withdrawing it does not revive an earlier one."""
+    return {offer.key: offer for offer in offers}
 
 
 def offers_sent_by(session: Session, cluster: Document, province: str, *conditions: ColumnElement[bool]) -> list[Offer]:
     """Return the current offers that a province has sent itself, without void ones."""
     offers = offers_to(session, cluster, Offer.province == province, Offer.sent_by.is_not(None), *conditions)
-    return [offer.row for offer in filter_current_offers(offers).values() if offer.state not in VOID_OFFER_STATES]
+    current_offers = filter_current_offers(offers).values()
+    return [offer.row for offer in current_offers if offer.state not in VOID_OFFER_STATES and not offer.is_withdrawn]
 
 
 def input_texts(offers: Sequence[Offer]) -> dict[str, str]:
@@ -202,7 +207,7 @@ def offered_content(session: Session, offer: Offer) -> Content:
 
 
 def _current_state(cluster: Document, row: Offer, addendum: ClusterInput | None, *, has_project: bool) -> OfferState:
-    if cluster.level != PlanLevel.CLUSTER:  # An external cluster states in its file what has become of the offer.
+    if row.province == cluster.unit:  # An external cluster states in its file what has become of the offer.
         return OfferState(row.state)
     if row.state in ACCEPTED_OFFER_STATES and not has_project:
         return OfferState.GONE

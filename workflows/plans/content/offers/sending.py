@@ -1,4 +1,4 @@
-"""Lets a province offer projects from its draft plan for inclusion in its cluster's plan.
+"""The sender's acts: a province proposes to its cluster, or an office to its province, and revises or withdraws.
 
 Each offered project is sealed, which means stored as a read-only file. After the cluster's cut-off date, offers are
 sent as an addendum. If the cluster uses another installation, the province's own plan holds the offers.
@@ -7,44 +7,46 @@ sent as an addendum. If the cluster uses another installation, the province's ow
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import update
 
+from engine import NotAuthorized
 from workflows.core.database.entry_notes.commands import note_withdrawal
-from workflows.organization.geography import cluster_of, provinces_overlapping
-from workflows.plans.content.errors import ContentRefused
+from workflows.organization.geography import cluster_of, province_of, provinces_overlapping
 from workflows.plans.content.models import Offer
 from workflows.plans.content.new_plan.copying import detach_with_parts
-from workflows.plans.content.objects.codec import clean_content_text
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.errors import GainUntold, NothingOffered, OfferChanged, OfferNameless, TooManyOffers
+from workflows.plans.content.offers.events import POSITION_ACTS, Act, Scope, Side
+from workflows.plans.content.offers.follow_up import get_locked_proposal, reconcile
+from workflows.plans.content.offers.permissions import acting_side, may_withdraw
 from workflows.plans.content.offers.queries import (
     ACCEPTED_OFFER_STATES,
     OfferState,
     OfferWithState,
-    filter_current_offers,
     get_offer_holder,
-    get_offer_with_history,
     input_texts,
     offers_sent_by,
-    offers_to,
 )
+from workflows.plans.content.offers.record import Position, Proposal, load_proposals
+from workflows.plans.content.offers.recording import add_event
+from workflows.plans.content.offers.texts import clean_offer_text
 from workflows.plans.content.projects.project_index import index_once
 from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.offer_notifications import notify_of_offers
+from workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
 from workflows.plans.content.storage.sealing import store_sealed
-from workflows.plans.content.storage.working_copy import get_writable_plan
+from workflows.plans.content.storage.working_copy import POLICY, get_writable_plan
 from workflows.plans.data_requests.inputs import (
     ADDENDUM_MESSAGE,
     add_addendum,
     save_offers_as_input,
     takes_only_addenda,
 )
-from workflows.plans.editions.lifecycle import latest_edition_status
+from workflows.plans.editions.lifecycle import ensure_plan_in_progress, get_document, latest_edition_status
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
 
@@ -53,9 +55,8 @@ if TYPE_CHECKING:
 
     from engine import UnitOfWork
 
-MAX_TEXT_LENGTH: Final = 5_000
 MAX_OFFERS: Final = 500
-"""The limit for one province and one plan, including offers that were sent again."""
+"""The limit for one sender and one plan, including offers that were sent again."""
 OFFER_ENTRY: Final = "cluster_offer"
 
 
@@ -65,7 +66,8 @@ def offer_projects(
     """Offer projects in their current state, and return the new offers.
 
     The offers serve the sender's province and `provinces`. An open offer of the same project is replaced. An unchanged
-    project that awaits an answer or is in the cluster's plan is not sent again.
+    project that awaits an answer or is in the cluster's plan is not sent again. With an empty note, a revision keeps
+    its earlier note and provinces.
 
     Raises:
         NotAuthorized: The actor is not a writer of the plan.
@@ -80,28 +82,22 @@ def offer_projects(
     cluster = _locked_holder(uow, province)
     content = get_working_content(session, province)
     _ensure_projects(content, uids)
-    if not (note := clean_offer_text(note, field="note")):
-        raise GainUntold(field="note")
-    served_provinces = " ".join(sorted({province.unit} | (set(provinces) & set(member_provinces(cluster)))))
-    earlier_offers = offers_to(session, cluster, Offer.province == province.unit)
-    offers_by_project = filter_current_offers(earlier_offers)
-    latest_number, is_draft = latest_edition_status(session, province)
-    edition = latest_number if is_draft else latest_number + 1
+    note = clean_offer_text(note, field="note")
+    served = {province.unit} | (set(provinces) & set(member_provinces(cluster)))
+    proposals = {
+        proposal.uid: proposal for proposal in load_proposals(session, cluster, Offer.province == province.unit)
+    }
+    edition = _next_edition(session, province)
     new_offers = []
     for uid in dict.fromkeys(uids):
-        previous_offer = offers_by_project.get((province.unit, uid))
-        if previous_offer is None or not _is_already_offered(
-            previous_offer, offer_hash(content, uid), note, served_provinces
-        ):
-            row = create_offer(uow, cluster, content, uid, previous_offer=previous_offer, edition=edition)
-            row.note = note
-            row.provinces = served_provinces
-            row.sent_by = uow.actor.id
+        proposal = proposals.get(uid)
+        terms = _terms(proposal, note, served)
+        if proposal is None or not _is_already_offered(proposal, offer_hash(content, uid), *terms):
+            row = create_offer(uow, cluster, content, uid, previous_offer=None, edition=edition)
+            row.note, row.provinces = terms
             new_offers.append(row)
-    if len(earlier_offers) + len(new_offers) > MAX_OFFERS:
-        raise TooManyOffers(most=MAX_OFFERS)
-    session.add_all(new_offers)
-    session.flush()
+    _store_revisions(uow, new_offers, proposals)
+    reconcile(uow, cluster)
     if not new_offers or cluster is province:  # An external cluster learns of them from a file.
         return new_offers
     if not takes_only_addenda(cluster):
@@ -112,24 +108,77 @@ def offer_projects(
     return new_offers
 
 
-def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str = "") -> None:
-    """Withdraw an offer that has not been answered.
+def propose_to_province(
+    uow: UnitOfWork, plan_key: str, source: Content, uids_by_office: Mapping[str, Sequence[str]], *, note: str = ""
+) -> list[Offer]:
+    """Propose or revise offices' projects, and return the new revisions. Unchanged projects are skipped.
+
+    The caller checks that the plan takes proposals and that each office owns its projects in `source`.
 
     Raises:
-        NotAuthorized: The actor is not a writer of the plan.
-        PlanNotFound: The province has made no such offer.
-        OfferChanged: The offer has been answered or sent again.
+        NotAuthorized: The actor is neither in the office nor a writer of the plan, who enters paper proposals.
+        PlanNotFound: There is no such project, or no such office in the province.
     """
-    province = get_writable_plan(uow, plan_key)
-    cluster = _locked_holder(uow, province)
-    offered, _project_offers = get_offer_with_history(uow.session, cluster, offer_id, Offer.province == province.unit)
-    row = offered.row
-    if row.state == OfferState.WITHDRAWN:
+    session = uow.session
+    plan = get_document(session, plan_key)
+    session.flush()
+    session.refresh(plan, with_for_update=True)
+    ensure_plan_in_progress(plan)
+    positions = POLICY.positions(session, uow.actor, uow.now)
+    note = clean_offer_text(note, field="note")
+    edition = _next_edition(session, plan)
+    earlier = load_proposals(session, plan, Offer.province.in_(uids_by_office))
+    revisions = []
+    for office, uids in uids_by_office.items():
+        if office == plan.unit or province_of(office) != plan.unit:
+            raise PlanNotFound(f"Expected an office in {plan.unit}, but got {office!r}.")
+        if is_on_paper := position_of(session, office) not in positions:
+            get_writable_plan(uow, plan_key)
+        _ensure_projects(source, uids)
+        proposals = {proposal.uid: proposal for proposal in earlier if proposal.sender == office}
+        rows = []
+        for uid in dict.fromkeys(uids):
+            row = create_offer(uow, plan, source, uid, previous_offer=None, edition=edition, office=office)
+            proposal = proposals.get(uid)
+            row.note = note or (proposal.current.row.note if proposal else "")
+            if proposal is None or not _is_already_offered(proposal, row.sha256, row.note, row.provinces):
+                rows.append(row)
+        _store_revisions(uow, rows, proposals, Scope.PAPER if is_on_paper else Scope.WHOLE)
+        if rows and not is_on_paper:
+            notify_of_offers(session, plan, rows, now=uow.now)
+        revisions += rows
+    reconcile(uow, plan)
+    return revisions
+
+
+def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str = "") -> None:
+    """Withdraw a whole proposal, even after an answer. The receiver's plan does not change.
+
+    Raises:
+        NotAuthorized: The actor does not speak for the sender.
+        PlanNotFound: There is no such proposal.
+        OfferChanged: The proposal has been revised. Without a reason, it must not have been answered either.
+    """
+    province = get_document(uow.session, plan_key)
+    proposal = get_locked_proposal(uow.session, province, offer_id)
+    side = acting_side(uow, province, proposal, uow.actor)
+    if not may_withdraw(proposal, side):
+        raise NotAuthorized("Expected the sender of the proposal, but got somebody else.", act="write_content")
+    if proposal.position is Position.WITHDRAWN:
         return
-    if row.state != OfferState.OPEN:
+    cluster = proposal.holder
+    offered = proposal.current
+    row = offered.row
+    reason = clean_offer_text(reason, field="reason")
+    if row.id != offer_id or (row.state != OfferState.OPEN and not reason):
         raise OfferChanged(state=row.state)
-    mark_withdrawn(row)
+    scope = Scope.WHOLE if side is Side.SENDER else Scope.PAPER
+    event = add_event(uow, row, Side.SENDER, Act.WITHDRAW, reason=reason, scope=scope)
+    row.turn += 1
     note_withdrawal(uow, OFFER_ENTRY, row.id, reason)
+    reconcile(uow, cluster)
+    if proposal.receiver == cluster.unit:
+        notify_of_offers(uow.session, cluster, [row], now=uow.now, event=event)
     if cluster is province:
         return
     if offered.addendum is not None:
@@ -137,7 +186,6 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str = "") ->
         offered.addendum.projects = input_texts(remaining_offers)["projects"]
     else:
         _update_cluster_input(uow, province, cluster)
-    notify_of_offers(uow.session, cluster, [row], now=uow.now)
 
 
 def mark_withdrawn(offer: Offer) -> None:
@@ -154,21 +202,22 @@ def create_offer(
     *,
     previous_offer: OfferWithState | None,
     edition: int,
+    office: str = "",
 ) -> Offer:
-    """Seal a province's project and return a new open offer, which replaces an open `previous_offer`."""
-    sha256 = store_sealed(uow.session, _offer_file(source, uid))
+    """Seal a project of a province or `office`, and return an open offer that replaces an open `previous_offer`."""
+    sha256 = store_sealed(uow.session, _offer_file(source, uid, keeps_links=bool(office)))
     index_once(uow.session, sha256)
     if previous_offer is not None and previous_offer.row.state == OfferState.OPEN:
         previous_offer.row.state = OfferState.REPLACED
     return Offer(
         document_id=cluster.id,
-        province=source.frame.unit,
+        province=office or source.frame.unit,
         uid=uid,
         edition=edition,
         sha256=sha256,
         name=" ".join(source.items[uid].body.name.split()),
         note="",
-        provinces=source.frame.unit,
+        provinces="" if office else source.frame.unit,
         sent_at=uow.now,
         state=OfferState.OPEN,
         turn=0,
@@ -178,16 +227,9 @@ def create_offer(
     )
 
 
-def offer_hash(content: Content, uid: str) -> str:
-    """Return the hash with which a project would be offered now."""
-    return hashlib.sha256(_offer_file(content, uid)).hexdigest()
-
-
-def clean_offer_text(typed: str, *, field: str) -> str:
-    """Return a cleaned note or reason. Raise `ContentRefused` if it is too long."""
-    if len(text := clean_content_text(typed).strip()) > MAX_TEXT_LENGTH:
-        raise ContentRefused(f"Expected at most {MAX_TEXT_LENGTH} characters, but got {len(text)}.", field=field)
-    return text
+def offer_hash(content: Content, uid: str, *, keeps_links: bool = False) -> str:
+    """Return the hash with which a project would be offered now. An office's proposal keeps its links."""
+    return hashlib.sha256(_offer_file(content, uid, keeps_links=keeps_links)).hexdigest()
 
 
 def member_provinces(holder: Document) -> list[str]:
@@ -212,11 +254,43 @@ def _ensure_projects(content: Content, uids: Sequence[str]) -> None:
             raise OfferNameless(uid=uid)
 
 
-def _is_already_offered(previous_offer: OfferWithState, sha256: str, note: str, served_provinces: str) -> bool:
-    row = previous_offer.row
-    is_unanswered = previous_offer.state in {OfferState.OPEN, OfferState.LATE}
-    is_pending = is_unanswered and (row.note, row.provinces) == (note, served_provinces)
-    return row.sha256 == sha256 and (is_pending or row.state in ACCEPTED_OFFER_STATES)
+def _next_edition(session: Session, plan: Document) -> int:
+    latest_number, is_draft = latest_edition_status(session, plan)
+    return latest_number if is_draft else latest_number + 1
+
+
+def _terms(proposal: Proposal | None, note: str, served: set[str]) -> tuple[str, str]:
+    """Return the note and the provinces of a new revision."""
+    if proposal and not note:
+        note = proposal.current.row.note
+        served = served | set(proposal.current.row.provinces.split())
+    if not note:
+        raise GainUntold(field="note")
+    return note, " ".join(sorted(served))
+
+
+def _store_revisions(
+    uow: UnitOfWork, rows: Sequence[Offer], proposals: Mapping[str, Proposal], scope: Scope = Scope.WHOLE
+) -> None:
+    """Store one sender's new revisions with their events. `proposals` are its earlier ones, by uid."""
+    if sum(len(proposal.revisions) for proposal in proposals.values()) + len(rows) > MAX_OFFERS:
+        raise TooManyOffers(most=MAX_OFFERS)
+    for row in rows:
+        row.sent_by = uow.actor.id
+    uow.session.add_all(rows)
+    uow.session.flush()
+    for row in rows:
+        is_revision = row.uid in proposals and proposals[row.uid].last(Side.SENDER, *POSITION_ACTS)
+        add_event(uow, row, Side.SENDER, Act.REVISE if is_revision else Act.PROPOSE, scope=scope)
+
+
+def _is_already_offered(proposal: Proposal, sha256: str, note: str, served_provinces: str) -> bool:
+    row = proposal.current.row
+    if row.sha256 != sha256 or proposal.position is Position.WITHDRAWN:
+        return False
+    if proposal.state in {OfferState.OPEN, OfferState.LATE}:
+        return (row.note, row.provinces) == (note, served_provinces)
+    return proposal.state in {*ACCEPTED_OFFER_STATES, OfferState.GONE}
 
 
 def _update_cluster_input(uow: UnitOfWork, province: Document, cluster: Document) -> None:
@@ -236,8 +310,8 @@ def _send_as_addendum(uow: UnitOfWork, province: Document, cluster: Document, ne
     return message is not None
 
 
-def _offer_file(content: Content, uid: str) -> bytes:
-    return file_of_items(content.frame, detach_with_parts(content, uid))
+def _offer_file(content: Content, uid: str, *, keeps_links: bool) -> bytes:
+    return file_of_items(content.frame, detach_with_parts(content, uid, keeps_links=keeps_links))
 
 
 def detach_offers(session: Session, input_id: int) -> None:

@@ -26,7 +26,7 @@ def source_province_by_activity(content: Content, uid: str) -> dict[str, str]:
     """Return the source province of each activity, if the project merges the work of several plans."""
     items = (content.items[uid], *content.parts(uid, Activity))
     units = {part.uid: part.derived_from.unit if part.derived_from else "" for part in items}
-    if len({*units.values()}) <= 1:
+    if len({*units.values()}) <= 1 or content.frame.level != PlanLevel.CLUSTER:
         return {}
     return {part_uid: unit for part_uid, unit in units.items() if unit and part_uid != uid}
 

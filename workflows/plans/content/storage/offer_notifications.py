@@ -1,18 +1,31 @@
-"""Notifies a cluster of the projects that provinces offer for its plan, and a province of the answers."""
+"""Notifies each side of a proposal of what the other side did."""
 
 from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
+from typing import Final
 
 from sqlalchemy.orm import Session
 
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.positions.capacities import holders_of_any
-from workflows.plans.content.models import Offer
+from workflows.organization.roles import IN_PROVINCES, ROLES, group
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.organization.units import get_unit
+from workflows.plans.content.models import Offer, ProposalEvent
 from workflows.plans.editions.lifecycle import find_document, planner_group_of
 from workflows.plans.models import Document
+from workflows.plans.states import PlanLevel
+
+_OFFICE_ROLES: Final[dict[str, str]] = {role.level: role.code for role in ROLES.values() if role.level in IN_PROVINCES}
+
+
+def position_of(session: Session, unit: str) -> str:
+    """Return the position that speaks for a cluster, a province or an office."""
+    role = _OFFICE_ROLES.get(get_unit(session, unit).kind)
+    return group(role, unit) if role else planner_of(unit)
 
 
 def source_plan_key(cluster: Document, offer: Offer) -> str:
@@ -21,7 +34,9 @@ def source_plan_key(cluster: Document, offer: Offer) -> str:
 
 
 def find_source_plan(session: Session, cluster: Document, offer: Offer) -> Document | None:
-    """Return the plan from which an offer came, or None if that plan is in another installation."""
+    """Return the plan in which an offer's sender works, or None if that plan is in another installation."""
+    if cluster.level == PlanLevel.PROVINCE:
+        return cluster
     return find_document(session, source_plan_key(cluster, offer))
 
 
@@ -34,14 +49,18 @@ def notify_of_offers(
     merged_without_parts: bool = False,
     fate: str = "",
     into_from: str = "",
+    event: ProposalEvent | None = None,
 ) -> None:
     """Notify the writers of a plan of the current state of offers that were sent together.
 
     `fate` is what happened to the offer after it was answered, such as its removal; the answer's reason does not apply
     to that and is omitted. `into_from` is the source province of the project into which the offer was merged.
+    `event` is the act to report, if it is not a new offer. An office, and not the writers, hears of its own answers.
     """
     first = offers[0]
-    position = planner_group_of(document)
+    has_office = document.level == PlanLevel.PROVINCE and first.province != document.unit
+    is_for_office = has_office and bool(fate or (event and event.side == "receiver"))
+    position = position_of(session, first.province) if is_for_office else planner_group_of(document)
     facts = {
         "business_key": document.plan_key,
         "group": position,
@@ -56,6 +75,10 @@ def notify_of_offers(
         "bare": merged_without_parts,
         "into_from": into_from,
     }
+    if event is not None:
+        facts |= {"act": event.act, "reason": event.reason, "into": event.target_name}
+    if has_office:
+        facts["sender_office"] = get_unit(session, first.province).name_th
     # `turn` counts the offer's answers and withdrawals, so each of them is notified once.
     key = f"offer:{first.id}:{first.turn}" + (f":{fate}:{now.timestamp()}" if fate else "")
     people = sorted({holder.person for holder in holders_of_any(session, [position], now)})

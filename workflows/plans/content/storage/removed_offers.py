@@ -6,21 +6,23 @@ This module covers only changes that the cluster makes without answering the off
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 from enum import StrEnum
-from typing import TYPE_CHECKING
+from typing import Final
 
 import orjson
 from sqlalchemy import select
 
+from engine import UnitOfWork
+from workflows.core.hooks import Hook
 from workflows.plans.content.models import ContentObject, Offer
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers
 from workflows.plans.models import Document
 from workflows.plans.states import PlanLevel
 
-if TYPE_CHECKING:
-    from engine import UnitOfWork
+MONEY_LISTENER: Final = Hook[Callable[[UnitOfWork, Document], None]]("money listener")
+"""Runs after a command has changed which projects a development plan has, or whose money they request."""
 
 
 class OfferFate(StrEnum):
@@ -36,6 +38,12 @@ class OfferRemovalTracker:
 
     def __init__(self) -> None:
         self._rows: list[ContentObject] = []
+        self.has_changed_funding = False
+
+    def record_funding(self, row: ContentObject, field: str, old: object, new: object) -> None:
+        """Note a change that may alter who funds a project. A different amount from the same source cannot."""
+        if row.kind in (Kind.PROJECT, Kind.ACTIVITY):
+            self.has_changed_funding |= not field or (field == "money" and _sources(old) != _sources(new))
 
     def record_change(self, row: ContentObject) -> None:
         """Record an object that was added or removed."""
@@ -45,10 +53,11 @@ class OfferRemovalTracker:
     def forget(self) -> None:
         """Discard the recorded changes, because an answer to the offer already reports them."""
         self._rows.clear()
+        self.has_changed_funding = False
 
     def notify_provinces(self, uow: UnitOfWork, cluster: Document, rows: Mapping[str, ContentObject]) -> None:
         """Notify each province whose offers were affected. `rows` is the current content of the plan."""
-        if not self._rows or cluster.level != PlanLevel.CLUSTER:
+        if not any(cluster.level == PlanLevel.CLUSTER or row.derived_from for row in self._rows):
             return
         offers = uow.session.scalars(select(Offer).filter_by(document_id=cluster.id).order_by(Offer.id)).all()
         touched = {row.uid if row.kind == Kind.PROJECT else row.parent for row in self._rows}
@@ -74,6 +83,11 @@ class OfferRemovalTracker:
         if not parts or _source_offer_hash(rows[offer.into]) in hashes:
             return None
         return OfferFate.RESTORED if all(uid in rows for uid in parts) else OfferFate.PARTS_REMOVED
+
+
+def _sources(money: object) -> set[tuple[str, str]]:
+    amounts = money if isinstance(money, list) else []
+    return {(amount["stage"], amount.get("source", "")) for amount in amounts if amount["satang"]}
 
 
 def _source_offer_hash(row: ContentObject) -> str:

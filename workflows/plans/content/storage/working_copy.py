@@ -54,7 +54,7 @@ from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.ownership.withdrawals import recalled_uids
 from workflows.plans.content.storage.chapter_log import shorten_blocks
 from workflows.plans.content.storage.image_uses import image_hashes_in, record_uses
-from workflows.plans.content.storage.removed_offers import OfferRemovalTracker
+from workflows.plans.content.storage.removed_offers import MONEY_LISTENER, OfferRemovalTracker
 from workflows.plans.content.storage.sealing import draft_file, update_draft_content_file
 from workflows.plans.editions.lifecycle import committee_of, ensure_plan_in_progress, get_document, planner_group_of
 from workflows.plans.errors import PlanNotFound
@@ -328,6 +328,8 @@ class WorkingCopy:
         update_draft_content_file(session, draft, content_bytes, actor=actor, now=now)
         self._cuts.notify_offices(self._uow, self.document.id, self.frame, self._rows)
         self.offer_removals.notify_provinces(self._uow, self.document, self._rows)
+        if self.offer_removals.has_changed_funding and not self.document.is_action_plan:
+            MONEY_LISTENER.get()(self._uow, self.document)
         if existing is None:
             DRAFT_LISTENER.get()(self._uow, self.document)
 
@@ -449,6 +451,7 @@ class WorkingCopy:
             self._newly_named.add(row.uid)
         if action in (ChangeAction.ADDED, ChangeAction.REMOVED):
             self.offer_removals.record_change(row)
+        self.offer_removals.record_funding(row, field, old, new)
         self._cuts.record_change(row, field, old, new)
         logged_action = f"{action}{IMPORT_SUFFIX}" if self.is_import else str(action)
         self._log.append({"uid": row.uid, "revision": row.revision, "act": logged_action, "field": field, **values})

@@ -24,7 +24,8 @@ from workflows.plans.content.objects.kinds import Body, Indicator, Project, Sect
 from workflows.plans.content.objects.rows import MAX_OBJECTS, SCHEMA, file_of_items, item_from_entry
 from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import YEARS
-from workflows.plans.content.offers.sending import MAX_OFFERS, MAX_TEXT_LENGTH
+from workflows.plans.content.offers.sending import MAX_OFFERS
+from workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
 from workflows.plans.models import PackageKind
 from workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooNew
 from workflows.plans.paper_records.exchange.package import (

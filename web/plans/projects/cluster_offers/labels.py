@@ -1,0 +1,90 @@
+"""The words for a proposal's positions, answers, funding and history, and the URL of its record."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask import url_for
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+
+from workflows.plans.content.offers.events import Act, Disagreement, Requested, Side
+from workflows.plans.content.offers.queries import OfferState
+from workflows.plans.content.offers.record import Funding, Position, Proposal
+
+POSITION_LABELS: Final[Mapping[Position, LazyString]] = {
+    Position.PROPOSED: _l("Proposal sent"),
+    Position.REVISED: _l("Revision sent"),
+    Position.WITHDRAWN: _l("Proposal withdrawn"),
+    Position.COPIED: _l("Copied from its plan"),
+}
+ANSWER_LABELS: Final[Mapping[OfferState, LazyString]] = {
+    OfferState.OPEN: _l("Awaiting a decision"),
+    OfferState.LATE: _l("Came after the cut-off"),
+    OfferState.KEPT: _l("Kept for a later edition"),
+    OfferState.TAKEN: _l("Accepted into the plan"),
+    OfferState.MERGED: _l("Merged into a project"),
+    OfferState.RETURNED: _l("Returned for revision"),
+    OfferState.REFERRED: _l("Referred to a funder"),
+    OfferState.DECLINED: _l("Proposal declined"),
+    OfferState.GONE: _l("Accepted, then removed"),
+    OfferState.WITHDRAWN: _l("Needs no decision"),
+    OfferState.REPLACED: _l("replaced by a later offer"),
+}
+FUNDING_LABELS: Final[Mapping[Funding, LazyString]] = {
+    Funding.SENDER: _l("The sender's plan"),
+    Funding.RECEIVER: _l("The receiver's plan"),
+    Funding.THIRD_PARTY: _l("Another funder"),
+    Funding.BOTH: _l("Both plans"),
+    Funding.NOBODY: _l("No plan requests it"),
+    Funding.UNKNOWN: _l("Not known"),
+}
+DISAGREEMENT_LABELS: Final[Mapping[Disagreement, LazyString]] = {
+    Disagreement.WITHDRAWN_BUT_ACCEPTED: _l("Withdrawn, but still accepted"),
+    Disagreement.FUNDED_TWICE: _l("Both plans request the same money"),
+    Disagreement.FUNDED_BY_NOBODY: _l("Accepted earlier, but no plan requests the money"),
+    Disagreement.REVISED_AFTER_ACCEPTANCE: _l("Revised after it was accepted"),
+}
+REMEDIES: Final[Mapping[Disagreement, LazyString]] = {
+    Disagreement.WITHDRAWN_BUT_ACCEPTED: _l("The receiver can decline it, or the sender can propose it again."),
+    Disagreement.FUNDED_TWICE: _l(
+        "The sender can remove the project or change its funding source, or the receiver can change its answer."
+    ),
+    Disagreement.FUNDED_BY_NOBODY: _l(
+        "One plan must request the money again, or the sender can withdraw the proposal."
+    ),
+    Disagreement.REVISED_AFTER_ACCEPTANCE: _l("The plan has an earlier revision until the receiver accepts this one."),
+}
+REQUEST_LABELS: Final[Mapping[Requested, LazyString]] = {
+    Requested.OWN: _l("The plan requests its own budget"),
+    Requested.OTHER: _l("The plan names another funder"),
+    Requested.NOTHING: _l("The plan requests no budget of its own"),
+    Requested.ABSENT: _l("The plan does not have the project"),
+}
+ACT_LABELS: Final[Mapping[Act, LazyString]] = {
+    Act.PROPOSE: POSITION_LABELS[Position.PROPOSED],
+    Act.REVISE: POSITION_LABELS[Position.REVISED],
+    Act.WITHDRAW: POSITION_LABELS[Position.WITHDRAWN],
+    Act.KEEP: _l("Proposal confirmed without changes"),
+    Act.RETURN: ANSWER_LABELS[OfferState.RETURNED],
+    Act.ACCEPT: ANSWER_LABELS[OfferState.TAKEN],
+    Act.MERGE: ANSWER_LABELS[OfferState.MERGED],
+    Act.REFER: ANSWER_LABELS[OfferState.REFERRED],
+    Act.DECLINE: ANSWER_LABELS[OfferState.DECLINED],
+    Act.DEFER: ANSWER_LABELS[OfferState.KEPT],
+    Act.ACKNOWLEDGE: _l("Left as it is, with a reason"),
+}
+OUTCOME_LABELS: Final[Mapping[OfferState, LazyString]] = {
+    OfferState.TAKEN: _l("Accept it into the plan"),
+    OfferState.MERGED: _l("Merge it into a project of the plan"),
+    OfferState.RETURNED: _l("Return it for revision"),
+    OfferState.REFERRED: _l("Refer it to another funder"),
+    OfferState.DECLINED: _l("Decline it"),
+}
+
+
+def proposal_url(proposal: Proposal, side: Side) -> str:
+    """Return the URL at which one side reads a proposal."""
+    cycle, _slash, unit = proposal.plan_key_of(side).partition("/")
+    return url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=proposal.current.row.id)

@@ -1,0 +1,327 @@
+"""Keeps the funding reports and the tasks of proposals in step with the facts.
+
+Each unit has at most one task for the proposals that were returned to it, and one for its disagreements. A task ends
+by itself when nothing is left. Completing it records why the rest stays as it is.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from enum import StrEnum
+from functools import partial
+from typing import Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+import engine
+from engine import Prepared, UnitOfWork
+from workflows.core.calendar import day_of
+from workflows.core.database.handler_context import ActorContext
+from workflows.core.jobs.scheduled import TimedDuty
+from workflows.organization.assignees import PROPOSAL_FOLLOW_UP
+from workflows.organization.positions.capacities import holders_of_any
+from workflows.plans.content.models import Offer, ProposalEvent, ProposalTask
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.offers.errors import OfferChanged
+from workflows.plans.content.offers.events import ANSWER_ACTS, Act, Requested, Scope, Side, new_event
+from workflows.plans.content.offers.funding import PlanRequests
+from workflows.plans.content.offers.permissions import acting_side
+from workflows.plans.content.offers.queries import OfferState
+from workflows.plans.content.offers.record import (
+    Position,
+    Proposal,
+    basis_of,
+    get_proposal,
+    holds_proposals_of,
+    load_proposals,
+)
+from workflows.plans.content.offers.recording import add_event, update_revisions
+from workflows.plans.content.offers.texts import required_reason
+from workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
+from workflows.plans.content.storage.removed_offers import OfferFate
+from workflows.plans.editions.lifecycle import find_document, get_document, planner_group_of
+from workflows.plans.models import Document
+from workflows.plans.states import FINAL_STATES, VOID_STATES, DocumentState
+from workflows.processes.bindings.binding import ActionEffects, Binding, stop_instance
+from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
+
+
+class TaskKind(StrEnum):
+    """What a task lists."""
+
+    RETURNED = "returned"
+    DISAGREEMENT = "disagreement"
+
+
+SETTLE: Final = Action("proposal.settle", "settle_proposals")
+TIME_TO_SETTLE: Final = dt.timedelta(days=14)
+_BATCH_SIZE: Final = 5
+_ABANDONED_STATES: Final = frozenset({DocumentState.REJECTED, *VOID_STATES})
+_SUBJECTS: Final[Mapping[str, str]] = {
+    TaskKind.RETURNED: "ข้อเสนอโครงการที่ส่งกลับให้แก้ไข",
+    TaskKind.DISAGREEMENT: "ข้อเสนอโครงการที่สองฝ่ายยังไม่ตรงกัน",
+}
+_SETTLED_REASON: Final = "ไม่มีข้อเสนอโครงการที่ต้องดำเนินการแล้ว"
+_NEW_DATE_REASON: Final = "มีงานใหม่แทน เนื่องจากกำหนดส่งเปลี่ยนไป"
+_STEP_REASON: Final = Reason(
+    Ground.RECORD,
+    "This step lists the returned proposals or the disagreements, and records why any of them stay as they are.",
+    "ขั้นตอนนี้แสดงข้อเสนอที่ส่งกลับหรือยังไม่ตรงกัน และบันทึกเหตุผลที่คงไว้ตามเดิม",
+)
+_ROLE_REASON: Final = Reason(
+    Ground.PRIVACY,
+    "Only the sender and the receiver of a proposal may read it and state their positions.",
+    "เฉพาะผู้เสนอและผู้รับข้อเสนอเท่านั้นที่อ่านข้อเสนอและแจ้งความประสงค์ของตนได้",
+)
+
+
+def reconcile(uow: UnitOfWork, holder: Document) -> None:
+    """Record what the plans of this installation now request, update the revisions, and start or end tasks."""
+    _lock(uow.session, holder)
+    proposals = load_proposals(uow.session, holder)
+    keys = {proposal.plan_key_of(side) for proposal in proposals for side in Side} - {holder.plan_key}
+    plans = {key: plan for key in sorted(keys) if (plan := find_document(uow.session, key))} | {holder.plan_key: holder}
+    for plan in plans.values() if proposals else ():
+        requests = PlanRequests.of(uow.session, plan)
+        proposals = [_with_new_reports(uow, proposal, plan, requests) for proposal in proposals]
+    for proposal in proposals:
+        update_revisions(proposal)
+    _update_tasks(uow, holder, proposals, plans)
+    uow.session.flush()
+
+
+def follow_changed_money(uow: UnitOfWork, plan: Document) -> None:
+    """Reconcile the proposals that a plan receives or sends. A province's plan is locked before its cluster's."""
+    query = select(Document).where(Document.cycle_id == plan.cycle_id, holds_proposals_of(plan.unit))
+    for holder in sorted(uow.session.scalars(query), key=lambda document: document is not plan):
+        reconcile(uow, holder)
+
+
+def add_partner_events(uow: UnitOfWork, holder: Document, events: Iterable[ProposalEvent]) -> list[ProposalEvent]:
+    """Store the unknown ones among another installation's events, in their order, and return them."""
+    _lock(uow.session, holder)
+    before = load_proposals(uow.session, holder)
+    known = {(event.offer_id, event.side, event.reference) for proposal in before for event in proposal.events}
+    states = {proposal.key: proposal.state for proposal in before}
+    added = []
+    for event in events:
+        key = event.offer_id, event.side, event.reference
+        if event.reference and key in known:
+            continue
+        known.add(key)
+        added.append(event)
+        uow.session.add(event)
+        row = uow.session.get_one(Offer, event.offer_id)
+        if event.act in (*ANSWER_ACTS, Act.WITHDRAW, Act.KEEP):
+            row.turn += 1
+        if event.act in ANSWER_ACTS:
+            row.answered_at = uow.now
+            row.answered_by = uow.actor.id
+    reconcile(uow, holder)
+    _notify_of_import(uow, holder, set(added), states)
+    return added
+
+
+def report_from_edition(uow: UnitOfWork, holder: Document, content: Content, *, file: str) -> None:
+    """Infer from a member's received edition what it requests for its proposals."""
+    requests = PlanRequests(content)
+    events = [
+        new_event(proposal.current.row, Side.SENDER, Act.REPORT, at=uow.now, target=requested, file=file)
+        for proposal in load_proposals(uow.session, holder, Offer.province == content.frame.unit)
+        if (requested := requests.requested(proposal, Side.SENDER)) is not proposal.requested_by(Side.SENDER)
+    ]
+    add_partner_events(uow, holder, events)
+
+
+def acknowledge(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str, *, basis: str = "") -> None:
+    """Record why the actor's side leaves a proposal's disagreements as they are. The plan may have ended.
+
+    Raises:
+        PlanNotFound: The plan or the actor's office has no such proposal.
+        NotAuthorized: The actor speaks for neither side.
+        OfferChanged: Nothing is open, or the facts differ from the `basis` that was shown.
+        ReasonRequired: The reason is empty.
+    """
+    plan = get_document(uow.session, plan_key)
+    proposal = get_locked_proposal(uow.session, plan, offer_id)
+    side = acting_side(uow, plan, proposal, uow.actor)
+    if not proposal.open_disagreements(side) or basis not in ("", proposal.basis):
+        raise OfferChanged(state=proposal.state)
+    _add_acknowledgements(uow, proposal, side, required_reason(reason))
+    reconcile(uow, proposal.holder)
+
+
+def get_locked_proposal(session: Session, plan: Document, offer_id: int) -> Proposal:
+    """Return a proposal as `get_proposal` does, after making the other side wait."""
+    proposal = get_proposal(session, plan, offer_id)
+    _lock(session, proposal.holder)
+    for revision in proposal.revisions:
+        session.expire(revision.row)
+    return get_proposal(session, plan, offer_id)
+
+
+def proposals_of_task(session: Session, task: ProposalTask) -> list[tuple[Proposal, Side]]:
+    """Return what a task lists, each proposal with the side of the task's unit."""
+    holder = session.get_one(Document, task.document_id)
+    conditions = () if task.unit == holder.unit else (Offer.province == task.unit,)
+    return _open_work(load_proposals(session, holder, *conditions)).get((task.unit, task.kind), [])
+
+
+def _lock(session: Session, holder: Document) -> None:
+    session.flush()
+    session.refresh(holder, with_for_update=True)
+
+
+def _with_new_reports(uow: UnitOfWork, proposal: Proposal, plan: Document, requests: PlanRequests) -> Proposal:
+    if plan.unit not in (proposal.sender, proposal.receiver):
+        return proposal
+    side = Side.SENDER if proposal.sender == plan.unit else Side.RECEIVER
+    current = proposal.current
+    requested = requests.requested(proposal, side)
+    if plan.state in _ABANDONED_STATES and requested is not Requested.ABSENT:
+        requested = Requested.NOTHING
+    accepted = proposal.revision_of(proposal.acceptance) if side is Side.RECEIVER and proposal.acceptance else None
+    if requested is Requested.ABSENT and requests.edition and accepted and accepted.state is not OfferState.GONE:
+        requested = Requested.NOTHING  # It was accepted for the edition after the signed one.
+    events = []
+    if requested is not proposal.requested_by(side):
+        events.append(add_event(uow, current.row, side, Act.REPORT, target=requested))
+    if side is Side.RECEIVER and proposal.state is OfferState.KEPT and proposal.current_answer is None:
+        events.append(add_event(uow, current.row, side, Act.DEFER, reason=current.reason))
+    return replace(proposal, events=[*proposal.events, *events]) if events else proposal
+
+
+def _notify_of_import(
+    uow: UnitOfWork, holder: Document, added: set[ProposalEvent], states: Mapping[tuple[str, str], OfferState]
+) -> None:
+    """Notify the planners of where each changed proposal now stands. `states` are those before the import."""
+    notify = partial(notify_of_offers, uow.session, holder, now=uow.now)
+    proposed = []
+    for proposal in load_proposals(uow.session, holder):
+        acts = {event.act for event in added.intersection(proposal.events)}
+        if Act.WITHDRAW in acts and proposal.position is Position.WITHDRAWN:
+            notify([proposal.current.row], event=proposal.last(Side.SENDER, Act.WITHDRAW))
+        elif acts & {Act.PROPOSE, Act.REVISE, Act.KEEP} and proposal.awaits_answer:
+            proposed.append(proposal.current.row)
+        elif acts and proposal.state is OfferState.GONE and states[proposal.key] is not OfferState.GONE:
+            notify([proposal.current.row], fate=OfferFate.REMOVED)
+        elif (answer := proposal.answer) and answer in added and answer.act != Act.DEFER:
+            is_bare = answer.scope == Scope.WITHOUT_PARTS
+            notify([proposal.revision_of(answer).row], event=answer, merged_without_parts=is_bare)
+    if proposed:
+        notify(proposed)
+
+
+def _open_work(proposals: Sequence[Proposal]) -> dict[tuple[str, str], list[tuple[Proposal, Side]]]:
+    """Group the proposals that need attention by unit and kind of task."""
+    work: dict[tuple[str, str], list[tuple[Proposal, Side]]] = {}
+    for proposal in proposals:
+        if proposal.open_return and not (proposal.is_from_office and proposal.holder.state in FINAL_STATES):
+            work.setdefault((proposal.sender, TaskKind.RETURNED), []).append((proposal, Side.SENDER))
+        for side in Side:
+            if proposal.open_disagreements(side):
+                work.setdefault((proposal.unit_of(side), TaskKind.DISAGREEMENT), []).append((proposal, side))
+    return work
+
+
+def _update_tasks(
+    uow: UnitOfWork, holder: Document, proposals: Sequence[Proposal], plans: Mapping[str, Document]
+) -> None:
+    stored = select(ProposalTask).filter_by(document_id=holder.id).execution_options(populate_existing=True)
+    uow.session.flush()
+    tasks = {(task.unit, task.kind): task for task in uow.session.scalars(stored)}
+    work = _open_work(proposals)
+    plan_keys = {key: proposal.plan_key_of(side) for key, ((proposal, side), *_others) in work.items()}
+    # Every plan gets a row even without a task, so that the scheduled job notices when its state changes.
+    plan_keys |= {(plan.unit, TaskKind.DISAGREEMENT): plan.plan_key for plan in plans.values() if proposals}
+    for (unit, kind), plan_key in plan_keys.items():
+        if plan_key in plans and (unit, kind) not in tasks:
+            tasks[unit, kind] = ProposalTask(document_id=holder.id, unit=unit, kind=kind, plan_key=plan_key, run="")
+    for key, task in tasks.items():
+        plan = plans.get(task.plan_key, holder)
+        task.plan_key = plan.plan_key
+        task.plan_state = plan.state
+        uow.session.add(task)
+        listed = [] if plan.state in _ABANDONED_STATES else [proposal for proposal, _side in work.get(key, ())]
+        _update_task(uow, task, plan, listed)
+
+
+def _update_task(uow: UnitOfWork, task: ProposalTask, plan: Document, listed: Sequence[Proposal]) -> None:
+    """Start or end one task. The planners get the returns of an office that has no account."""
+    returns = [proposal.open_return for proposal in listed if task.kind == TaskKind.RETURNED]
+    due = min((event.due for event in returns if event and event.due), default=None)
+    if task.run and (not listed or due != task.due):
+        instance_id = task.run
+        task.run = ""
+        uow.session.flush()
+        stop_instance(uow, instance_id, _NEW_DATE_REASON if listed else _SETTLED_REASON)
+    if task.run or not listed:
+        return
+    position = position_of(uow.session, task.unit)
+    if task.unit != plan.unit and not holders_of_any(uow.session, [position], uow.now):
+        if task.kind == TaskKind.DISAGREEMENT:
+            return
+        position = planner_group_of(plan)
+    task.due = due
+    due = due or day_of(uow.now) + TIME_TO_SETTLE
+    variables = {"plan": plan.plan_key, "kind": str(task.kind), "position": position, "due": due.isoformat()}
+    FOLLOW_UP_BINDING.start(uow, task, plan.unit, _SUBJECTS[task.kind], variables, displayed_unit=task.unit)
+
+
+def _add_acknowledgements(context: UnitOfWork | ActorContext, proposal: Proposal, side: Side, reason: str) -> None:
+    for kind in proposal.open_disagreements(side):
+        add_event(
+            context, proposal.current.row, side, Act.ACKNOWLEDGE, reason=reason, target=kind, basis=proposal.basis
+        )
+
+
+def _leave_unchanged(context: ActorContext, task: ProposalTask, event: engine.events.TaskCompleted) -> None:
+    """Record a completed task's reason for everything that it still lists."""
+    session = context.session
+    holder = session.get_one(Document, task.document_id)
+    _lock(session, holder)
+    reason = required_reason(str(event.variables.get("reason") or ""))
+    for proposal, side in proposals_of_task(session, task):
+        if task.kind == TaskKind.DISAGREEMENT:
+            _add_acknowledgements(context, proposal, side, reason)
+            continue
+        row = proposal.current.row
+        row.turn += 1
+        reply = add_event(context, row, side, Act.KEEP, reason=reason, basis=basis_of(proposal.answer))
+        if proposal.receiver == holder.unit:
+            notify_of_offers(session, holder, [row], now=context.now, event=reply)
+    task.run = ""
+    engine.before_commit(session, (reconcile, holder.id), partial(reconcile, holder=holder))
+
+
+def _mark_for_restart(_context: ActorContext, task: ProposalTask, _event: engine.events.InstanceEnded) -> None:
+    """Let the scheduled job replace a case that an administrator ended."""
+    task.run = ""
+    task.plan_state = ""
+
+
+FOLLOW_UP_BINDING: Final[Binding[ProposalTask]] = Binding(
+    single_task_contract(PROPOSAL_FOLLOW_UP, SETTLE, _STEP_REASON, FixedRole(SETTLE, _ROLE_REASON)),
+    ProposalTask.run,
+    {SETTLE: ActionEffects(completed=_leave_unchanged)},
+    ended=_mark_for_restart,
+)
+_PLAN_HAS_MOVED: Final = (Document.plan_key == ProposalTask.plan_key, Document.state != ProposalTask.plan_state)
+
+
+class ProposalsOfMovedPlans(TimedDuty):
+    """A scheduled job that reconciles proposals after a plan was signed, returned or ended."""
+
+    next_due = Prepared(select(func.min(Document.opened_at).label("due")).where(*_PLAN_HAS_MOVED))
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Reconcile a batch of plans, and return their number."""
+        holder_ids = select(ProposalTask.document_id).where(*_PLAN_HAS_MOVED).correlate(None)
+        query = select(Document).where(Document.id.in_(holder_ids)).order_by(Document.id).limit(_BATCH_SIZE)
+        holders = uow.session.scalars(query.with_for_update(skip_locked=True)).all()
+        for holder in holders:
+            reconcile(uow, holder)
+        return len(holders)

@@ -1,0 +1,93 @@
+"""Reads from a plan's amounts what it requests for a proposed project."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+
+from sqlalchemy.orm import Session
+
+from workflows.plans.content.annual.requests import Funder, funder_of
+from workflows.plans.content.new_plan.copying import copies_by_origin
+from workflows.plans.content.objects.kinds import Activity
+from workflows.plans.content.objects.rows import content_from_file
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Money
+from workflows.plans.content.offers.events import Requested, Scope, Side
+from workflows.plans.content.offers.queries import last_sealed_edition
+from workflows.plans.content.offers.record import Proposal
+from workflows.plans.content.projects.amounts import requested_amounts
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
+from workflows.plans.data_requests.inputs import is_signed
+from workflows.plans.models import Document
+from workflows.plans.states import PlanLevel
+
+
+class PlanRequests:
+    """The money that one plan requests for proposals. `edition` is the number of the signed edition, if it is one."""
+
+    def __init__(self, content: Content, edition: int | None = None) -> None:
+        self.content = content
+        self.edition = edition
+        self._copies = copies_by_origin(content)
+        self._activities_by_hash: dict[str, list[Item[Activity]]] = defaultdict(list)
+        for activity in content.every(Activity):
+            if activity.derived_from:
+                self._activities_by_hash[activity.derived_from.offer].append(activity)
+
+    @classmethod
+    def of(cls, session: Session, plan: Document) -> PlanRequests:
+        """Read the signed edition, which later edits do not change, or else the draft."""
+        edition = last_sealed_edition(session, plan) if is_signed(plan) else None
+        if edition and (file := find_content_file(session, edition)):
+            return cls(content_from_file(sealed_bytes(session, file.sha256)), edition.number)
+        return cls(get_working_content(session, plan))
+
+    def satang(self, proposal: Proposal, side: Side) -> int:
+        """Return the money that the plan requests for a proposal from its own budget."""
+        return sum(amount.satang for amount in self._amounts(proposal, side) if self._is_own(amount))
+
+    def requested(self, proposal: Proposal, side: Side) -> Requested:
+        """Classify the request. A proposal merged without its money is funded as the project that absorbed it is."""
+        amounts = self._amounts(proposal, side)
+        uid = proposal.uid if side is Side.SENDER else self._copy_uid(proposal)
+        if side is Side.RECEIVER and (acceptance := proposal.acceptance):
+            uid = acceptance.target
+            if acceptance.scope == Scope.WITHOUT_PARTS:
+                amounts += _amounts_of(self.content.parts(uid, Activity))
+        if any(map(self._is_own, amounts)):
+            return Requested.OWN
+        # A province that names the cluster's budget relies on the receiver, and not on a third party.
+        if any(
+            side is Side.RECEIVER or funder_of(amount.source, PlanLevel.CLUSTER) is not Funder.OWN for amount in amounts
+        ):
+            return Requested.OTHER
+        return Requested.NOTHING if uid in self.content.items else Requested.ABSENT
+
+    def _copy_uid(self, proposal: Proposal) -> str:
+        copy = self._copies.get(proposal.key)
+        return copy.uid if copy else ""
+
+    def _amounts(self, proposal: Proposal, side: Side) -> list[Money]:
+        if side is Side.SENDER:
+            return _amounts_of(self.content.parts(proposal.uid, Activity))
+        activities = {
+            activity.uid: activity
+            for revision in proposal.revisions
+            for activity in self._activities_by_hash.get(revision.row.sha256, ())
+        }
+        for activity in self.content.parts(self._copy_uid(proposal), Activity):
+            if not (activity.derived_from and activity.derived_from.offer):  # Others were merged in.
+                activities[activity.uid] = activity
+        return _amounts_of(activities.values())
+
+    def _is_own(self, amount: Money) -> bool:
+        """Accept the province's budget in a cluster's plan too, because a copy keeps its original's source."""
+        return any(
+            funder_of(amount.source, level) is Funder.OWN for level in (self.content.frame.level, PlanLevel.PROVINCE)
+        )
+
+
+def _amounts_of(activities: Iterable[Item[Activity]]) -> list[Money]:
+    return [amount for amount in requested_amounts(list(activities)) if amount.satang]

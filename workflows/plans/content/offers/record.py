@@ -1,0 +1,343 @@
+"""Derives a proposal's positions, funding and disagreements from its events.
+
+Only the order of events within each side matters, so two installations agree once they hold the same events. The
+holder is the plan that stores a proposal: the receiver's, or the sender's if the receiver uses another installation.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass
+from enum import StrEnum
+from functools import cached_property
+from typing import Final
+
+from sqlalchemy import ColumnElement, exists, or_, select
+from sqlalchemy.orm import Session, aliased
+
+from workflows.organization.geography import cluster_of
+from workflows.plans.content.models import Offer, ProposalEvent
+from workflows.plans.content.offers.events import (
+    ACCEPTING_ACTS,
+    ANSWER_ACTS,
+    POSITION_ACTS,
+    Act,
+    Disagreement,
+    Requested,
+    Scope,
+    Side,
+)
+from workflows.plans.content.offers.queries import OfferState, OfferWithState, is_from_office, offers_to
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Cycle, Document
+from workflows.plans.states import VOID_STATES
+
+
+class Position(StrEnum):
+    """Where the sender stands."""
+
+    PROPOSED = "proposed"
+    REVISED = "revised"
+    WITHDRAWN = "withdrawn"
+    COPIED = "copied"  # the receiver copied the project from an edition, and the sender never proposed it
+
+
+class Funding(StrEnum):
+    """Whose plan requests the money."""
+
+    SENDER = "sender"
+    RECEIVER = "receiver"
+    THIRD_PARTY = "third_party"
+    BOTH = "both"
+    NOBODY = "nobody"
+    UNKNOWN = "unknown"
+
+
+STATE_BY_ANSWER: Final[dict[str, OfferState]] = {
+    Act.ACCEPT: OfferState.TAKEN,
+    Act.MERGE: OfferState.MERGED,
+    Act.RETURN: OfferState.RETURNED,
+    Act.REFER: OfferState.REFERRED,
+    Act.DECLINE: OfferState.DECLINED,
+    Act.DEFER: OfferState.KEPT,
+}
+_POSITION_BY_ACT: Final[dict[str, Position]] = {
+    Act.PROPOSE: Position.PROPOSED,
+    Act.REVISE: Position.REVISED,
+    Act.WITHDRAW: Position.WITHDRAWN,
+}
+
+
+@dataclass(frozen=True, eq=False)
+class Proposal:
+    """One project of one sender, with its sealed revisions and its events, the earliest first."""
+
+    holder: Document
+    revisions: list[OfferWithState]
+    events: list[ProposalEvent]
+
+    @property
+    def key(self) -> tuple[str, str]:
+        """The sender and the project's uid."""
+        return self.revisions[0].key
+
+    @property
+    def sender(self) -> str:
+        """The code of the province or office that has the project."""
+        return self.key[0]
+
+    @property
+    def uid(self) -> str:
+        """The project's uid at the sender."""
+        return self.key[1]
+
+    @property
+    def receiver(self) -> str:
+        """The code of the cluster or province that answers."""
+        return (cluster_of(self.sender) or "") if self.sender == self.holder.unit else self.holder.unit
+
+    @property
+    def name(self) -> str:
+        """The project's name in the current revision."""
+        return self.current.row.name
+
+    @property
+    def is_from_office(self) -> bool:
+        """Whether the sender is an office, which has no plan of its own."""
+        return is_from_office(self.holder, self.sender)
+
+    @property
+    def is_on_paper(self) -> bool:
+        """Whether a planner entered the current revision for the sender."""
+        sent = self.last(Side.SENDER, Act.PROPOSE, Act.REVISE)
+        return sent is not None and sent.scope == Scope.PAPER
+
+    def unit_of(self, side: Side) -> str:
+        """Return the code of a side's unit."""
+        return self.sender if side is Side.SENDER else self.receiver
+
+    def plan_key_of(self, side: Side) -> str:
+        """Return the key of the plan in which a side works. An office works in its province's plan."""
+        cycle = self.holder.plan_key.partition("/")[0]
+        return self.holder.plan_key if self.is_from_office else f"{cycle}/{self.unit_of(side)}"
+
+    def events_of(self, side: Side) -> list[ProposalEvent]:
+        """Return a side's events. Those that it has sent itself replace any that were inferred before."""
+        return self._events_by_side[side]
+
+    @cached_property
+    def _events_by_side(self) -> dict[str, list[ProposalEvent]]:
+        by_side: dict[str, list[ProposalEvent]] = {side: [] for side in Side}
+        for event in self.events:
+            events = by_side[event.side]
+            while event.reference and events and not events[-1].reference:
+                events.pop()
+            events.append(event)
+        return by_side
+
+    def last(self, side: Side, *acts: Act) -> ProposalEvent | None:
+        """Return a side's latest event with one of these acts."""
+        return next((event for event in reversed(self.events_of(side)) if event.act in acts), None)
+
+    def revision_of(self, event: ProposalEvent) -> OfferWithState:
+        """Return the revision that an event concerns."""
+        return next(revision for revision in self.revisions if revision.row.id == event.offer_id)
+
+    @cached_property
+    def _last_position(self) -> ProposalEvent | None:
+        """The sender's latest position, unless the receiver knew it and then copied the project from an edition."""
+        position = self.last(Side.SENDER, *POSITION_ACTS)
+        for event in self.events_of(Side.RECEIVER):
+            if position is None or event.act != Act.ACCEPT or self.revision_of(event).row.sent_by is not None:
+                continue
+            is_later = event.basis == position.reference if event.basis else event.offer_id > position.offer_id
+            if is_later:
+                return None
+        return position
+
+    @cached_property
+    def current(self) -> OfferWithState:
+        """The revision that the receiver is to answer, or has answered."""
+        event = self._last_position or self.answer
+        return self.revision_of(event) if event else self.revisions[-1]
+
+    @property
+    def position(self) -> Position:
+        """The sender's position."""
+        if self._last_position:
+            return _POSITION_BY_ACT[self._last_position.act]
+        return Position.COPIED if self.current.row.sent_by is None else Position.PROPOSED
+
+    @cached_property
+    def answer(self) -> ProposalEvent | None:
+        """The receiver's latest answer, which may concern an earlier revision."""
+        return self.last(Side.RECEIVER, *ANSWER_ACTS)
+
+    @property
+    def current_answer(self) -> ProposalEvent | None:
+        """The answer to the current revision. A return no longer counts once the sender has replied to it."""
+        answer = self.answer
+        if answer is None or answer.offer_id != self.current.row.id:
+            return None
+        reply = self.last(Side.SENDER, Act.KEEP)
+        return None if reply and reply.basis == basis_of(answer) else answer
+
+    @cached_property
+    def acceptance(self) -> ProposalEvent | None:
+        """The acceptance or merge that is in force. A return leaves it in force."""
+        for event in reversed(self.events_of(Side.RECEIVER)):
+            if event.act in ACCEPTING_ACTS:
+                return event
+            if ends_acceptance(event):
+                break
+        return None
+
+    @property
+    def is_removed(self) -> bool:
+        """Whether the receiver has removed the project that it accepted, without answering again."""
+        return self.acceptance is not None and self.requested_by(Side.RECEIVER) is Requested.ABSENT
+
+    @cached_property
+    def state(self) -> OfferState:
+        """The one current answer, or the reason why there is none."""
+        answer = self.current_answer
+        is_withdrawn = self.position is Position.WITHDRAWN
+        if is_withdrawn and (self.acceptance or (answer and answer.act == Act.RETURN)):
+            answer = self.acceptance
+        if answer and answer.act != Act.DEFER:
+            return OfferState.GONE if answer is self.acceptance and self.is_removed else STATE_BY_ANSWER[answer.act]
+        if is_withdrawn:
+            return OfferState.WITHDRAWN
+        if answer and self.sender == self.holder.unit:
+            return OfferState.KEPT
+        return self.current.state if self.current.state in {OfferState.LATE, OfferState.KEPT} else OfferState.OPEN
+
+    @property
+    def open_return(self) -> ProposalEvent | None:
+        """The return to which the sender has yet to reply."""
+        return self.answer if self.state is OfferState.RETURNED else None
+
+    @property
+    def awaits_answer(self) -> bool:
+        """Whether the receiver has yet to answer."""
+        is_unanswered = self.state in {OfferState.OPEN, OfferState.LATE, OfferState.GONE}
+        return is_unanswered and self.position is not Position.WITHDRAWN
+
+    def requested_by(self, side: Side) -> Requested | None:
+        """Return what a side's plan requests, or None if that side has not told."""
+        if report := self.last(side, Act.REPORT):
+            return Requested(report.target)
+        if side is Side.SENDER:
+            return Requested.ABSENT if self.is_from_office else None
+        return None if self.acceptance else Requested.ABSENT
+
+    @cached_property
+    def funding(self) -> Funding:
+        """Who requests the money, according to the plans."""
+        sender = self.requested_by(Side.SENDER)
+        receiver = self.requested_by(Side.RECEIVER)
+        if receiver is Requested.OWN:
+            return Funding.BOTH if sender is Requested.OWN else Funding.RECEIVER
+        if sender is Requested.OWN:
+            return Funding.SENDER
+        if Requested.OTHER in (sender, receiver):
+            return Funding.THIRD_PARTY
+        is_unknown = None in (sender, receiver) or self.state is OfferState.REFERRED
+        return Funding.UNKNOWN if is_unknown else Funding.NOBODY
+
+    @cached_property
+    def disagreements(self) -> list[Disagreement]:
+        """The disagreements, including those that were acknowledged."""
+        is_withdrawn = self.position is Position.WITHDRAWN
+        accepted = self.revision_of(self.acceptance).row if self.acceptance and not self.is_removed else None
+        was_accepted = self.last(Side.RECEIVER, *ACCEPTING_ACTS) is not None
+        is_revised = accepted is not None and accepted.sha256 != self.current.row.sha256
+        applies = {
+            Disagreement.WITHDRAWN_BUT_ACCEPTED: is_withdrawn and accepted is not None,
+            Disagreement.FUNDED_TWICE: self.funding is Funding.BOTH,
+            Disagreement.FUNDED_BY_NOBODY: self.funding is Funding.NOBODY and was_accepted and not is_withdrawn,
+            Disagreement.REVISED_AFTER_ACCEPTANCE: is_revised and self.awaits_answer,
+        }
+        return [kind for kind, is_found in applies.items() if is_found]
+
+    @cached_property
+    def basis(self) -> str:
+        """A hash of the current facts. An acknowledgement lapses when they change."""
+        return basis_of(self._last_position, self.answer, *(self.last(side, Act.REPORT) for side in Side))
+
+    def open_disagreements(self, side: Side) -> list[Disagreement]:
+        """Return the disagreements that a side has not acknowledged. A province's explanation covers its office too."""
+        events = self.events if self.is_from_office and side is Side.SENDER else self.events_of(side)
+        explained = {event.target for event in events if event.act == Act.ACKNOWLEDGE and event.basis == self.basis}
+        return [kind for kind in self.disagreements if kind not in explained]
+
+
+@dataclass(frozen=True, slots=True)
+class OpenDisagreement:
+    """A disagreement that a plan, which is on `side`, has neither settled nor explained."""
+
+    proposal: Proposal
+    kind: Disagreement
+    side: Side
+
+
+def ends_acceptance(event: ProposalEvent) -> bool:
+    """Return whether an answer reverses every earlier acceptance."""
+    return event.act in (Act.DECLINE, Act.REFER) and event.scope != Scope.REVISION_ONLY
+
+
+def basis_of(*events: ProposalEvent | None) -> str:
+    """Return a hash that identifies some events in both installations."""
+    references = " ".join(event.reference or str(event.id) for event in events if event)
+    return hashlib.sha256(references.encode()).hexdigest()[:32]
+
+
+def load_proposals(session: Session, holder: Document, *conditions: ColumnElement[bool]) -> list[Proposal]:
+    """Return a plan's proposals, the earliest first. The conditions on `Offer` must select whole proposals."""
+    proposals: dict[tuple[str, str], Proposal] = {}
+    by_revision = {}
+    for revision in offers_to(session, holder, *conditions):
+        proposal = proposals.setdefault(revision.key, Proposal(holder, [], []))
+        proposal.revisions.append(revision)
+        by_revision[revision.row.id] = proposal
+    events = select(ProposalEvent).join(Offer).where(Offer.document_id == holder.id, *conditions)
+    for event in session.scalars(events.order_by(ProposalEvent.id)) if proposals else ():
+        if event.offer_id in by_revision:  # Another transaction may have added a revision between the two queries.
+            by_revision[event.offer_id].events.append(event)
+    return list(proposals.values())
+
+
+def get_proposal(session: Session, plan: Document, offer_id: int) -> Proposal:
+    """Return the proposal that has a revision. Raise `PlanNotFound` unless the plan receives or sends it."""
+    query = select(Offer, Document).join(Document).where(Offer.id == offer_id, Document.cycle_id == plan.cycle_id)
+    found = session.execute(query.where(or_(Document.id == plan.id, Offer.province == plan.unit))).first()
+    if found is None:
+        raise PlanNotFound(f"Expected an offer {offer_id} of {plan.plan_key}, but there is none.")
+    offer, holder = found
+    return load_proposals(session, holder, Offer.province == offer.province, Offer.uid == offer.uid)[0]
+
+
+def holds_proposals_of(unit: str) -> ColumnElement[bool]:
+    """Return the condition that a `Document` holds proposals that a province or cluster receives or sends."""
+    return exists().where(Offer.document_id == Document.id, or_(Document.unit == unit, Offer.province == unit))
+
+
+def open_disagreements(session: Session, plan: Document) -> list[OpenDisagreement]:
+    """Return a plan's open disagreements, including those from earlier cycles of its period."""
+    if plan.is_action_plan:
+        return []
+    own_cycle = aliased(Cycle)
+    year = select(own_cycle.fiscal_year).where(own_cycle.id == plan.cycle_id).scalar_subquery()
+    holders = (
+        select(Document)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .where(Cycle.fiscal_year <= year, Cycle.plan_to >= year, holds_proposals_of(plan.unit))
+        .where(or_(Cycle.id == plan.cycle_id, Document.state.not_in(sorted(VOID_STATES))))
+    )
+    found = []
+    for holder in session.scalars(holders.order_by(Document.id)).all():
+        conditions = () if holder.unit == plan.unit else (Offer.province == plan.unit,)
+        for proposal in load_proposals(session, holder, *conditions):
+            side = Side.SENDER if proposal.sender == plan.unit else Side.RECEIVER
+            found += [OpenDisagreement(proposal, kind, side) for kind in proposal.open_disagreements(side)]
+    return found

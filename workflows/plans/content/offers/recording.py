@@ -1,0 +1,63 @@
+"""Stores the events of this installation's side, and keeps each revision's `state` in step with all events."""
+
+from __future__ import annotations
+
+import uuid
+from typing import TYPE_CHECKING
+
+from workflows.plans.content.models import Offer, ProposalEvent
+from workflows.plans.content.offers.events import ACCEPTING_ACTS, ANSWER_ACTS, Act, Side, new_event
+from workflows.plans.content.offers.queries import OfferState
+from workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal, ends_acceptance
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+    from workflows.core.database.handler_context import ActorContext
+
+
+def add_event(
+    context: UnitOfWork | ActorContext, offer: Offer, side: Side, act: Act, **columns: object
+) -> ProposalEvent:
+    """Record an act. Its reference is random, so that a restored backup cannot reuse one."""
+    author = None if act in (Act.REPORT, Act.DEFER) else context.actor.id
+    event = new_event(offer, side, act, at=context.now, reference=uuid.uuid4().hex, author=author, **columns)
+    context.session.add(event)
+    return event
+
+
+def update_revisions(proposal: Proposal) -> None:
+    """Store in each revision the answer that applies to it. A revision that is in the plan stays accepted."""
+    answers = _answers_by_revision(proposal)
+    withdrawn_ids = {event.offer_id for event in proposal.events_of(Side.SENDER) if event.act == Act.WITHDRAW}
+    for revision in proposal.revisions:
+        row = revision.row
+        answer = answers.get(row.id)
+        if answer is None:
+            unanswered = OfferState.OPEN if revision is proposal.current else OfferState.REPLACED
+            row.state = OfferState.WITHDRAWN if row.id in withdrawn_ids else unanswered
+        elif answer.act in ACCEPTING_ACTS and proposal.sender == proposal.holder.unit and proposal.is_removed:
+            row.state = OfferState.GONE
+        else:
+            row.state = STATE_BY_ANSWER[answer.act]
+        row.reason = answer.reason if answer else ""
+        row.into = answer.target if answer and answer.act in ACCEPTING_ACTS and row.state != OfferState.GONE else ""
+        row.into_name = answer.target_name if answer else ""
+
+
+def _answers_by_revision(proposal: Proposal) -> dict[int, ProposalEvent]:
+    # A receiver in this installation derives its deferrals from the addendum.
+    stores_deferrals = proposal.sender == proposal.holder.unit and proposal.position is not Position.WITHDRAWN
+    answers: dict[int, ProposalEvent] = {}
+    for event in proposal.events_of(Side.RECEIVER):
+        if event.act not in ANSWER_ACTS or (event.act == Act.DEFER and not stores_deferrals):
+            continue
+        accepted_ids = [offer_id for offer_id, answer in answers.items() if answer.act in ACCEPTING_ACTS]
+        if ends_acceptance(event):
+            answers |= dict.fromkeys(accepted_ids, event)
+        if event.act != Act.RETURN or event.offer_id not in accepted_ids:
+            answers[event.offer_id] = event
+    return {
+        offer_id: answer
+        for offer_id, answer in answers.items()
+        if answer.act != Act.RETURN or answer is proposal.open_return
+    }
