@@ -78,9 +78,11 @@ def browser(product, position):
     return product.browser(product.holder(position).actor.id, position)
 
 
-def answer(product, task, outcome="approve"):
+def answer(product, task, outcome="approve", *, confirms=False):
     typed = {"v:outcome": outcome, "v:comment": "ตามเสนอ"}
-    assert browser(product, task.candidate_groups[0]).post(f"/tasks/{task.id}/complete", typed).status_code == 303
+    person = browser(product, task.candidate_groups[0])
+    send = person.confirm if confirms else person.post
+    assert send(f"/tasks/{task.id}/complete", typed).status_code == 303
     product.engine.run_due()
     return product.engine.tasks(instance_id=task.instance_id)
 
@@ -166,7 +168,7 @@ def test_a_withdrawn_approver_is_notified_and_keeps_the_draft(product):
     first, second = request(product, "withdrawn", PLANNER, [HEAD, GOVERNOR])
     governor = browser(product, GOVERNOR)
     governor.post(f"/tasks/{second.id}/draft", {"v:comment": "ร่างความเห็นของผู้ว่า"})
-    (correction,) = answer(product, first, "return")
+    (correction,) = answer(product, first, "return", confirms=True)
 
     assert len(messages(product, GOVERNOR, second, "taken_back")) == 1
     assert "ร่างความเห็นของผู้ว่า" in governor.get(f"/tasks/{second.id}").text
