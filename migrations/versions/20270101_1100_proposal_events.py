@@ -10,7 +10,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20270101_1100"
-down_revision = "20270101_1020"
+down_revision = "20270101_1030"
 branch_labels = None
 depends_on = None
 
