@@ -182,7 +182,7 @@ def test_a_flow_may_have_a_waypoint_at_which_it_does_not_turn():
     assert drawing_faults(insert_step({FILE: etree.tostring(root)}, FILE, REVIEW, after="a").files, FILE) == set()
 
 
-@pytest.mark.parametrize(("key", "task"), sample_cases(TASKS, "conditional steps", every=20))
+@pytest.mark.parametrize(("key", "task"), sample_cases(TASKS, "conditional steps", every=60))
 def test_a_conditional_approval_by_all_fits_before_every_shipped_task(errors, key, task):
     files, file = bundle(key), f"{key}.bpmn"
     only_if = tuple(

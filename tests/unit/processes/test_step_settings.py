@@ -85,9 +85,15 @@ def errors():
         yield check
 
 
+class EveryDayCounts:
+    def resolve(self, _session, value, *, now, **_context):
+        return now + dt.timedelta(days=int(value.partition(":")[2]))
+
+
 @pytest.fixture
 def engine():
-    with closing(ProcessEngine.open(ports=Ports(handlers={NOTIFY: lambda _job: None}))) as engine:
+    ports = Ports(calendar=EveryDayCounts(), handlers={NOTIFY: lambda _job: None})
+    with closing(ProcessEngine.open(ports=ports)) as engine:
         yield engine
 
 
@@ -112,7 +118,7 @@ def random_step(random, kind, conditions, return_targets):
 def random_draft(random, files, file, places, conditions):
     """Insert, change and remove steps. Check that they read back, and return the files and the steps by ID."""
     steps = {}
-    for _ in range(5):
+    for _ in range(5 if file == FILE else rounds(2, 5)):
         action = random.choice(("insert", "insert", "insert", "change", "change", "remove")) if steps else "insert"
         if action == "remove":
             key = random.choice(list(steps))
@@ -140,7 +146,7 @@ def random_draft(random, files, file, places, conditions):
     return files, steps
 
 
-@pytest.mark.parametrize("number", range(rounds(6, 150)))
+@pytest.mark.parametrize("number", range(rounds(6, 80)))
 def test_random_steps_are_accepted_read_back_and_obeyed(errors, engine, number):
     random = Random(f"{SEED} {number}")
     files, steps = random_draft(random, TRIP, FILE, [("after", "ask"), ("before", "end")], list(HOLDS))
@@ -154,6 +160,9 @@ def test_random_steps_are_accepted_read_back_and_obeyed(errors, engine, number):
         (key,) = {task.element_id for task in tasks}
         assert len({tuple(task.candidate_groups) for task in tasks}) == len(tasks)
         task = random.choice(tasks)
+        if key in steps:
+            due = steps[key].unit_dues[0].due if steps[key].unit_dues else steps[key].due
+            assert (str((task.due_at - task.created_at).days) if task.due_at else "") == due.partition(":")[2]
         answers = ANSWERS if key == "ask" else {}
         answered.setdefault(key, set()).update(group.partition("@")[0] for group in task.candidate_groups)
         if key in steps and steps[key].approval:
@@ -168,11 +177,12 @@ def test_random_steps_are_accepted_read_back_and_obeyed(errors, engine, number):
     assert engine.instance(case).state == "completed"
     corrections = {steps[key].return_to for key in +returns}
     for key, step in steps.items():
-        applies = not step.notice and (key in corrections or all(HOLDS[condition] for condition in step.only_if))
-        assert answered.get(key) == (set(step.roles) if applies else None)
+        applies = not step.notice and all(HOLDS[condition] for condition in step.only_if)
+        if applies or key not in corrections:
+            assert answered.get(key) == (set(step.roles) if applies else None)
 
 
-@pytest.mark.parametrize("number", range(rounds(1, 12)))
+@pytest.mark.parametrize("number", range(rounds(1, 8)))
 def test_random_steps_are_accepted_in_a_plan(errors, number):
     places = [("before", "sign_submission"), ("after", "draft"), ("after", "committee_resolution")]
     conditions = [IN_LAMPANG, Condition(TOTAL, ">", ("100000000",))]

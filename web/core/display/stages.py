@@ -16,6 +16,7 @@ from flask_babel import lazy_gettext as _l
 from engine import Element, Process
 from web.core.text.escalation import lane_display_name, role_display_name
 from web.core.text.translated_names import translated
+from workflows.organization.assignees import candidate_groups_of
 from workflows.processes.stages import DiagramStage, divide_into_stages
 
 STAGE_LABELS: Final[Mapping[str, LazyString]] = {
@@ -104,7 +105,8 @@ def labelled_stages(process: Process) -> list[LabelledStage]:
 def _role(element: Element) -> str:
     if element.user_task is None:
         return ""
-    groups = element.user_task.candidate_groups.text if element.user_task.candidate_groups else ""
+    expression = candidate_groups_of(element)
+    groups = expression.text if expression else ""
     if codes := _ROLE.findall(groups):
         return " / ".join(map(role_display_name, dict.fromkeys(codes)))
     return str(_COMPUTED_ROLES.get(groups.partition(" ")[0]) or lane_display_name(element.lane or ""))
