@@ -232,7 +232,9 @@ def _content_url(message: NotificationMessage) -> str:
         return url_for("projects.index", cycle=cycle, unit=unit)
     if "offer" in message.facts:
         if message.facts["count"] != 1:
-            return url_for("projects.offers", cycle=cycle, unit=unit)
+            return url_for(
+                "projects.proposals" if "sender_office" in message.facts else "projects.offers", cycle=cycle, unit=unit
+            )
         return url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=message.facts["offer"])
     if part := message.facts.get("part"):
         return url_for("writing.part", cycle=cycle, unit=unit, uid=part)

@@ -117,6 +117,7 @@ SUBPAGES: Final = (
         Subpage("projects.list_form", "imports upload projects Excel นำเข้าโครงการ", template="projects/list_form.html"),
         Subpage("projects.text_form", "imports upload", template="projects/text_form.html"),
         Subpage("projects.offers", "cluster offers ข้อเสนอโครงการกลุ่มจังหวัด", template="projects/offers_sent.html"),
+        Subpage("projects.proposals", "answer return decline พิจารณาข้อเสนอ", title=_l("Proposals from offices")),
         Subpage("needs.index", "problems ปัญหาความต้องการ", template="plans/agency_needs.html"),
         Subpage(
             "findings.index", "check draft plan errors problems what is wrong ตรวจแผน", template="findings/index.html"

@@ -1,4 +1,4 @@
-"""The entries of a plan that can be taken back: the assignment of a part, and an unanswered offer."""
+"""The entries of a plan that can be taken back: the assignment of a part, and a proposal."""
 
 from __future__ import annotations
 
@@ -6,19 +6,22 @@ from typing import Final
 
 from flask import abort, url_for
 from flask_babel import gettext as _
+from flask_login import current_user
 from sqlalchemy import select
 
 from web.core.composition import Reading, directory
 from web.core.withdrawals.kinds import Entry, Withdrawable
+from web.plans.projects.cluster_offers.access import open_proposal
 from web.plans.working_copy import plan_to_write, plan_url_arguments
 from workflows.plans.content.assignments.assign_parts import withdraw_assignment
 from workflows.plans.content.models import ContentAssignment, Offer
-from workflows.plans.content.offers.queries import OfferState
+from workflows.plans.content.offers.permissions import acting_side, may_withdraw
+from workflows.plans.content.offers.queries import is_from_office
+from workflows.plans.content.offers.record import Position
 from workflows.plans.content.offers.sending import OFFER_ENTRY, withdraw
 from workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY
 from workflows.plans.content.queries import working_copy
 from workflows.plans.models import Document
-from workflows.plans.paper_records.exchange.queries import exchange_partners
 
 
 def _assignment(read: Reading, instance_id: int) -> Entry:
@@ -43,19 +46,27 @@ def _assignment(read: Reading, instance_id: int) -> Entry:
 
 def _offer(read: Reading, offer_id: int) -> Entry:
     offer = read.session.get(Offer, offer_id) or abort(404)
-    cycle = plan_url_arguments(read.session.get_one(Document, offer.document_id).plan_key)["cycle"]
-    province = plan_to_write(read, cycle, offer.province)
-    plan_key = province.plan_key
+    holder = read.session.get_one(Document, offer.document_id)
+    cycle = plan_url_arguments(holder.plan_key)["cycle"]
+    unit = holder.unit if is_from_office(holder, offer.province) else offer.province
+    space, _office, proposal = open_proposal(read, cycle, unit, offer_id)
+    if not may_withdraw(proposal, acting_side(read, space.document, proposal, current_user.actor)):
+        abort(403)
+    plan_key = space.key
     return Entry(
         action=_("Withdraw the offer"),
         name=offer.name,
-        is_in_effect=offer.state != OfferState.WITHDRAWN,
-        url=url_for("projects.offers", cycle=cycle, unit=offer.province),
+        is_in_effect=proposal.position is not Position.WITHDRAWN,
+        url=url_for("projects.proposals" if proposal.is_from_office else "projects.offers", **space.place),
         done=_("The offer is withdrawn. If the cluster already has it, send a new sealed file.")
-        if exchange_partners(read.session, province, read.now)
-        else _("The offer is withdrawn, and the cluster is notified."),
+        if proposal.sender == holder.unit
+        else _("The proposal is withdrawn, and its receiver is notified."),
         withdraw=lambda uow, reason: withdraw(uow, plan_key, offer_id, reason),
-        consequences=[_("The cluster will no longer consider this offer. Your own plan does not change.")],
+        consequences=[
+            _("It stays in the receiver's plan until the receiver changes its answer. Both sides get a task.")
+            if proposal.acceptance and not proposal.is_removed
+            else _("The receiver will no longer consider this proposal. No plan changes.")
+        ],
     )
 
 

@@ -23,7 +23,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.STUCK: _l("A step is stuck, and you can fix it"),
     MessageKind.PLAN_RESULT: _l("A decision on a plan"),
     MessageKind.OPINION_ANSWERED: _l("Your opinion was answered"),
-    MessageKind.PLAN_OFFER: _l("A project is offered to a cluster, or has its answer"),
+    MessageKind.PLAN_OFFER: _l("A project is proposed, or has its answer"),
     MessageKind.PLAN_PART: _l("A part of a plan is handed in, or recalled"),
     MessageKind.OPINIONS_WAIT: _l("Opinions need your attention"),
     MessageKind.DATA_SUBSCRIPTION: _l("A subscribed dataset has changed or cannot be read"),

@@ -124,7 +124,9 @@ def describe_subscription(facts: Mapping[str, object], _unit: str) -> str:
 
 
 def describe_offer(facts: Mapping[str, object], _unit: str) -> str:
-    """Describe a province's new or withdrawn offer, or the cluster's answer to it."""
+    """Describe what the other side did with a proposal."""
+    if sentence := _describe_proposal_act(facts):
+        return sentence
     placeholders = {
         "province": area_name(text(facts, "province")),
         "name": text(facts, "name"),
@@ -143,6 +145,33 @@ def describe_offer(facts: Mapping[str, object], _unit: str) -> str:
     if origin := text(facts, "into_from"):
         sentence += " " + _("That project of the cluster came from the province %(name)s.", name=area_name(origin))
     return sentence
+
+
+def _describe_proposal_act(facts: Mapping[str, object]) -> str:
+    """Return the sentence for an act, or an empty string if it has a text that names the cluster."""
+    office = text(facts, "sender_office")
+    values = {
+        "name": text(facts, "name"),
+        "into": text(facts, "into"),
+        "sender": office or area_name(text(facts, "province")),
+    }
+    sentences = {
+        "return": _("“%(name)s” has been returned for revision.", **values),
+        "refer": _("“%(name)s” has been referred to another funder: %(into)s", **values),
+        "keep": _("%(sender)s has confirmed “%(name)s” without changes.", **values),
+        "withdraw": str(_OFFER_TEXTS[OfferState.WITHDRAWN]) % {**values, "province": values["sender"]},
+    }
+    if office:
+        sentences |= {
+            "withdraw": _("%(sender)s has withdrawn “%(name)s”.", **values),
+            "accept": _("The province has accepted “%(name)s” into its plan.", **values),
+            "merge": _("The province has merged “%(name)s” into its project “%(into)s”.", **values),
+            "decline": _("The province has declined “%(name)s”.", **values),
+            "": _("Proposals from %(sender)s: %(count)s", count=number(facts, "count"), **values)
+            if text(facts, "how") == OfferState.OPEN
+            else _("The province has changed what its plan includes of “%(name)s”.", **values),
+        }
+    return str(sentences.get(text(facts, "act"), ""))
 
 
 def describe_content_comment(facts: Mapping[str, object], _unit: str) -> str:

@@ -27,6 +27,7 @@ from web.plans.editions.baselines import baseline_period
 from web.plans.editions.block_labels import readable_lines
 from workflows.core.money import format_baht, to_baht
 from workflows.imports.readers.values.areas import thai_area_name
+from workflows.organization.geography import province_of
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.objects.annual_values import Evidence
 from workflows.plans.content.objects.issue_numbers import item_label, without_number
@@ -107,6 +108,8 @@ def name_of(content_object: Item[Body], content: Content | None = None) -> str:
 def describe_object_origin(origin: ObjectOrigin) -> str:
     """Describe the plan and edition from which an object was copied."""
     cycle, _slash, unit = origin.plan.partition("/")
+    if origin.offer and province_of(unit) != unit:
+        return _joined(_("Proposals from offices"), _cycle_name(cycle))
     source = _("offer to the cluster") if origin.offer else _("Edition %(number)s", number=origin.edition)
     return _joined(area_name(unit), _cycle_name(cycle), source)
 

@@ -151,7 +151,7 @@ def _the_cluster_joins(stage: Stage) -> None:
         desk.wait_for_selector("#messages *")
     assert _baht(PlanDrafters(product, CLUSTER, "cluster_office")) == {FIRE: 3_000_000}
     stage.opens(phone, "province_strategy@TH-50", f"/plans/{CYCLE}/TH-50/offers")
-    expect(phone.locator("[data-offers] li:has([data-offer-state=declined]) [data-reason]")).to_have_text(
+    expect(phone.locator("[data-offers] tr:has([data-offer-state=declined]) [data-reason]")).to_have_text(
         "เหตุผล: อยู่ในจังหวัดเดียว"
     )
     assert_accessible(phone, "offers-sent")

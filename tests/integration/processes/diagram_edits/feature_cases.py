@@ -13,6 +13,7 @@ from tests.support.budget.signals import stored_signal
 from tests.support.data.catalogue import current_numbers, record_values
 from tests.support.participation import partnerships
 from tests.support.plans.paper_records import AGENCY
+from tests.support.plans.proposals import return_office_proposal
 from tests.support.plans.writing import chapter
 from tests.support.processes.diagram_edits import APPROVAL
 from tests.upgrades.office import AGENCY_UNIT, COMMENT, PLAN
@@ -49,6 +50,7 @@ from workflows.participation.partnerships import commands as agreements
 from workflows.participation.partnerships.models import Offer, Partnership
 from workflows.plans.content import commands as content
 from workflows.plans.content.assignments import assign_parts
+from workflows.plans.content.models import ProposalEvent
 from workflows.plans.data_requests.grid import load_grid
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.data_requests.queries import request_of_task
@@ -520,6 +522,21 @@ class AnswersCase(PartCase):
         with self.office.engine.reading() as read:
             (owner,) = agency_tasks.assigned_offices(read, get_round(read.session, f"{PLAN}/1")).values()
         assert (owner.task, owner.groups, owner.unanswered) == (None, 1, 0)
+
+
+class ProposalCase(Case):
+    process_id = "proposal-follow-up"
+    office_kind = "consultation"
+
+    def start(self):
+        with self.office.work() as uow:
+            return_office_proposal(uow, PLAN, AGENCY.partition("@")[2])
+
+    def settle_proposals(self):
+        self.office.complete_as_candidate(self.task, None, reason=COMMENT)
+
+    def check(self):
+        assert [event.act for event in self.office.rows(ProposalEvent)] == ["propose", "return", "keep"]
 
 
 class RegistrationCase(Case):

@@ -113,7 +113,7 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     assert cluster.answer(third, "merged", "แนวเดียวกัน", into=shared)[0] == 303
     assert cluster.answer(second, "declined", "อยู่ในจังหวัดเดียว")[0] == 303
     assert refuses(cluster.answer(second, "taken", turn="0"), 409, "ระหว่างนี้")
-    assert refuses(cluster.answer(first, "declined"), 422, "ยังอยู่ในแผน")
+    assert refuses(cluster.answer(first, "declined"), 422, "ยังอยู่ในแผน"), "another offer is merged into it"
     assert refuses(lampang.send(f"{lampang.offers}/{second}/withdraw", {}), 409, "ระหว่างนี้")
     assert (lampang.reads(STATES), lampang.reads("//*[@data-reason]")[1]) == (
         ["taken", "declined"],

@@ -1,8 +1,8 @@
-"""Builds the template variables for a province's offers, a cluster's offers and a single offer.
+"""Builds the template variables for sent proposals, received proposals and a single proposal.
 
-An offer is a frozen copy of a project that a province proposes for its cluster's plan. The cluster accepts it as a copy
+An offer is a frozen copy of a project that was proposed to a cluster or a province. The receiver accepts it as a copy
 (`TAKEN`), merges it into one of its projects or declines it. `offer.row` is the stored record, whose `into` is the UID
-of the cluster's project. An offer after the cut-off date is an addendum.
+of the receiver's project. An offer after the cut-off date is an addendum.
 """
 
 from __future__ import annotations
@@ -10,9 +10,11 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
+from flask import url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from flask_login import current_user
 
 from engine import Task, TaskFilter, sought_words
 from web.core.composition import Reading
@@ -20,23 +22,29 @@ from web.core.inputs import Code, Query
 from web.core.pagination import offset_page
 from web.plans.editions.object_descriptions import describe_object, describe_provinces, name_of
 from web.plans.panels.late_inputs import addendum_sender
+from web.plans.plan_page.page import may_draft
+from web.plans.projects.cluster_offers import labels
 from web.plans.projects.cluster_offers.duplicates import (
     Duplicates,
     compare_offer_with_candidate,
     compare_project_summaries,
     read_projects_of_other_plan,
 )
+from web.plans.projects.cluster_offers.table import record_context, table_context
 from web.plans.working_copy import Workspace
 from workflows.core.money import format_baht
 from workflows.plans.content.models import Offer, SealedProject
 from workflows.plans.content.new_plan.copying import copies_by_origin
 from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.offers.answering import possible_outcomes
+from workflows.plans.content.offers.events import Side
 from workflows.plans.content.offers.merged import (
     parts_from_offers,
     remnants_of_offer,
     source_province,
     stray_parts_by_project,
 )
+from workflows.plans.content.offers.permissions import may_withdraw
 from workflows.plans.content.offers.queries import (
     ACCEPTED_OFFER_STATES,
     VOID_OFFER_STATES,
@@ -45,8 +53,6 @@ from workflows.plans.content.offers.queries import (
     cluster_project_uids,
     filter_current_offers,
     find_offer_holder,
-    get_offer_holder,
-    get_offer_with_history,
     indexed_projects,
     last_sealed_edition,
     offered_content,
@@ -54,6 +60,7 @@ from workflows.plans.content.offers.queries import (
     offers_of_project,
     offers_to,
 )
+from workflows.plans.content.offers.record import Position, Proposal, load_proposals
 from workflows.plans.content.offers.sending import member_provinces, offer_hash
 from workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
 from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
@@ -72,6 +79,8 @@ OFFER_STATE_LABELS: Final[Mapping[OfferState, LazyString]] = {
     OfferState.MERGED: _l("merged into a project of the cluster"),
     OfferState.GONE: _l("no longer in the cluster's plan"),
     OfferState.DECLINED: _l("declined by the cluster"),
+    OfferState.RETURNED: labels.ANSWER_LABELS[OfferState.RETURNED],
+    OfferState.REFERRED: labels.ANSWER_LABELS[OfferState.REFERRED],
     OfferState.WITHDRAWN: _l("withdrawn by the province"),
     OfferState.REPLACED: _l("replaced by a later offer"),
 }
@@ -81,6 +90,8 @@ OFFER_STATE_STYLES: Final = {
     **dict.fromkeys(ACCEPTED_OFFER_STATES, ("done", "check-circle")),
     OfferState.OPEN: ("active", "hourglass-split"),
     OfferState.LATE: ("due", "clock"),
+    OfferState.RETURNED: ("active", "clock"),
+    OfferState.REFERRED: ("neutral", "send"),
     OfferState.KEPT: ("neutral", "clock"),
     OfferState.GONE: ("due", "exclamation-triangle"),
 }
@@ -89,12 +100,19 @@ SIMILARITY_LABELS: Final[Mapping[Proximity, LazyString]] = {
     Proximity.CLOSE: _l("similar works nearby"),
     Proximity.ELSEWHERE: _l("similar works elsewhere"),
 }
-OFFER_ANSWER_LABELS: Final[Mapping[OfferState, LazyString]] = {
-    OfferState.TAKEN: _l("Accept as a cluster project"),
-    OfferState.MERGED: _l("Merge it into a project of the cluster"),
-    OfferState.DECLINED: _l("Decline it"),
+OFFER_LABELS: Final = {
+    "states": OFFER_STATE_LABELS,
+    "looks": OFFER_STATE_STYLES,
+    "near": SIMILARITY_LABELS,
+    "positions": labels.POSITION_LABELS,
+    "answers": labels.ANSWER_LABELS,
+    "funding": labels.FUNDING_LABELS,
+    "disagreements": labels.DISAGREEMENT_LABELS,
+    "remedies": labels.REMEDIES,
+    "requests": labels.REQUEST_LABELS,
+    "acts": labels.ACT_LABELS,
+    "outcomes": labels.OUTCOME_LABELS,
 }
-OFFER_LABELS: Final = {"states": OFFER_STATE_LABELS, "looks": OFFER_STATE_STYLES, "near": SIMILARITY_LABELS}
 
 
 class OfferQuery(Query):
@@ -118,12 +136,10 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
     unit = workspace.document.unit
     if cluster is None:
         return {"cluster": None}
-    all_offers = offers_to(read.session, cluster, Offer.province == unit)
-    current_offers = {offer.row.uid: offer for offer in filter_current_offers(all_offers).values()}
-    changed = {uid for uid, offer in current_offers.items() if has_changed(content, offer)}
-    already_offered = {
-        uid for uid, offer in current_offers.items() if offer.awaits_answer or offer.state in ACCEPTED_OFFER_STATES
-    } - changed
+    proposals = load_proposals(read.session, cluster, Offer.province == unit)
+    table = table_context(read, workspace, proposals, Side.SENDER)
+    changed = {proposal.uid for proposal in proposals if has_changed(content, proposal.current)}
+    already_offered = {proposal.uid for proposal in proposals if _is_with_receiver(proposal)} - changed
     query = OfferQuery()
     words = sought_words(query.text)
     selected_uid = query.project
@@ -135,7 +151,6 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
         and all(word in project.search_text for word in words)
     ]
     project_page = offset_page("page", len(offerable))
-    offer_page = offset_page("offers", len(current_offers))
     projects = project_page.slice(offerable)
     duplicates = (
         Duplicates.of_province(read, workspace, cluster) if projects and cluster is not workspace.document else None
@@ -153,78 +168,88 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
         "is_external": cluster is workspace.document,
         "is_late": takes_only_addenda(cluster),
         "is_signed": is_signed(cluster),
-        "offers": offer_page.slice(list(current_offers.values())),
-        # the pagination of the offers
-        "of_offers": offer_page,
-        "has_taken": bool(offers_in_cluster_plan(read, workspace.document).keys() & content.items.keys()),
+        **table,
+        **list_context(workspace, is_from_office=False),
+        "has_taken": any(proposal.acceptance and proposal.uid in content.items for proposal in proposals),
         "changed": changed,
         "lines": projects,
         # the pagination of the projects
         "part": project_page,
         "query": query,
         "is_narrowed": bool(words or selected_uid),
-        **_merged_offers_context(read, cluster, all_offers),
+        **_merged_offers_context(read, cluster, table["rows"]),
         "has_offered_all": bool(already_offered & content.items.keys()),
         "duplicates": duplicates,
         "alike": likely_duplicates,
-        "resized": _changed_budgets(read, workspace, cluster, list(current_offers.values())),
+        "resized": _changed_budgets(read, workspace, cluster, [proposal.current for proposal in table["rows"]]),
         "budgets": {project.uid: _budget(content, project.uid) for project in projects},
         "neighbours": [code for code in member_provinces(cluster) if code != unit],
         "task": next(iter(_open_tasks(read, workspace, "cluster_input")), None),
     }
 
 
-def received_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
-    """Return a page of a cluster's offers, unanswered ones first, each with its likeliest duplicate."""
-    all_offers = offers_to(read.session, workspace.document)
-    current_offers = list(filter_current_offers(all_offers).values())
-    offers = sorted(current_offers, key=lambda offer: (not offer.awaits_answer, offer.row.province))
-    page = offset_page("page", len(offers))
-    offered_projects = indexed_projects(read.session, offers)
-    page_offers = page.slice(offers)
-    return {
-        "offers": page_offers,
-        "part": page,
-        "lines": offered_projects,
-        "waiting": sum(offer.awaits_answer for offer in offers),
-        "duplicates": Duplicates.of_offers(read, workspace, current_offers, offered_projects)
-        if any(offer.awaits_answer for offer in page_offers)
-        else None,
-        "budgets": {
-            offer.row.id: _budget(offered_content(read.session, offer.row), offer.row.uid) for offer in page_offers
-        },
-        **_merged_offers_context(read, workspace.document, all_offers),
-        "resized": _changed_budgets(read, workspace, workspace.document, page_offers),
-        # The provinces that have sent no input yet.
-        "silent": {
-            member.province for member in inputs_to(read.session, workspace.document) if member.received_at is None
-        },
-    }
+def list_context(workspace: Workspace, *, is_from_office: bool, office: str = "") -> dict[str, str]:
+    """Return the title and the URL of the list in which the user sees a proposal."""
+    title = offers_title(workspace.document.level)
+    if is_from_office:
+        title = _("Our proposals") if office else _("Proposals from offices")
+    url = url_for("projects.proposals" if is_from_office else "projects.offers", **workspace.place)
+    return {"list_title": title, "list_url": url, "office": office}
 
 
-def single_offer_context(read: Reading, workspace: Workspace, offer_id: int) -> dict[str, Any]:
-    """Return an offer for its province or its cluster. Raises `PlanNotFound` for any other unit."""
-    is_cluster = workspace.document.level == PlanLevel.CLUSTER
-    cluster = workspace.document if is_cluster else get_offer_holder(read.session, workspace.document, read.now)
-    conditions = () if is_cluster else (Offer.province == workspace.document.unit,)
-    offered, all_offers = get_offer_with_history(read.session, cluster, offer_id, *conditions)
-    offer_content = offered_content(read.session, offered.row)
-    current_offer = filter_current_offers(all_offers)[offered.key]
-    context = {
-        "offered": offered,
-        # the current offer of this project, which may be a later one
-        "counts": current_offer,
-        "others": [offer for offer in reversed(all_offers) if offer is not offered],
-        "project": describe_object(offer_content, offer_content.items[offered.row.uid]),
-        "is_cluster": is_cluster,
-        **_merged_offers_context(read, cluster, all_offers),
-        "may_come_again": offered.is_deferred and not is_signed(cluster),
-        "resized": _changed_budgets(read, workspace, cluster, [offered]),
-        "budget": _budget(offer_content, offered.row.uid),
-    }
+def received_offers_context(read: Reading, workspace: Workspace, office: str) -> dict[str, Any]:
+    """Return a page of the proposals that a plan has received, or only of those that `office` has sent."""
+    plan = workspace.document
+    is_cluster = plan.level == PlanLevel.CLUSTER
+    proposals = load_proposals(read.session, plan, Offer.province == office if office else Offer.province != plan.unit)
+    context = table_context(read, workspace, proposals, Side.SENDER if office else Side.RECEIVER)
+    context |= list_context(workspace, is_from_office=not is_cluster, office=office)
+    shown: Sequence[Proposal] = context["rows"]
+    context |= _merged_offers_context(read, plan, shown)
     if not is_cluster:
-        return context | {"has_changed": has_changed(workspace.content, offered)}
-    return context | _answer_form_context(read, workspace, offered, offer_content)
+        return context
+    offers = [proposal.current for proposal in proposals]
+    waiting_ids = [f"alike-{proposal.current.row.id}" for proposal in shown if proposal.awaits_answer]
+    return context | {
+        "duplicates": Duplicates.of_offers(read, workspace, offers, context["indexed"]) if waiting_ids else None,
+        "duplicate_ids": waiting_ids,
+        "resized": _changed_budgets(read, workspace, plan, [proposal.current for proposal in shown]),
+        # The provinces that have sent no input yet.
+        "silent": {member.province for member in inputs_to(read.session, plan) if member.received_at is None},
+    }
+
+
+def single_offer_context(
+    read: Reading, workspace: Workspace, proposal: Proposal, offer_id: int, office: str
+) -> dict[str, Any]:
+    """Return a proposal's record, with the project as one of its revisions has it."""
+    side = Side.SENDER if proposal.sender in (office, workspace.document.unit) else Side.RECEIVER
+    offered = next(revision for revision in proposal.revisions if revision.row.id == offer_id)
+    offer_content = offered_content(read.session, offered.row)
+    may_speak = offered is proposal.current and bool(office or may_draft(current_user, workspace.document))
+    context = {
+        **record_context(read, workspace, proposal, side),
+        **list_context(workspace, is_from_office=proposal.is_from_office, office=office),
+        **_merged_offers_context(read, proposal.holder, [proposal]),
+        "proposal": proposal,
+        "offered": offered,
+        "project": describe_object(offer_content, offer_content.items[offered.row.uid]),
+        "may_explain": may_speak and bool(proposal.open_disagreements(side)),
+        "may_withdraw": may_speak and may_withdraw(proposal, side) and proposal.position is not Position.WITHDRAWN,
+        "may_come_again": offered.is_deferred and not is_signed(proposal.holder),
+        "resized": _changed_budgets(read, workspace, proposal.holder, [offered]),
+    }
+    if side is Side.SENDER:
+        is_changed = has_changed(workspace.content, offered)
+        return context | {"has_changed": is_changed, "may_revise": is_changed or not _is_with_receiver(proposal)}
+    outcomes = possible_outcomes(proposal) if may_speak and workspace.may_write else []
+    return context | _answer_form_context(read, workspace, offered, offer_content) | {"outcomes": outcomes}
+
+
+def _is_with_receiver(proposal: Proposal) -> bool:
+    """Return whether proposing the same revision again would change nothing."""
+    is_accepted = proposal.state in ACCEPTED_OFFER_STATES and proposal.position is not Position.WITHDRAWN
+    return is_accepted or proposal.awaits_answer
 
 
 def project_offers_context(read: Reading, workspace: Workspace, uid: str) -> dict[str, Any] | None:
@@ -262,14 +287,18 @@ def has_changed(content: Content, offered: OfferWithState) -> bool:
 def _answer_form_context(
     read: Reading, workspace: Workspace, offered: OfferWithState, offer_content: Content
 ) -> dict[str, Any]:
-    """Return the template variables that a cluster needs to answer an offer."""
-    all_offers = offers_to(read.session, workspace.document)
+    """Return the template variables that a receiver needs to answer an offer."""
+    all_offers = offers_to(read.session, workspace.document, Offer.province != workspace.document.unit)
     content = workspace.content
     row = offered.row
     offers = list(filter_current_offers(all_offers).values())
     # The cluster's project that contains an offer of this project, if any.
     host_uid = cluster_project_uids(content, all_offers).get(offered.key)
-    is_searched = offered.state not in VOID_OFFER_STATES and any(offer.row is row for offer in offers)
+    is_searched = (
+        workspace.document.level == PlanLevel.CLUSTER
+        and offered.state not in VOID_OFFER_STATES
+        and any(offer.row is row for offer in offers)
+    )
     duplicates = (
         Duplicates.of_offers(read, workspace, offers, indexed_projects(read.session, offers)) if is_searched else None
     )
@@ -367,12 +396,13 @@ def _changed_budgets(
     return changes
 
 
-def _merged_offers_context(read: Reading, cluster: Document, offers: Sequence[OfferWithState]) -> dict[str, Any]:
+def _merged_offers_context(read: Reading, cluster: Document, proposals: Sequence[Proposal]) -> dict[str, Any]:
     """Return the template variables about merged offers.
 
     `bare` holds the IDs of the offers that have no part in the cluster's project. `into_from` maps each offer's ID to
     the province from which that project came.
     """
+    offers = [revision for proposal in proposals for revision in proposal.revisions]
     if not (merged := [offer.row for offer in offers if offer.state is OfferState.MERGED]):
         return {"bare": set(), "into_from": {}}
     content = get_working_content(read.session, cluster)

@@ -1,4 +1,4 @@
-"""Shows offers on task pages: those in a province's input, and those that a cluster has yet to answer.
+"""Shows offers on task pages: those in a province's input, and those that are unanswered, returned or disputed.
 
 An offer is a project that a province proposes for its cluster's plan. A province's input is its formal contribution,
 which lists projects as lines of text. An addendum is input after the cut-off date. A sealed edition is submitted and
@@ -22,9 +22,11 @@ from web.plans.checks.display import is_own_plan
 from web.plans.panels.late_inputs import addendum_sender
 from web.plans.plan_page.page import may_draft
 from web.plans.projects.blueprint import blueprint
+from web.plans.projects.cluster_offers.labels import DISAGREEMENT_LABELS, proposal_url
 from web.plans.working_copy import plan_url_arguments, reads_working_copy
 from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
 from workflows.plans.content.models import Offer
+from workflows.plans.content.offers.follow_up import FOLLOW_UP_BINDING, TaskKind, proposals_of_task
 from workflows.plans.content.offers.queries import (
     VOID_OFFER_STATES,
     OfferState,
@@ -54,6 +56,27 @@ def install_panels(panels: Panels) -> None:
     panels.add_live_variables(*_CLUSTER_INPUT_STEP, _prefill_from_offers)
     panels.contribute(offering_slots, order=2, details=[])
     panels.contribute(waiting_slots, order=5, details=[])
+    panels.contribute(follow_up_slots, order=2, details=[])
+
+
+def follow_up_slots(read: Reading, task: Task) -> Contribution | None:
+    """List a task's returned proposals or disagreements for those who may do it."""
+    record = FOLLOW_UP_BINDING.record_of_task(read.session, task)
+    if record is None or not task.is_offered_to(current_user.person_id, current_user.actor.groups):
+        return None
+    lines = []
+    for proposal, side in proposals_of_task(read.session, record):
+        returned = proposal.open_return if record.kind == TaskKind.RETURNED else None
+        disagreements = " · ".join(str(DISAGREEMENT_LABELS[kind]) for kind in proposal.open_disagreements(side))
+        lines.append(
+            {
+                "name": proposal.name,
+                "url": proposal_url(proposal, side),
+                "due": returned.due if returned else None,
+                "problem": returned.reason if returned else disagreements,
+            }
+        )
+    return Contribution("projects/slots/follow_up.html", {"lines": lines}) if lines else None
 
 
 def offering_slots(read: Reading, task: Task) -> Contribution | None:

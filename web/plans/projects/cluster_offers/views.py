@@ -1,4 +1,4 @@
-"""Views in which a province offers projects for its cluster's plan, and the cluster answers.
+"""Views in which the senders and the receivers of proposals read, send and answer them.
 
 An offer is a sealed (frozen) copy of the project. If the two units use different installations, they exchange offers
 and answers in a "sealed file", which is a digitally signed PDF.
@@ -22,10 +22,11 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, signed_in
 from web.core.withdrawals.views import take_back
 from web.plans.projects.blueprint import blueprint
+from web.plans.projects.cluster_offers.access import open_proposal, open_proposals
 from web.plans.projects.cluster_offers.duplicates import duplicates_of
-from web.plans.projects.cluster_offers.forms import OfferForm, ReplyForm
+from web.plans.projects.cluster_offers.forms import ExplanationForm, OfferForm, ReplyForm
+from web.plans.projects.cluster_offers.labels import proposal_url
 from web.plans.projects.cluster_offers.page import (
-    OFFER_ANSWER_LABELS,
     OFFER_LABELS,
     offers_title,
     received_offers_context,
@@ -33,8 +34,10 @@ from web.plans.projects.cluster_offers.page import (
     single_offer_context,
 )
 from web.plans.working_copy import load_workspace, plan_to_write
+from workflows.organization.geography import clusters
 from workflows.plans.content.models import Offer
-from workflows.plans.content.offers.answering import record_offer_answer
+from workflows.plans.content.offers.answering import answer_together, record_offer_answer
+from workflows.plans.content.offers.follow_up import acknowledge
 from workflows.plans.content.offers.queries import OfferState, get_offer_holder, get_offer_with_history
 from workflows.plans.content.offers.sending import OFFER_ENTRY, offer_projects
 from workflows.plans.content.similarity.duplicate_search import (
@@ -50,6 +53,7 @@ from workflows.plans.states import PlanLevel
 _SEARCH_LOCK: Final = threading.Lock()
 
 blueprint.add_app_template_global(offers_title)
+blueprint.add_app_template_global(proposal_url)
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(offer_words=OFFER_LABELS))
 
 
@@ -71,13 +75,48 @@ def _offers_page(cycle: str, unit: str, form: OfferForm) -> str:
     with reading() as read:
         space = load_workspace(read, cycle, unit)
         if space.document.level == PlanLevel.CLUSTER:
-            return render_template("projects/offers_received.html", space=space, **received_offers_context(read, space))
+            return render_template(
+                "projects/proposals.html", space=space, form=ReplyForm(), **received_offers_context(read, space, "")
+            )
         return render_template(
             "projects/offers_sent.html",
             space=space,
             form=form,
             **sent_offers_context(read, space),
         )
+
+
+@blueprint.get("/proposals")
+@signed_in
+@describe_route(_l("Proposals from offices"), expect.PLAN_STAFF)
+def proposals(cycle: str, unit: str) -> str:
+    """List the proposals that a plan has received. An office that has sent some sees only those."""
+    return _proposals_page(cycle, unit, ReplyForm())
+
+
+def _proposals_page(cycle: str, unit: str, form: ReplyForm) -> str:
+    with reading() as read:
+        space, office = open_proposals(read, cycle, unit)
+        context = received_offers_context(read, space, office)
+        return render_template("projects/proposals.html", space=space, form=form, **context)
+
+
+@blueprint.post("/proposals")
+@signed_in
+@describe_route(_l("Answer the ticked proposals"), expect.DRAFT_EDITORS.checked)
+def answer_proposals(cycle: str, unit: str) -> Response:
+    """Give the ticked proposals the same answer. If one of them cannot get it, none does."""
+    key = _writable_plan_key(cycle, unit)
+    form = ReplyForm()
+    saved = form.submit(lambda uow: answer_together(uow, key, dict(form.ticked), form.reply()))
+    if saved is None:
+        return make_response(_proposals_page(cycle, unit, form), form.status)
+    flash(_("Proposals answered: %(count)s", count=len(saved.result)), "done")
+    return redirect(_received_url(cycle, unit), code=303)
+
+
+def _received_url(cycle: str, unit: str) -> str:
+    return url_for("projects.offers" if unit in clusters() else "projects.proposals", cycle=cycle, unit=unit)
 
 
 @blueprint.get("/offers/duplicates")
@@ -150,24 +189,43 @@ def send_offers(cycle: str, unit: str) -> Response:
 @signed_in
 @describe_route(_l("One offer, with likely duplicates"), expect.PLAN_STAFF.not_found)
 def show_offer(cycle: str, unit: str, offer_id: int) -> str:
-    """Show an offer as it was sealed, with its answer. The cluster also sees its likely duplicates."""
+    """Show a proposal's record and one of its revisions. The cluster also sees its likely duplicates."""
     return _offer_page(cycle, unit, offer_id)
 
 
-def _offer_page(cycle: str, unit: str, offer_id: int, refused_form: ReplyForm | None = None) -> str:
+def _offer_page(
+    cycle: str, unit: str, offer_id: int, reply: ReplyForm | None = None, explanation: ExplanationForm | None = None
+) -> str:
     with reading() as read:
-        space = load_workspace(read, cycle, unit)
-        context = single_offer_context(read, space, offer_id)
-        offered = context["offered"]
-        form = refused_form or ReplyForm({"reason": "" if offered.awaits_answer else offered.row.reason})
-        return render_template("projects/offer.html", space=space, form=form, answers=OFFER_ANSWER_LABELS, **context)
+        space, office, proposal = open_proposal(read, cycle, unit, offer_id)
+        return render_template(
+            "projects/offer.html",
+            space=space,
+            form=reply or ReplyForm.of(proposal),
+            explanation=explanation or ExplanationForm(),
+            **single_offer_context(read, space, proposal, offer_id, office),
+        )
+
+
+@blueprint.post("/offers/<int:offer_id>/explain")
+@signed_in
+@describe_route(_l("Explain why nothing will change"), expect.PLAN_STAFF.not_found)
+def explain_disagreement(cycle: str, unit: str, offer_id: int) -> Response:
+    """Record why a disagreement stands. The command admits only the planners and the office that sent the proposal."""
+    with reading() as read:
+        key = open_proposal(read, cycle, unit, offer_id)[0].key
+    form = ExplanationForm()
+    if form.submit(lambda uow: acknowledge(uow, key, offer_id, form.explanation, basis=form.basis)) is None:
+        return make_response(_offer_page(cycle, unit, offer_id, explanation=form), form.status)
+    flash(_("Your reason is saved in the proposal's history."), "done")
+    return redirect(url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id), code=303)
 
 
 @blueprint.post("/offers/<int:offer_id>")
 @signed_in
 @describe_route(_l("Send the answer to the province"), expect.DRAFT_EDITORS.not_found)
 def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
-    """Accept, merge or decline an offer.
+    """Answer one proposal.
 
     Returns to the list, or to the offer if parts of it remain in the project that contained it before.
     """
@@ -182,21 +240,21 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
     if province in _external_partners(key):
         message = _("The answer is saved. The province gets it when you send it a sealed file.")
     else:
-        message = _("The province is notified of the answer.")
+        message = _("The sender is notified of the answer.")
     next_step_hint = _("On the project page, choose what it supports in this plan.")
-    flash(f"{message} {next_step_hint}" if form.outcome == OfferState.TAKEN else message, "done")
+    flash(f"{message} {next_step_hint}" if form.outcome == OfferState.TAKEN and unit in clusters() else message, "done")
     if leftover_uid:
         return redirect(
             url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id, left=leftover_uid), code=303
         )
-    return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
+    return redirect(_received_url(cycle, unit), code=303)
 
 
 @blueprint.post("/offers/<int:offer_id>/withdraw")
 @signed_in
 @describe_route(_l("Withdraw the offer"), expect.DRAFT_EDITORS.not_found)
 def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response | tuple[str, int]:
-    """Withdraw an offer that has not been answered."""
+    """Withdraw a province's offer. One that has been answered needs a reason."""
     with reading() as read:
         holder = get_offer_holder(read.session, plan_to_write(read, cycle, unit), read.now)
         get_offer_with_history(read.session, holder, offer_id, Offer.province == unit)

@@ -138,7 +138,7 @@ def _proposals_to_answer(
     uow: UnitOfWork, plan: Document, turns: Mapping[int, int], reply: OfferReply
 ) -> list[Proposal]:
     if not turns:
-        raise NothingToAnswer(field="proposal")
+        raise NothingToAnswer(field="uid")
     received = load_proposals(uow.session, plan, Offer.province != plan.unit)
     by_offer = {revision.row.id: proposal for proposal in received for revision in proposal.revisions}
     for offer_id, turn in turns.items():

@@ -1,0 +1,36 @@
+"""Opens a plan's proposals for the current user. An office sees only its own, and nothing of the draft."""
+
+from __future__ import annotations
+
+from flask_login import current_user
+from sqlalchemy import select
+
+from web.core.composition import Reading
+from web.plans.working_copy import Workspace, load_workspace
+from workflows.plans.content.models import Offer
+from workflows.plans.content.objects.rows import load_plan_frame
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.offers.permissions import office_among
+from workflows.plans.content.offers.record import Proposal, get_proposal
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.schedule.cycles import plan_key
+
+
+def open_proposals(read: Reading, cycle: str, unit: str) -> tuple[Workspace, str]:
+    """Return the working copy or, for an office that has sent proposals, an empty one and the office's code."""
+    plan = get_document(read.session, plan_key(cycle, unit))
+    office = office_among(current_user.actor.groups, plan)
+    if office and read.session.scalar(select(Offer.id).filter_by(document_id=plan.id, province=office).limit(1)):
+        empty = Content(load_plan_frame(read.session, plan), ())
+        return Workspace(plan, empty, empty, may_write=False, edition=0, sealed=None), office
+    return load_workspace(read, cycle, unit), ""
+
+
+def open_proposal(read: Reading, cycle: str, unit: str, offer_id: int) -> tuple[Workspace, str, Proposal]:
+    """Return what `open_proposals` does, and one proposal. Raise `PlanNotFound` if it belongs to others."""
+    workspace, office = open_proposals(read, cycle, unit)
+    proposal = get_proposal(read.session, workspace.document, offer_id)
+    if office not in ("", proposal.sender):
+        raise PlanNotFound("Expected a proposal of the user's office, but got another.")
+    return workspace, office, proposal

@@ -1,0 +1,168 @@
+"""Builds the table of proposals and the record beside it, for either side."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Final
+
+from flask_babel import get_locale
+from flask_babel import lazy_gettext as _l
+
+from web.core.composition import Reading, directory
+from web.core.inputs import Code, Query, RecordId
+from web.core.pagination import offset_page
+from web.plans.working_copy import Workspace
+from workflows.organization.units import unit_names
+from workflows.plans.content.models import ProposalEvent
+from workflows.plans.content.objects.rows import read_file
+from workflows.plans.content.offers.events import Act, Side
+from workflows.plans.content.offers.funding import PlanRequests
+from workflows.plans.content.offers.queries import OfferWithState, indexed_projects
+from workflows.plans.content.offers.record import Position, Proposal
+from workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
+from workflows.plans.content.storage.sealing import intact_files
+from workflows.plans.data_requests.inputs import is_signed
+
+ROWS_PER_PAGE: Final = 150
+GROUP_LABELS: Final = {
+    "disagreement": _l("Disagreements"),
+    "waiting": _l("Awaiting a decision"),
+    "returned": _l("Returned for revision"),
+    "settled": _l("Settled proposals"),
+}
+
+
+class TableQuery(Query):
+    """The filters of the table. The record beside it is that of its first row."""
+
+    name = Code()
+    sender = Code()
+    group = Code()
+    show = RecordId()
+
+
+@dataclass(frozen=True, slots=True)
+class Budget:
+    """A revision's money, and the number of its amounts that could not be read."""
+
+    satang: int = 0
+    unread: int = 0
+
+
+def table_context(read: Reading, workspace: Workspace, proposals: Sequence[Proposal], side: Side) -> dict[str, Any]:
+    """Return a page of proposals in their groups, with the totals of all that match the filters."""
+    query = TableQuery()
+    groups = {proposal: _group_of(proposal, side) for proposal in proposals}
+    words = query.name.casefold().split()
+    matching = [
+        proposal
+        for group in GROUP_LABELS
+        for proposal in proposals
+        if groups[proposal] == group
+        and query.show in (None, proposal.current.row.id)
+        and query.group in ("", group)
+        and query.sender in ("", proposal.sender)
+        and all(word in proposal.name.casefold() for word in words)
+    ]
+    page = offset_page("offers" if side is Side.SENDER else "page", len(matching), size=ROWS_PER_PAGE)
+    shown = page.slice(matching)
+    indexed = indexed_projects(read.session, [proposal.current for proposal in proposals])
+    budgets = {sha256: Budget(project.satang) for sha256, project in indexed.items() if project.satang}
+    unindexed = [proposal.current for proposal in matching if proposal.current.row.sha256 not in budgets]
+    budgets |= _read_budgets(read, [*unindexed, *(revision for proposal in shown for revision in proposal.revisions)])
+    names = _unit_names(read, proposals)
+    requests = _own_requests(read, workspace)
+    standing = [proposal for proposal in matching if proposal.position is not Position.WITHDRAWN]
+    rows_by_group: dict[str, list[Proposal]] = {}
+    for proposal in shown:
+        rows_by_group.setdefault(groups[proposal], []).append(proposal)
+    return {
+        "side": side,
+        "filters": query,
+        "rows": shown,
+        "row_page": page,
+        "rows_by_group": rows_by_group,
+        "group_labels": GROUP_LABELS,
+        "group_counts": Counter(groups[proposal] for proposal in matching),
+        "waiting": sum(proposal.awaits_answer for proposal in proposals),
+        "indexed": indexed,
+        "amounts": budgets,
+        "unit_titles": names,
+        "senders": sorted(
+            {(proposal.sender, names[proposal.sender]) for proposal in proposals}, key=lambda pair: pair[1]
+        ),
+        "total": sum(budgets[proposal.current.row.sha256].satang for proposal in standing),
+        "total_in_plan": sum(requests.satang(proposal, side) for proposal in matching),
+        "record": _record(read, shown[0], side, requests) if shown else None,
+    }
+
+
+def record_context(read: Reading, workspace: Workspace, proposal: Proposal, side: Side) -> dict[str, Any]:
+    """Return one proposal's positions, funding and history."""
+    return {
+        "side": side,
+        "amounts": _read_budgets(read, proposal.revisions),
+        "unit_titles": _unit_names(read, [proposal]),
+        "record": _record(read, proposal, side, _own_requests(read, workspace)),
+    }
+
+
+def _group_of(proposal: Proposal, side: Side) -> str:
+    if proposal.open_disagreements(side):
+        return "disagreement"
+    if proposal.open_return:
+        return "returned"
+    return "waiting" if proposal.awaits_answer else "settled"
+
+
+def _own_requests(read: Reading, workspace: Workspace) -> PlanRequests:
+    if workspace.content.items and is_signed(workspace.document):
+        return PlanRequests.of(read.session, workspace.document)
+    return PlanRequests(workspace.content)
+
+
+def _record(read: Reading, proposal: Proposal, side: Side, requests: PlanRequests) -> dict[str, Any]:
+    """Only the people and the amounts of the reader's own side are named."""
+    authors = {event.author for event in proposal.events_of(side) if event.author}
+    return {
+        "proposal": proposal,
+        "sides": list(Side),
+        "satang": requests.satang(proposal, side),
+        "edition": requests.edition,
+        "history": _history(proposal),
+        "authors": directory().names_of(read.session, authors),
+    }
+
+
+def _history(proposal: Proposal) -> list[ProposalEvent]:
+    """Return the events as they became known, without the reports that only repeat the act before them."""
+    shown = set()
+    for side in Side:
+        events = proposal.events_of(side)
+        for previous, event in zip([None, *events], events, strict=False):
+            if event.act != Act.REPORT or previous is None or previous.act == Act.REPORT or previous.at != event.at:
+                shown.add(event)
+    return [event for event in proposal.events if event in shown]
+
+
+def _unit_names(read: Reading, proposals: Collection[Proposal]) -> Mapping[str, str]:
+    codes = {proposal.unit_of(side) for proposal in proposals for side in Side}
+    is_english = str(get_locale()) == "en"
+    return {code: code for code in codes} | {
+        code: names.name_en if is_english and names.name_en else names.name_th
+        for code, names in unit_names(read.session, codes).items()
+    }
+
+
+def _read_budgets(read: Reading, revisions: Sequence[OfferWithState]) -> dict[str, Budget]:
+    """Read the money of revisions from their sealed files, by hash. A damaged file counts as an unreadable amount."""
+    uids = {revision.row.sha256: revision.row.uid for revision in revisions}
+    budgets = dict.fromkeys(uids, Budget(unread=1))
+    for sha256, body in intact_files(read.session, list(uids)) if uids else ():
+        content = read_file(body.encode())
+        budgets[sha256] = Budget(
+            project_budget(content, uids[sha256]), count_omitted_from_budget(content, uids[sha256])
+        )
+    return budgets
