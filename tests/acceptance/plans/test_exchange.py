@@ -379,7 +379,7 @@ def test_both_offices_see_the_same_budget_and_what_is_unsent_or_already_waiting(
     lampang.submit("/offers", "/offers", uid=uid, note=NOTE)
     assert texts(lampang.page("/offers"), "//*[@data-offer-state]") == ["not in a sealed file yet"]
     pdf = lampang.issue(OFFERS)
-    assert texts(lampang.page("/offers"), "//*[@data-offer-state]") == ["waiting for the cluster's answer"]
+    assert texts(lampang.page("/offers"), "//*[@data-offer-state]") == ["Awaiting a decision"]
     assert "data-outdated" not in lampang.page("/exchange").text
 
     preview, request = cluster.request_import(countersigned(pdf, (0, 0, 200, 50)))

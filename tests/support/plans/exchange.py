@@ -71,7 +71,10 @@ class Installation:
         return self.do(queries.working_copy)
 
     def offer_states(self):
-        return texts(self.page("/offers"), "//@data-offer-state")
+        """Return the states in the order in which the projects were first proposed."""
+        page = self.page("/offers")
+        rows = zip(map(int, texts(page, "//@data-proposal")), texts(page, "//@data-offer-state"), strict=True)
+        return [state for _id, state in sorted(rows)]
 
     def choices(self):
         return texts(self.page("/exchange"), "//input[@name='contents']/@value")

@@ -15,6 +15,7 @@ from tests.support.budget.progress import report, request_now
 from tests.support.budget.signals import stored_signal
 from tests.support.participation import partnerships
 from tests.support.participation.committees import called_meeting
+from tests.support.plans.proposals import return_office_proposal
 from web.processes.drafts.views import new_diagram
 from web.processes.editor.building_blocks import READY_BLOCKS
 from workflows.budget.action_plans.ministries.models import AgencyPlan
@@ -102,6 +103,7 @@ def every_task(run):
     """Visit each shipped task. Chiang Mai has the most content and opinions, so it takes every detour."""
     for element in ("return_data", "update_data", "write_part", "answer_groups", "give_opinion"):
         run.show(element)
+    _returned_proposal(run)
     reach_draft(run)
     run.do(MAE_HONG_SON, "draft")
     run.do(MAE_HONG_SON, "cluster_input", projects="ป้องกันไฟป่าแนวเขตต่อเนื่อง", summary=SUMMARY)
@@ -210,6 +212,12 @@ def _withdrawn_entries(run):
     run.engine.run_due()
     run.show("record_again")
     run.show("evaluate_again")
+
+
+def _returned_proposal(run):
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        return_office_proposal(uow, LAMPANG, "TH-52-AGRI")
+    run.show("settle_proposals")
 
 
 def _site_visit(run):

@@ -1,0 +1,163 @@
+"""Proposals go back and forth: returns, withdrawals, changed answers, and the tasks that follow from them."""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+import pytest
+from sqlalchemy import update
+
+from tests.support.pages.crawl import Visitor, traced_statements
+from tests.support.pages.page_text import fetch_texts
+from tests.support.plans.offers import CLUSTER, FIRE, LAMPANG, ROAD, PlanDrafters
+from tests.support.plans.proposals import propose_for_office
+from tests.support.product import Product
+from workflows.plans.content import commands
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.offers.record import open_disagreements
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.models import Document
+
+AGENCY, LOCAL = "agency@TH-52-AGRI", "local_government@TH-52-PAO"
+PROPOSALS = f"/plans/{LAMPANG}/proposals"
+BOTH = ["cluster_office", "province_strategy"]
+
+
+@pytest.fixture
+def product(database_url, tmp_path):
+    with closing(Product(database_url, tmp_path)) as product:
+        product.open_cycle(["NU1", "TH-51", "TH-52"])
+        yield product
+
+
+@pytest.fixture
+def cluster(product):
+    return PlanDrafters(product, CLUSTER, "cluster_office")
+
+
+@pytest.fixture
+def lampang(product):
+    return PlanDrafters(product, LAMPANG, "province_strategy")
+
+
+def tasks(product):
+    return product.engine.tasks(process_id="proposal-follow-up")
+
+
+def roles_with_tasks(product):
+    return sorted(task.candidate_groups[0].partition("@")[0] for task in tasks(product))
+
+
+def disagreements(side):
+    with side.product.engine.reading() as read:
+        return [found.kind for found in open_disagreements(read.session, get_document(read.session, side.key))]
+
+
+def remove(side, uid):
+    revision = side.content().items[uid].revision
+    with side.product.engine.unit_of_work(side.actor) as uow:
+        commands.remove(uow, side.key, uid, revision=revision, with_parts=True)
+
+
+def propose(product, position, names, baht=1_000):
+    with product.engine.unit_of_work(product.holder(position).actor) as uow:
+        return propose_for_office(uow, LAMPANG, position.partition("@")[2], names, baht)
+
+
+@pytest.mark.both_databases
+def test_a_return_and_each_disagreement_give_tasks_that_end_with_their_cause(product, cluster, lampang):
+    uid = lampang.write(FIRE, "5208", 65)
+    first = lampang.offer(uid)
+    assert cluster.answer(first, "returned")[0] == 422
+    assert cluster.answer(first, "returned", "ลดวงเงิน", due=str(product.day(7)))[0] == 303
+    (task,) = tasks(product)
+    assert "ลดวงเงิน" in lampang.browser.get(f"/tasks/{task.id}").text
+    lampang.ask_for(uid, 30)
+    second = lampang.offer(uid, note="")
+    assert tasks(product) == []
+
+    cluster.answer(second, "taken")
+    assert (disagreements(lampang), roles_with_tasks(product)) == (["funded_twice"], BOTH)
+    lampang.ask_for(uid, 20)
+    third = lampang.offer(uid)
+    remove(lampang, uid)
+    assert disagreements(cluster) == ["revised_after_acceptance"]
+    cluster.answer(third, "taken")
+    assert (tasks(product), cluster.content().money()) == ([], {2028: 2_000})
+
+    cluster.answer(third, "declined")
+    assert (disagreements(cluster), cluster.content().money()) == (["funded_by_nobody"], {})
+    cluster.answer(third, "taken")
+    assert lampang.send(f"{lampang.offers}/{third}/withdraw", {"reason": "ส่งผิด"})[0] == 303
+    assert (disagreements(cluster), roles_with_tasks(product)) == (["withdrawn_but_accepted"], BOTH)
+    assert (cluster.reads("//@data-position"), cluster.content().money()) == (["withdrawn"], {2028: 2_000})
+    assert "ส่งผิด" in cluster.told()
+    assert [cluster.answer(third, outcome)[0] for outcome in ("taken", "declined")] == [409, 303]
+    assert (tasks(product), cluster.content().money()) == ([], {})
+
+
+def test_an_explanation_holds_for_one_side_until_the_facts_change(product, cluster, lampang):
+    offer = lampang.offer(lampang.write(FIRE, "5208", 65))
+    cluster.answer(offer, "taken")
+    url = f"{lampang.offers}/{offer}/explain"
+    governor = product.holder("governor@TH-52").actor
+    assert product.browser(governor.id, governor.capacity).post(url, {"explanation": "ก"}).status_code == 403
+    assert lampang.browser.post(url, {"explanation": "ก", "basis": "older"}).status_code == 409
+    assert lampang.browser.post(url, {"explanation": "คนละพื้นที่"}).status_code == 303
+    assert (disagreements(lampang), disagreements(cluster)) == ([], ["funded_twice"])
+    product.engine.complete(tasks(product)[0].id, {"reason": "คนละพื้นที่"}, cluster.actor)
+    assert (tasks(product), disagreements(cluster)) == ([], [])
+
+    cluster.answer(offer, "declined")
+    cluster.answer(offer, "taken")
+    with product.engine.unit_of_work() as uow:
+        uow.instances.cancel(tasks(product)[0].instance_id, reason="ยกเลิก")
+    product.engine.run_due()
+    assert roles_with_tasks(product) == BOTH
+
+    cluster.ask_for(cluster.content().every(Project)[0].uid, 40)
+    assert cluster.answer(offer, "declined")[0] == 422, "an edited copy is not removed"
+    with product.engine.unit_of_work() as uow:
+        uow.session.execute(update(Document).filter_by(plan_key=CLUSTER).values(state="rejected"))
+    product.engine.run_due()
+    assert tasks(product) == []
+
+
+def test_a_province_answers_offices_together_and_each_sees_only_its_own(product, cluster, lampang):
+    fire, road = propose(product, AGENCY, [FIRE, ROAD])
+    (market,) = propose(product, LOCAL, ["โครงการตลาด"])
+    agency = product.browser(product.holder(AGENCY).actor.id)
+    assert fetch_texts(agency, PROPOSALS, "//@data-proposal") == [str(fire), str(road)]
+    assert agency.get(f"{lampang.offers}/{market}").status_code == 404
+
+    answer = {"outcome": "taken", "reason": "สอดคล้องกับแผน"}
+    assert lampang.send(PROPOSALS, answer)[0] == 422
+    assert lampang.send(PROPOSALS, answer | {"uid": [f"{fire}:0", f"{road}:9"]})[0] == 409
+    assert lampang.content().money() == {}
+    assert lampang.send(PROPOSALS, answer | {"uid": [f"{fire}:0", f"{road}:0"]})[0] == 303
+    assert (lampang.content().money(), tasks(product)) == ({2028: 200_000}, [])
+    assert "จังหวัดรับ" in agency.get("/notifications").text
+
+    lampang.answer(market, "referred", funder="สำนักงานพาณิชย์จังหวัด")
+    assert fetch_texts(lampang.browser, PROPOSALS, "//@data-funding") == ["receiver", "receiver", "third_party"]
+    lampang.answer(market, "referred", to_cluster="1")
+    assert cluster.reads("//@data-position") == ["proposed"]
+    lampang.answer(market, "declined")
+    assert (cluster.reads("//@data-position"), lampang.content().money()) == (["withdrawn"], {2028: 200_000})
+
+    (url,) = fetch_texts(agency, f"{lampang.offers}/{fire}", "//a/@href[contains(., 'cluster_offer')]")
+    assert lampang.browser.post(url, {"reason": "ถอนแทน"}).status_code == 403
+    assert agency.post(url.removesuffix(str(fire)) + str(market), {"reason": "ถอนแทน"}).status_code == 404
+    assert agency.post(url, {"reason": "ได้งบกรมแล้ว"}).status_code == 303
+    assert roles_with_tasks(product) == ["agency", "province_strategy"]
+
+
+def test_the_lists_run_at_most_40_statements(product, cluster, lampang):
+    for position in (AGENCY, LOCAL):
+        propose(product, position, [f"โครงการที่ {number}" for number in range(500)])
+    ticks = fetch_texts(lampang.browser, PROPOSALS, "//input[@name='uid']/@value")[:41]
+    lampang.send(PROPOSALS, {"uid": ticks, "outcome": "referred", "to_cluster": "1", "reason": "ประโยชน์ร่วม"})
+    assert len(cluster.reads("//@data-proposal")) == 41
+    with traced_statements() as statements:
+        for side, url in ((lampang, PROPOSALS), (lampang, lampang.offers), (cluster, cluster.offers)):
+            assert 0 < Visitor(product.app, statements, side.actor.id).cost(url).statements <= 40, url
