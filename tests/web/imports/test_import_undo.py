@@ -58,6 +58,13 @@ def test_the_result_page_leads_to_the_undo(product, case):
     assert "ยกเลิกเมื่อ" in browser.get("/imports/1").text
 
 
+def test_the_history_of_a_plan_shows_its_undone_import(product):
+    browser = imported(product, CASES["projects"])
+    browser.post(UNDO, {"reason": "เลือกไฟล์ผิด"})
+
+    assert "เลือกไฟล์ผิด" in browser.get("/plans/FY2571-NEW/TH-52?tab=history").text
+
+
 @every_kind
 def test_commands_list_and_undo_their_imports(product, case, database_url, tmp_path):
     run, file = Command(database_url, tmp_path), tmp_path / "a.xlsx"

@@ -60,6 +60,7 @@ def test_a_note_on_a_paper_record_needs_the_second_person(office):
         add_correction(uow, "completed_task", task.id, NOTE)
 
     link = f"/corrections/paper_record/{paper.request_id}"
+    assert link in secretary.get(f"/tasks/{task.id}/take-back").text
     waiting = secretary.post(link, {"correction": NOTE, "letter_number": "นน 0017.2/901"}).location
     assert f"/confirmations/{paper.request_id}/files/" in planner.get(waiting).text
     assert secretary.post(f"{waiting}/confirm", {}).status_code == 403

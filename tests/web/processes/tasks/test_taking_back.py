@@ -101,7 +101,8 @@ def test_a_request_lapses_when_the_case_moves_on_and_leads_to_a_correction(produ
         uow.tasks.claim(following.id)
     planner.post(f"{thread}/return-request", {"text": "ลำดับผิด"})
     with product.engine.unit_of_work(SYSTEM) as uow:
-        uow.history.attest(sent_list.instance_id, "letter_numbered", {"of_task": sent_list.id}, element_id=None)
+        details = {"of_task": sent_list.id, "number": "1"}
+        uow.history.attest(sent_list.instance_id, "letter_numbered", details, element_id=None)
 
     page = secretary.get(thread).text
     assert ("data-return-lapsed" in page, f'{thread}/return"' in page) == (True, False)
