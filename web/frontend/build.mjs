@@ -67,6 +67,8 @@ const result = await build({
     answered: "src/app/answered.js",
     viewer: "src/viewer/index.js",
     modeler: "src/modeler/index.js",
+    stepDialog: "src/steps/index.js",
+    stepEdits: "src/css/step-edits.css",
     writing: "src/writing/index.js",
     ranking: "src/app/ranking.js",
     photos: "src/app/photos.js",

@@ -86,6 +86,7 @@ ALLOWED = {
     ("web/frontend/src/writing/index.js", "raw markup"): "takes parts of the page itself, read anew",
     ("web/frontend/src/modeler/comments.js", "raw markup"): "a list made by a template, which has escaped it",
     ("web/frontend/src/modeler/step-edits.js", "raw markup"): "escaped templates, and a button built with textContent",
+    ("web/frontend/src/steps/step-dialog.js", "raw markup"): "fields made by a template, which has escaped them",
     ("web/frontend/src/app/errors.js", "raw markup"): "parses an answer of our own and takes its text",
     ("web/frontend/src/app/ranking.js", "raw markup"): "reloads its own page, which the server has escaped",
     ("web/frontend/src/app/door.js", "raw markup"): "parts of its own page, which the server has escaped",

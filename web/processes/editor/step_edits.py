@@ -1,16 +1,16 @@
-"""The canvas actions that insert and remove a step. They return the edited files, which the editor then saves."""
+"""The requests with which the canvas and the list editor insert, change and remove a step."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from typing import Final
 
-from flask import jsonify, render_template
+from flask import flash, jsonify, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import ChangeRefused, DeploymentRejected, DraftNotEditable, DraftState, UnitOfWork
+from engine import ChangeRefused, DeploymentRejected, DraftNotEditable, DraftState, DiagramSteps, DraftChanged, LimitExceeded, UnitOfWork
 from web.core.composition import reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.inputs import Action, Code
@@ -22,90 +22,50 @@ from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.drafts.step_notes import step_notes
 from web.processes.editor.diagram_submission import DiagramSubmission, read_submitted_files
+from web.processes.editor.building_blocks import read_total_before
+from web.processes.editor.step_dialog.choices import CHANGE, NEW_ROLE, StepChoices
+from web.processes.editor.step_dialog.inputs import InputRefused, StepEdit, explain_refusal
+from web.processes.editor.step_dialog.sentences import describe_step
 from web.processes.editor.steps.actions import REFUSALS
+from web.processes.editor.steps.page import open_steps_page
 from web.processes.editor.views import diagram_translations, requested_diagram_name
 from web.processes.inputs import StepQuery
-from web.processes.roles import LEVELS, describe_role_error
+from web.processes.roles import describe_role_error
 from web.processes.text.choices import load_picker_choices
-from web.processes.text.expressions.diagram_values import CYCLE
-from workflows.core.calendar.durations import read_duration
-from workflows.organization.assignees import ACTION_PLAN, PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
+from web.processes.text.expressions.condition_form import operator_label, value_label
+from web.processes.text.versions import describe_due_dates, dialog_summaries
 from workflows.organization.positions.role_names import RoleNameTaken
-from workflows.organization.roles import ADMINISTRATOR, READ_ONLY_ROLES
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.staffing.added_roles import RoleInvalid, add_role
-from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR, CalendarStep
-from workflows.processes.step_edits import (
-    CORRECTION,
-    MAX_DAYS,
-    MAX_NAME,
-    Edit,
-    NewStep,
-    SelectedStep,
-    StepEditRefused,
-    group_templates_by_level,
-    insert_step,
-    remove_step,
-    selected_candidate_group,
-)
-
-# The option of the role list that creates a new role.
-NEW_ROLE: Final = "+"
+from workflows.processes.step_edits import Edit, StepEditRefused, change_step, insert_step, remove_step
 
 
 class NewStepQuery(StepQuery):
-    """Whether a new step goes before or after the selected one."""
+    """Whether the dialog changes the selected step, or inserts one before or after it."""
 
     act = Code()
-
-
-class StepEdit(Action):
-    """The step to insert or remove. The editor's dialog stays open and shows a refusal at its field."""
-
-    act = Code()
-    step = Code()
-    name = Code()
-    kind = Code()
-    return_to = Code()
-    due = Code()
-    due_kind = Code()
-    role = Code()
-    name_th = Code()
-    name_en = Code()
-    level = Code()
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/step-edit")
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("The form for a new step"), expect.RECORD_ADMINS.checked)
 def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
-    """Return the fields for a new step before or after the selected one."""
+    """Return the dialog's fields for the selected step, or for a new one beside it."""
     with reading() as read:
         files = read.drafts.files(draft_id)
     query = NewStepQuery()
-    before = query.act == "before"
     try:
-        selected_step = SelectedStep(files, requested_diagram_name(files, query.file), query.step)
-        targets = selected_step.return_targets(before=before)
+        choices = StepChoices(files, requested_diagram_name(files, query.file), query.step, query.act)
     except (ChangeRefused, DeploymentRejected) as error:
         return _error_response(error)
-    names = {
-        key: translated(element.name) or _("an unnamed step") for key, element in selected_step.process.elements.items()
-    }
-    levels = group_templates_by_level(selected_step)
-    roles = [code for level in levels for code, role in current_role_names().roles.items() if role.level is level]
     html = render_template(
         "processes/_step_fields.html",
-        before=before,
-        selected=names[selected_step.step.id],
-        has_assignee=bool(selected_candidate_group(selected_step)),
-        roles={code: role_display_name(code) for code in roles if code not in READ_ONLY_ROLES},
-        is_for_provinces_and_clusters=selected_step.process.id in PROCESSES_FOR_BOTH_LEVELS,
+        choices=choices,
+        sentences=describe_step(choices.initial, choices),
         new_role=NEW_ROLE,
-        levels={level: label for level, label in LEVELS.items() if level in levels},
-        calendar_steps=_calendar_of(selected_step.process.id),
-        return_targets={
-            target: _("A new correction step") if target == CORRECTION else names[target] for target in targets
-        },
+        operator_label=operator_label,
+        value_label=value_label,
+        describe_due_dates=describe_due_dates,
     )
     return jsonify(html=html)
 
@@ -115,19 +75,64 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
 @takes_files
 @describe_route(_l("Insert or remove a step in the diagram"), expect.RECORD_ADMINS)
 def edit_step(draft_id: int) -> Response | tuple[Response, int]:
-    """Insert or remove a step in the diagram that was sent. Only a new role is stored here."""
+    """Insert, change or remove a step, or only say what the step would do."""
+    inputs = StepEdit()
+    try:
+        if inputs.preview:
+            return _preview(draft_id)
+        return _edit_stored_draft(draft_id) if inputs.store else _edit_sent_diagram(draft_id)
+    except (InputRefused, StepEditRefused) as error:
+        refusal = error if isinstance(error, InputRefused) else explain_refusal(error)
+        return jsonify(code=StepEditRefused.code, field=refusal.field, message=refusal.message), 422
+    except (ChangeRefused, DeploymentRejected, DraftNotEditable, LimitExceeded, RoleInvalid, RoleNameTaken) as error:
+        return _error_response(error)
+
+
+def _preview(draft_id: int) -> Response:
+    """Return the sentences for the dialog's present inputs, or what is still missing from them."""
+    inputs = StepEdit()
+    with reading() as read:
+        files = read.drafts.files(draft_id)
+    choices = StepChoices(files, requested_diagram_name(files, DiagramSubmission().file), inputs.step, inputs.act)
+    try:
+        return jsonify(sentences=describe_step(inputs.to_step(choices), choices, inputs.name_th))
+    except InputRefused as refusal:
+        return jsonify(sentences=[refusal.message])
+
+
+def _edit_stored_draft(draft_id: int) -> Response | tuple[Response, int]:
+    """Save an edit from the list editor, unless somebody has changed the draft since its page was opened."""
+    submission = DiagramSubmission()
+
+    def save(uow: UnitOfWork) -> str:
+        file = requested_diagram_name(uow.drafts.files(draft_id), submission.file)
+        edit = _apply_requested_edit(uow, draft_id, {}, file)
+        uow.drafts.save(draft_id, edit.changes, revision=submission.revision or 0, undoable=True)
+        return edit.step
+
+    try:
+        step = transact(save)
+    except DraftChanged as error:
+        with reading() as read:
+            page = open_steps_page(read, draft_id, submission.file, validate=False)
+            return jsonify(code=error.code, message=page.concurrent_change_message(), revision=page.draft.revision), 409
+    flash(_("Saved."), "done")
+    with reading() as read:
+        for note in step_notes(read, read.drafts.bundles(draft_id), only_step_id=step):
+            flash(note.text, "due")
+    return jsonify(url=url_for("processes.draft_step", draft_id=draft_id, file=submission.file, step=step))
+
+
+def _edit_sent_diagram(draft_id: int) -> Response:
+    """Return the edited files to the canvas, which then saves them. Only a new role is stored here."""
     _revision, edited_files = read_submitted_files()
     file = requested_diagram_name(edited_files, DiagramSubmission().file)
-    try:
-        edit = transact(lambda uow: _apply_requested_edit(uow, draft_id, edited_files, file))
-    except (ChangeRefused, DeploymentRejected, DraftNotEditable, StepEditRefused, RoleInvalid, RoleNameTaken) as error:
-        return _error_response(error)
+    edit = transact(lambda uow: _apply_requested_edit(uow, draft_id, edited_files, file))
     files = edit.files
     forms = edit.changes.keys() - {file}
     with reading() as read:
-        notes = (
-            step_notes(read, read.drafts.bundles(draft_id, instead=files), only_step_id=edit.step) if edit.step else []
-        )
+        bundles = read.drafts.bundles(draft_id, instead=files)
+        notes = step_notes(read, bundles, only_step_id=edit.step) if edit.step else []
         removed = [translated(step.name) or _("an unnamed step") for step in edit.removed]
         return jsonify(
             xml=files[file].decode(),
@@ -136,70 +141,46 @@ def edit_step(draft_id: int) -> Response | tuple[Response, int]:
             removed={name: edit.original[name].decode(errors="replace") for name in forms if name not in files},
             choices=load_picker_choices(read, files, read.drafts.get(draft_id).process_id),
             levels={code: str(role.level) for code, role in current_role_names().roles.items()},
+            summaries=dialog_summaries(bundles, files),
             translations=diagram_translations(files[file]),
             html=render_template("processes/_step_notes.html", notes=notes, removed=removed).strip(),
         )
 
 
-def _calendar_of(process_id: str) -> tuple[CalendarStep, ...]:
-    """Return the calendar steps that a due date in this process can refer to."""
-    if process_id == ACTION_PLAN:
-        return ACTION_CALENDAR
-    return CALENDAR if process_id in PLANNING_PROCESSES else ()
-
-
 def _apply_requested_edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], file: str) -> Edit:
     if uow.drafts.get(draft_id).state is not DraftState.EDITING:
         raise DraftNotEditable
-    edit = StepEdit()
+    inputs = StepEdit()
     files = {**uow.drafts.files(draft_id), **edited_files}
-    step = edit.step
-    role = edit.role
-    if edit.act == "remove":
+    step = inputs.step
+    if inputs.act == "remove":
         return remove_step(files, file, step)
-    if role == NEW_ROLE:
-        role = add_role(uow.session, edit.name_th, edit.name_en, level=edit.level, actor=uow.actor, now=uow.now)
+    if inputs.act == "total":
+        diagram = DiagramSteps(files[file], file)
+        read_total_before(diagram, step)
+        return Edit(files, {file: diagram.written()}, step)
+    new_role = ""
+    if NEW_ROLE in inputs.roles:
+        new_role = add_role(uow.session, inputs.name_th, inputs.name_en, level=inputs.level, actor=uow.actor, now=uow.now)
         load_role_names(uow.session)
-    new_step = NewStep(
-        name=edit.name,
-        role=role,
-        due=_read_due_date(edit),
-        approval=edit.kind == "approval",
-        return_to=edit.return_to,
-    )
-    before = step if edit.act == "before" else ""
-    after = step if edit.act == "after" else ""
-    return insert_step(files, file, new_step, before=before, after=after, names=current_role_names())
-
-
-def _read_due_date(edit: StepEdit) -> str:
-    """Return the submitted due date as `<kind>:<days>`, as a step of the planning cycle's calendar, or "" for none."""
-    kind = edit.due_kind
-    if not kind or kind.startswith(CYCLE):
-        return kind
-    duration = read_duration(edit.due)
-    if duration is None:
-        raise StepEditRefused(field="due")
-    return f"{duration.kind or kind}:{duration.days}"
+    settings = inputs.to_step(StepChoices(files, file, step, inputs.act), new_role=new_role)
+    if inputs.act == CHANGE:
+        return change_step(files, file, step, settings, names=current_role_names())
+    before = step if inputs.act == "before" else ""
+    after = step if inputs.act == "after" else ""
+    return insert_step(files, file, settings, before=before, after=after, names=current_role_names())
 
 
 def _error_response(
-    error: ChangeRefused | DeploymentRejected | DraftNotEditable | StepEditRefused | RoleInvalid | RoleNameTaken,
+    error: ChangeRefused | DeploymentRejected | DraftNotEditable | LimitExceeded | RoleInvalid | RoleNameTaken,
 ) -> tuple[Response, int]:
     field = str(error.facts.get("field", ""))
     if isinstance(error, ChangeRefused):
         message = str(REFUSALS[str(error.facts["why"])])
     elif isinstance(error, DraftNotEditable):
         message = _("This draft is read-only. Changes here are not saved.")
-    elif isinstance(error, DeploymentRejected):
+    elif isinstance(error, DeploymentRejected | LimitExceeded):
         message = _("This cannot be saved: the file is too large or contains no diagram.")
-    elif isinstance(error, StepEditRefused):
-        message = {
-            "name": _("Enter a name of at most %(number)s characters.", number=MAX_NAME),
-            "role": _("Choose a role from the list."),
-            "due": _("Enter a number of days from 1 to %(number)s.", number=MAX_DAYS),
-            "return_to": _("Work cannot be returned to this step. Choose another one."),
-        }[field]
     else:
         message = describe_role_error(error)
     return jsonify(code=error.code, field=field, message=message), 409 if isinstance(error, DraftNotEditable) else 422

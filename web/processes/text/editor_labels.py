@@ -8,6 +8,9 @@ from flask_babel import gettext as _
 
 CUSTOM_PANEL: Final = (
     "Other details",
+    "Edit this step",
+    "Notify people",
+    "Correct according to the remarks",
     "Begins a stage named",
     "Basic details",
     "Name",

@@ -10,7 +10,7 @@ import { plainDigits } from "./numbers.js";
 import { OfficeSearch } from "./office-field.js";
 
 const BUDDHIST_ERA = 543;
-const COMPONENTS = { text: TextFieldEntry, long: TextAreaEntry, select: SelectEntry, number: Figure, feel: FeelTextAreaEntry, listed: Listed, date: DateParts, link: Link, notes: Notes, office: OfficeSearch };
+const COMPONENTS = { text: TextFieldEntry, long: TextAreaEntry, select: SelectEntry, number: Figure, feel: FeelTextAreaEntry, listed: Listed, date: DateParts, link: Link, notes: Notes, office: OfficeSearch, summary: Summary };
 
 function Field({ id, element, field }) {
   const debounce = useService("debounceInput");
@@ -40,6 +40,13 @@ function Field({ id, element, field }) {
 // A link to another page of the draft, such as the editor of a step's form.
 function Link({ id, element, label, getValue }) {
   return jsx("div", { class: "bio-properties-panel-entry", "data-entry-id": id, children: jsx("a", { href: getValue(element), children: label }) });
+}
+
+// A setting in words, with the button that opens the step dialog to change it.
+function Summary({ id, element, label, getValue, editable }) {
+  const eventBus = useService("eventBus");
+  const button = jsx("button", { type: "button", class: "btn btn-sm btn-quiet", onClick: () => eventBus.fire("step.edit", { element }), children: label });
+  return jsxs("div", { class: "bio-properties-panel-entry", "data-entry-id": id, children: [jsx("p", { class: "mb-1", children: getValue(element) }), editable && button] });
 }
 
 // Sentences that cannot be edited, each a statement with its reason.

@@ -6,10 +6,12 @@ import { readCondition, writeCondition } from "./conditions.js";
 import { actionFields, fixedNotes } from "./contract.js";
 import { dueFields } from "./due-fields.js";
 import { messageFields, messageHolder, startsProcess, waitFields, waitKind } from "./event-fields.js";
+import { extensionOf } from "./extensions.js";
 import { entry } from "./fields.js";
 import { laneField } from "./lanes.js";
 import { attribute, inWords, pick, setting, withCurrentValue } from "./pickers.js";
-import { assigneeFields } from "./who-fields.js";
+import { isNotice } from "./step-edits.js";
+import { assigneeExpression, assigneeFields } from "./who-fields.js";
 
 // Groups of the libraries that say something ours do not; the others would be a second way to the same setting.
 const LIBRARY_GROUPS = new Set(["signal", "error", "escalation", "link", "multiInstance", "inputs", "outputs", "headers", "compensation", "adHocCompletion", "activeElements", "script", "scriptImplementation", "assignmentDefinition", "taskDefinition"]);
@@ -34,7 +36,14 @@ const documentation = {
  * Create the panel module. `known` holds the variables that conditions may test, as last reported by the
  * server. `pages` holds the URLs of the form and table editors.
  */
-export function panelModule({ choices, levels, offices, known, pages, file, contract, shared }) {
+export function panelModule({ choices, levels, offices, known, pages, file, contract, shared, summaries, editable }) {
+  // Describes a setting that only the step dialog can edit, or returns undefined for any other.
+  const summary = (id, text) => (text === undefined ? undefined : [{ id, kind: "summary", label: "Edit this step", editable, get: () => text }]);
+  const rolesOf = (element) => {
+    const loop = getBusinessObject(element).get("loopCharacteristics");
+    return loop ? `all${extensionOf(loop, "zeebe:LoopCharacteristics")?.get("inputCollection")}` : assigneeExpression(element);
+  };
+
   // Describes a link that edits the step's form or table, or creates one, and then returns to the step.
   function fileLink(element, field, name, [editLabel, createLabel]) {
     const used = field.get(element);
@@ -67,7 +76,7 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
     const location = conditionLocation(element);
     const text = textOf(location);
     const mode = flow.get("sourceRef")?.get?.("default") === flow ? "default" : !text ? "always" : readCondition(text) ? "simple" : "other";
-    const modeLabels = { always: "Always", default: "When no other condition is met", simple: "When this condition is met", ...(mode === "other" && { other: "By an expression" }) };
+    const modeLabels = { always: "Always", default: "When no other condition is met", ...((values.length || mode === "simple") && { simple: "When this condition is met" }), ...(mode === "other" && { other: "By an expression" }) };
     return {
       way: mode,
       id: "way",
@@ -87,12 +96,13 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
   function conditionGroups(element, translate) {
     const location = conditionLocation(element);
     const isFlow = is(element, "bpmn:SequenceFlow");
-    if (!location || (isFlow && !isAny(element.source, ["bpmn:ExclusiveGateway", "bpmn:InclusiveGateway", "bpmn:Activity"]))) return [];
+    if (!location || summaries[rolesOf(element)] || (isFlow && !isAny(element.source, ["bpmn:ExclusiveGateway", "bpmn:InclusiveGateway", "bpmn:Activity"]))) return [];
     const values = valuesAt(element, translate);
     const { way: mode, ...field } = isFlow ? flowModeField(element, translate, values) : { way: textOf(location) && !readCondition(textOf(location)) ? "other" : "simple" };
     const fields = [...(isFlow ? [field] : []), ...(mode === "simple" ? clauseFields(location, values, translate) : [])];
+    if (mode === "other" && summaries[textOf(location)]) fields.push({ ...summary("in-words", summaries[textOf(location)])[0], editable: false });
     const expressionField = { id: "condition", label: "Expression", kind: "feel", feel: "required", get: () => textOf(location), set: (services, target, text) => writeText(services, target, location, text ?? "") };
-    const advanced = { id: "advanced", label: "Advanced", fields: [expressionField], isFolded: mode !== "other" };
+    const advanced = { id: "advanced", label: "Advanced", fields: [expressionField], isFolded: mode !== "other" || textOf(location) in summaries };
     return [{ id: "condition", label: location.label, fields }, ...(mode === "default" ? [] : [advanced])].filter((group) => group.fields.length);
   }
 
@@ -111,14 +121,16 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
       const urgency = setting("priority", "zeebe:PriorityDefinition", "priority", "Urgency, from 0 to 100");
       const priority = { ...urgency, kind: "number", whole: true, min: 0, max: 100, isOpen: true };
       const form = pick(setting("form", "zeebe:FormDefinition", "formId", "Form"), choices.forms);
-      groups.unshift({ id: "until-when", label: "Deadline", fields: dueFields(element, translate, choices) });
+      groups.unshift({ id: "until-when", label: "Deadline", fields: summary("due-kind", summaries[extensionOf(element, "zeebe:TaskSchedule")?.get("dueDate")]) ?? dueFields(element, translate, choices) });
       groups.push(
-        { id: "who", label: "Assigned to", fields: assigneeFields(element, translate, { choices, levels, offices, shared }, (known.before[element.id] ?? known.before[""]).map((index) => known.values[index])) },
+        { id: "who", label: "Assigned to", fields: summary("role", summaries[rolesOf(element)]) ?? assigneeFields(element, translate, { choices, levels, offices, shared }, (known.before[element.id] ?? known.before[""]).map((index) => known.values[index])) },
         { id: "form-of-task", label: "Form to fill in", fields: [form, fileLink(element, form, "form", ["Edit this form", "Make a new form"])] },
         { id: "details", label: "Other details", fields: [escalationPolicy, priority, ...details] },
       );
     }
-    if (is(element, "bpmn:ServiceTask") || is(element, "bpmn:SendTask")) {
+    if (isNotice(element)) {
+      groups.push({ id: "work", label: "What the system does", fields: summary("work-type", translate("Notify people")) });
+    } else if (is(element, "bpmn:ServiceTask") || is(element, "bpmn:SendTask")) {
       groups.push({ id: "work", label: "What the system does", fields: [pick(setting("work-type", "zeebe:TaskDefinition", "type", "Work"), choices.work), retries] });
     }
     if (is(element, "bpmn:CallActivity")) {

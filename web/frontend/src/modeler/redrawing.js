@@ -2,6 +2,7 @@
 import { getBusinessObject, is, isAny } from "bpmn-js/lib/util/ModelUtil";
 import { conditionLocation, textOf, writeText } from "./condition-fields.js";
 import { flowsIn, flowsOut, reach } from "./ways.js";
+import { assigneeExpression, writeGroups } from "./who-fields.js";
 
 const GAP = 110;
 const definitionOf = (shape) => getBusinessObject(shape).get("eventDefinitions")?.[0];
@@ -13,6 +14,18 @@ const distance = (node, other) => Math.hypot(middle(node).x - middle(other).x, m
 const needsOutgoingFlow = (shape) =>
   !is(shape, "bpmn:EndEvent") && !isOutsideNormalFlow(shape) && !is(shape.parent, "bpmn:AdHocSubProcess") && !(shape.host && hasDefinition(shape, "bpmn:CompensateEventDefinition")) && !(is(shape, "bpmn:IntermediateThrowEvent") && hasDefinition(shape, "bpmn:LinkEventDefinition"));
 const isDeadEnd = (shape) => needsOutgoingFlow(shape) && !flowsOut(shape).length;
+// Work that went back across a split, a join or a message would be doubled, get stuck or be sent twice.
+const canRepeat = (shape) =>
+  is(shape, "bpmn:ExclusiveGateway") ||
+  (!isAny(shape, ["bpmn:Gateway", "bpmn:SendTask", "bpmn:ReceiveTask", "bpmn:BoundaryEvent"]) && flowsOut(shape).length === 1 && (!definitionOf(shape) || hasDefinition(shape, "bpmn:TimerEventDefinition")));
+const isDecision = (task) => flowsOut(task).flatMap(({ target }) => flowsOut(target)).some((flow) => /outcome\b/.test(textOf(conditionLocation(flow))));
+
+// Returns the nearest earlier task, preferring one that is not itself a decision. The search passes only steps that `canPass`.
+function authorOf(task, canPass) {
+  const earlier = [...reach(task, (node) => flowsIn(node).map(({ source }) => source).filter(canPass))];
+  const tasks = earlier.filter((node) => node !== task && is(node, "bpmn:UserTask") && !getBusinessObject(node).get("loopCharacteristics"));
+  return tasks.find((node) => !isDecision(node)) ?? tasks[0];
+}
 
 /**
  * Return `{ whole, draw, partners }`. `whole(change)` runs a change as one command, `draw` holds the fixes
@@ -39,6 +52,17 @@ export function createRedrawFixes(modeler, flows) {
     const [first] = stepsIn(scope).sort((node, other) => node.x - other.x);
     const position = first ? { x: first.x - GAP / 2 - shape.width / 2, y: middle(first).y } : scope.width ? { x: scope.x + 50 + shape.width / 2, y: middle(scope).y } : { x: 200, y: 150 };
     return modeling.createShape(shape, position, scope);
+  }
+
+  // Adds a task in which the author corrects the work without leaving the branch. Returns the flow to it.
+  function addCorrection(gateway, task) {
+    const author = authorOf(task, () => true);
+    if (!author) return connect(gateway, task);
+    const correction = append(gateway, newShape("bpmn:UserTask"));
+    modeling.updateLabel(correction, service("translate")("Correct according to the remarks"));
+    writeGroups({ modeling, bpmnFactory: service("bpmnFactory") }, correction, assigneeExpression(author));
+    connect(correction, task);
+    return flowsIn(correction)[0];
   }
 
   service("commandStack").registerHandler("findings.mend", function FixHandler() {
@@ -117,7 +141,7 @@ export function createRedrawFixes(modeler, flows) {
       modeling.removeElements([...flowsIn(shape), ...flowsOut(shape)]);
       return modeling.removeElements([shape]);
     },
-    // Adds a branch for a task's outcome, leading back to the previous task or to an end event.
+    // Adds a branch for a task's outcome, leading back to an earlier task, to a correction or to an end event.
     outcome(task, stance, condition, name) {
       const testsSameVariable = (flow) => flow.businessObject === flow.source.businessObject.default || textOf(conditionLocation(flow)).startsWith(`${condition.split(" = ")[0]} = `);
       let gateway = flowsOut(task)[0].target;
@@ -126,9 +150,9 @@ export function createRedrawFixes(modeler, flows) {
         service("commandStack").execute("steps.between", { source: task, shape: gateway });
         modeling.updateProperties(gateway, { default: flowsOut(gateway)[0].businessObject });
       }
-      const earlier = [...reach(task, (node) => flowsIn(node).map(({ source }) => source))].find((node) => node !== task && is(node, "bpmn:UserTask")) ?? task;
-      const flow = stance === "back" ? connect(gateway, earlier) : flowsIn(end(gateway))[0];
-      if (stance === "back") {
+      const earlier = stance === "back" && authorOf(task, canRepeat);
+      const flow = earlier ? connect(gateway, earlier) : stance === "back" ? addCorrection(gateway, task) : flowsIn(end(gateway))[0];
+      if (earlier) {
         const y = Math.min(earlier.y, task.y) - GAP / 7;
         modeling.updateWaypoints(flow, [{ x: middle(gateway).x, y: gateway.y }, { x: middle(gateway).x, y }, { x: middle(earlier).x, y }, { x: middle(earlier).x, y: earlier.y }]);
       }

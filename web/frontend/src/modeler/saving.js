@@ -6,7 +6,7 @@ const SAVE_DELAY_MS = 1500;
 /** Post a diagram with the version that it is based on (`before`), plus any form files and extra fields. */
 export function postDiagram(url, file, { xml, before, forms = {}, ...fields }) {
   const body = new FormData();
-  for (const [name, value] of Object.entries({ file, ...fields })) body.append(name, value);
+  for (const [name, values] of Object.entries({ file, ...fields })) for (const value of [values].flat()) body.append(name, value);
   body.append("files", new Blob([xml], { type: "application/xml" }), file);
   if (before) body.append("before", new Blob([before], { type: "application/xml" }), file);
   for (const [name, content] of Object.entries(forms)) body.append("files", new Blob([content], { type: "application/json" }), name);

@@ -1,6 +1,8 @@
-// Inserts a step or an approval beside the selected step, or removes that step. The server makes the edit (workflows/processes/step_edits).
+// Inserts a step or an approval beside the selected step, or changes or removes that step. The server makes the edit (workflows/processes/step_edits).
 import { is, isAny } from "bpmn-js/lib/util/ModelUtil";
+import { startStepDialog } from "../steps/step-dialog.js";
 import { addTranslations } from "../viewer/names.js";
+import { extensionOf } from "./extensions.js";
 import { startHistory } from "./history.js";
 import { postDiagram } from "./saving.js";
 import { showShape } from "./view.js";
@@ -11,21 +13,20 @@ const BEFORE_DEFAULT_KEYS = 2000;
 const isStep = (shape) => is(shape, "bpmn:FlowNode") && !shape.labelTarget;
 const leavesGap = (shape) => is(shape, "bpmn:Activity") && flowsIn(shape).length > 0 && flowsOut(shape).length === 1;
 const isJoin = (shape) => isAny(shape, ["bpmn:ParallelGateway", "bpmn:InclusiveGateway", "bpmn:ComplexGateway"]) && flowsIn(shape).length > 1;
+const workOf = (shape) => extensionOf(shape, "zeebe:TaskDefinition")?.get("type");
+export const isNotice = (shape) => workOf(shape) === "saanphaen.notify";
+const lacksTotal = (flow) =>
+  is(flow.source, "bpmn:ExclusiveGateway") && /\bplan_total\b/.test(flow.businessObject.conditionExpression?.body ?? "") && flowsIn(flow.source).some(({ source }) => workOf(source) !== "saanphaen.plan_facts");
 
 export function startStepEdits({ modeler, place: container, settings, saving }) {
-  const [dialog, result, error] = ["#step-dialog", "[data-step-result]", "#step-error"].map((name) => document.querySelector(name));
-  const form = dialog.querySelector("form");
+  const result = document.querySelector("[data-step-result]");
+  const { dialog, open: openDialog, readReply, showError } = startStepDialog(settings.file, (fields) => edit(fields));
   const replace = startHistory(modeler, saving.changeForms);
-  let pendingEdit;
   let busy = false;
 
   const showMessage = ({ html, message }) => {
     Object.assign(result.querySelector("[data-step-message]"), html ? { innerHTML: html } : { textContent: message ?? "" });
     result.hidden = !(html || message);
-  };
-  const readReply = async (request) => {
-    const reply = await request.then((response) => response.json()).catch(() => ({}));
-    return "html" in reply ? reply : { ...reply, message: reply.message ?? dialog.dataset.failed };
   };
   // The canvas takes no input meanwhile, because the server's answer would overwrite it.
   const exclusively = (work) => async (fields) => {
@@ -39,28 +40,8 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
       if (!dialog.open) modeler.get("canvas").focus();
     }
   };
-  const showRelevant = () => {
-    for (const part of form.querySelectorAll("[data-if]")) part.hidden = !part.dataset.is.split(" ").includes(form.elements[part.dataset.if].value);
-  };
-  const showError = ({ field, message }) => {
-    error.querySelector("p").textContent = message;
-    error.hidden = false;
-    for (const input of form.elements) {
-      input.classList.toggle("is-invalid", input.name === field && Boolean(field));
-      input.ariaInvalid = input.classList.contains("is-invalid") ? "true" : null;
-    }
-    form.elements[field]?.focus();
-  };
 
-  const open = exclusively(async (fields) => {
-    const reply = await readReply(fetch(`${dialog.dataset.url}?${new URLSearchParams({ file: settings.file, ...fields })}`));
-    if (reply.message) return showMessage(reply);
-    pendingEdit = fields;
-    form.querySelector("[data-step-fields]").innerHTML = reply.html;
-    error.hidden = true;
-    showRelevant();
-    return dialog.showModal();
-  });
+  const open = exclusively(async (fields) => showMessage({ message: await openDialog(fields) }));
   const edit = exclusively(async (fields) => {
     const reply = await saving.paused(async () => {
       const { xml } = await modeler.saveXML({ format: true });
@@ -68,6 +49,7 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
       if (edited.message) return edited;
       addTranslations(edited.translations);
       Object.assign(settings.levels, edited.levels);
+      Object.assign(settings.summaries, edited.summaries);
       await replace(edited);
       for (const list of ["roles", "forms"]) settings.choices[list].splice(0, Infinity, ...edited.choices[list]);
       return edited;
@@ -81,13 +63,14 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
   const remove = (shape) => void edit({ act: "remove", step: shape.id });
 
   function insertEntry(action, shape) {
-    const button = Object.assign(document.createElement("button"), { type: "button", className: "entry step-insert", textContent: `+ ${dialog.dataset[`${action}Label`]}` });
+    const button = Object.assign(document.createElement("button"), { type: "button", className: "entry step-insert", textContent: action === "change" ? dialog.dataset.change : `+ ${dialog.dataset[`${action}Label`]}` });
     return { group: "insert", html: button.outerHTML, title: dialog.dataset[action], action: { click: () => void open({ act: action, step: shape.id }) } };
   }
   modeler.get("contextPad").registerProvider(AFTER_OTHER_PROVIDERS, {
     getContextPadEntries: (shape) => (entries) => {
       if (!isStep(shape)) return entries;
       const inserts = {};
+      if (is(shape, "bpmn:UserTask") || isNotice(shape)) inserts["step.change"] = insertEntry("change", shape);
       if (flowsIn(shape).length && !isJoin(shape)) inserts["insert.before"] = insertEntry("before", shape);
       if (entries["append.append-task"] && !is(shape, "bpmn:Gateway") && flowsOut(shape).length <= 1) {
         inserts["insert.after"] = insertEntry("after", shape);
@@ -104,11 +87,10 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
     return true;
   });
 
-  form.addEventListener("change", showRelevant);
-  form.addEventListener("submit", (event) => {
-    event.preventDefault();
-    event.stopPropagation();
-    edit({ ...Object.fromEntries(new FormData(form)), ...pendingEdit });
+  modeler.on("step.edit", ({ element }) => void open({ act: "change", step: element.id }));
+  // A condition on the plan's total needs a step that reads the total first.
+  modeler.on("commandStack.element.updateModdleProperties.postExecuted", ({ context: { element } }) => {
+    if (lacksTotal(element)) setTimeout(() => edit({ act: "total", step: element.id }));
   });
   container.querySelector("[data-canvas]").append(result);
   result.querySelector("button").addEventListener("click", () => showMessage({}));

@@ -21,7 +21,7 @@ export function assigneeFields(element, translate, { choices, levels, offices, s
     const role = { id: `role${id}`, label: "Role", kind: "select", ...(label && { said: label }) };
     role.get = (target) => parseAssignee(get(target))?.role ?? get(target);
     role.set = (services, target, chosen) => set(services, target, expressionForRole(chosen));
-    role.options = (target) => [NOTHING, ...withCurrentValue(choices.roles, role.get(target))];
+    role.options = (target) => [NOTHING, ...withCurrentValue([...choices.roles, ...choices.positions.filter(({ value }) => value === role.get(target))], role.get(target))];
     const assignee = parseAssignee(get(element));
     const units = choices[`unit-${levels[assignee?.role]}`] ?? [];
     const unit = {

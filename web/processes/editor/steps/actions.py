@@ -50,6 +50,7 @@ REFUSALS: Final[dict[str, LazyString]] = {
     "event": _l("Events can only be attached to steps that take time."),
     "join": _l("This step joins several paths. Put the new step after it, or on one of those paths."),
     "too_early": _l("This step finds out who does the tasks of a case. Put the new step after it."),
+    "no_settings": _l("This step is edited in the diagram."),
     "roles": _l("No task has a role yet. First say who does the tasks."),
 }
 

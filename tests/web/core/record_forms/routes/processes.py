@@ -26,7 +26,7 @@ ROUTES = {
     "processes.copy_draft": ADDS,
     "processes.create_role": ADDS,
     "processes.deploy_submit": ADDS,
-    "processes.edit_step": NoOverwrite("It returns the edited diagram to the editor, and stores at most a new role."),
+    "processes.edit_step": NoOverwrite("The canvas saves the edit itself, and the list sends the draft's revision."),
     "processes.import_decisions": OwnVersion("revision", "test_an_older_list_neither_replaces_nor_removes_a_decision"),
     "processes.keep_scenario": NoOverwrite("It adds a scenario, and refuses a name that somebody else has used."),
     "processes.migrate": NoOverwrite("It moves only cases that still run on the version that the page showed."),

@@ -1,0 +1,184 @@
+// @ts-check
+// The dialog that adds or edits a step, on the canvas and in the list. The server draws its fields and writes its sentences.
+
+/** @typedef {Record<string, string | string[]>} Fields */
+/** @typedef {{ html?: string, sentences?: string[], url?: string, field?: string, message?: string }} Reply */
+
+const PREVIEW_DELAY_MS = 300;
+const CONTROLS = "input, select, textarea";
+
+/** @type {(parent: ParentNode, selector: string) => HTMLInputElement[]} */
+const findAll = (parent, selector) => /** @type {HTMLInputElement[]} */ (Array.from(parent.querySelectorAll(selector)));
+/** @type {(template: Element) => DocumentFragment} */
+const copyOf = (template) => document.importNode(/** @type {HTMLTemplateElement} */ (template).content, true);
+
+/**
+ * Return the values of the inputs that are not hidden.
+ * @param {HTMLElement} form
+ */
+function readFields(form) {
+  /** @type {Record<string, string[]>} */
+  const fields = {};
+  for (const control of findAll(form, CONTROLS)) {
+    if (control.closest("[hidden]") || (control.type === "checkbox" && !control.checked)) continue;
+    fields[control.name] = [...(fields[control.name] ?? []), control.value];
+  }
+  return fields;
+}
+
+/**
+ * Number the inputs of repeated rows, and show only the parts that apply to the present choices.
+ * @param {HTMLElement} form
+ */
+function arrange(form) {
+  for (const setting of findAll(form, "[data-setting]")) {
+    findAll(setting, ":scope > .step-row").forEach((row, number) => {
+      for (const control of findAll(row, "[data-column]")) control.name = `${setting.dataset.setting}.${number}.${control.dataset.column}`;
+    });
+  }
+  for (const part of findAll(form, "[data-if]")) {
+    const fields = readFields(form);
+    const chosen = (part.dataset.if ?? "").split(" ").flatMap((name) => fields[name] ?? []);
+    part.hidden = !chosen.some((value) => part.dataset.is?.split(" ").includes(value));
+    // A notice goes to all of its roles, so "any" gives way to the next option.
+    if (part.hidden && part.matches("option:checked")) Object.assign(part.nextElementSibling ?? {}, { selected: true });
+  }
+  for (const days of findAll(form, "[data-step-days]")) {
+    days.hidden = !(/** @type {HTMLSelectElement} */ (days.nextElementSibling).value.endsWith("-days"));
+  }
+}
+
+/**
+ * Add or remove an entry of a list, and keep the focus nearby.
+ * @param {Element} button
+ */
+function changeList(button) {
+  const template = button.previousElementSibling;
+  if (button.matches("[data-step-add]") && template) {
+    const entry = copyOf(template);
+    const [control] = findAll(entry, CONTROLS);
+    template.before(entry);
+    control.focus();
+    return;
+  }
+  const entry = button.closest("[data-step-entry]");
+  if (!entry?.parentElement) return;
+  findAll(entry.parentElement, ":scope > [data-step-add]")[0].focus();
+  entry.remove();
+}
+
+/**
+ * Start the dialog.
+ * @param {string} file The name of the diagram.
+ * @param {(fields: Fields) => unknown} onSubmit Makes the edit.
+ */
+export function startStepDialog(file, onSubmit) {
+  const dialog = /** @type {HTMLDialogElement} */ (document.getElementById("step-dialog"));
+  const [form] = findAll(dialog, "form");
+  const [error] = findAll(dialog, "#step-error");
+  const [body] = findAll(dialog, "[data-step-fields]");
+  const url = dialog.dataset.url ?? "";
+  /** @type {Record<string, string>} */
+  let place = {};
+  let previewTimer = 0;
+
+  /** @type {(request: Promise<Response>) => Promise<Reply>} */
+  const readReply = async (request) => {
+    const reply = await request.then((response) => response.json()).catch(() => ({}));
+    return ["html", "sentences", "url"].some((key) => key in reply) ? reply : { ...reply, message: reply.message ?? dialog.dataset.failed };
+  };
+
+  /** @param {Fields} fields */
+  function post(fields) {
+    const pairs = Object.entries({ file, ...fields }).flatMap(([name, values]) => [values].flat().map((value) => [name, value]));
+    const token = document.querySelector('meta[name="csrf-token"]')?.getAttribute("content") ?? "";
+    return readReply(fetch(url, { method: "POST", headers: { "X-CSRFToken": token }, body: new URLSearchParams(pairs) }));
+  }
+
+  async function preview() {
+    const timer = previewTimer;
+    if (!dialog.open) return;
+    const { sentences, message } = await post({ ...readFields(form), ...place, preview: "1" });
+    if (timer !== previewTimer) return; // The user has changed something since.
+    const paragraphs = (sentences ?? [message]).map((textContent) => Object.assign(document.createElement("p"), { textContent }));
+    findAll(form, "[data-step-sentences]")[0].replaceChildren(...paragraphs);
+  }
+
+  function clearError() {
+    error.hidden = true;
+    body.after(error);
+    for (const control of findAll(form, ".is-invalid")) {
+      control.classList.remove("is-invalid");
+      control.removeAttribute("aria-invalid");
+      control.removeAttribute("aria-describedby");
+    }
+  }
+
+  /** @param {Reply} reply */
+  function showError({ field, message }) {
+    clearError();
+    const controls = findAll(form, CONTROLS).filter((control) => control.name === field && !control.closest("[hidden]"));
+    const control = controls.find(({ value }) => !value) ?? controls[0];
+    findAll(error, "p")[0].textContent = message ?? "";
+    error.hidden = false;
+    if (control) {
+      control.closest(".step-line")?.append(error);
+      control.classList.add("is-invalid");
+      control.setAttribute("aria-invalid", "true");
+      control.setAttribute("aria-describedby", error.id);
+      control.focus();
+    }
+    error.scrollIntoView({ block: "center" });
+  }
+
+  function onChanged() {
+    clearError();
+    arrange(form);
+    clearTimeout(previewTimer);
+    previewTimer = window.setTimeout(preview, PREVIEW_DELAY_MS);
+  }
+
+  /**
+   * Open the dialog, or return the reason why the step allows no such edit.
+   * @param {{ act: string, step: string }} request
+   */
+  async function open(request) {
+    const reply = await readReply(fetch(`${url}?${new URLSearchParams({ file, ...request })}`));
+    if (reply.message) return reply.message;
+    place = request;
+    previewTimer = 0;
+    clearError();
+    body.innerHTML = reply.html ?? "";
+    const [submit] = findAll(form, "[type=submit]");
+    submit.textContent = submit.dataset[request.act === "change" ? "changeLabel" : "insertLabel"] ?? "";
+    arrange(form);
+    dialog.showModal();
+    findAll(form, "[name=name]")[0]?.focus();
+    return "";
+  }
+
+  form.addEventListener("input", (event) => {
+    const control = /** @type {HTMLInputElement} */ (event.target);
+    if (control.dataset.column === "subject") {
+      const templates = findAll(form, "[data-subject]").filter(({ dataset }) => dataset.subject === control.value);
+      control.nextElementSibling?.replaceChildren(...templates.map(copyOf));
+    }
+    onChanged();
+  });
+  form.addEventListener("click", (event) => {
+    const button = /** @type {Element} */ (event.target).closest("[data-step-add], [data-step-remove]");
+    if (!button) return;
+    changeList(button);
+    onChanged();
+  });
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    event.stopPropagation();
+    onSubmit({ ...readFields(form), ...place });
+  });
+  // A click beside the dialog must not discard what was entered.
+  dialog.addEventListener("click", (event) => {
+    if (event.target === dialog) event.stopPropagation();
+  });
+  return { dialog, open, post, readReply, showError };
+}

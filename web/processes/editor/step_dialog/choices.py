@@ -1,0 +1,120 @@
+"""What the step dialog offers at one place in a diagram, with labels in the reader's language."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import cached_property
+from typing import Final
+
+from flask_babel import gettext as _
+
+from engine import ChangeRefused
+from web.core.text.escalation import current_role_names, role_display_name
+from web.core.text.translated_names import translated
+from web.processes.roles import LEVELS
+from web.processes.text.expressions.known_values import KnownValue, plan_total_value, unit_value
+from web.processes.text.versions import describe_setting_value
+from workflows.organization.assignees import ACTION_PLAN, PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
+from workflows.organization.roles import READ_ONLY_ROLES
+from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR
+from workflows.processes.step_edits import (
+    CORRECTION,
+    TOTAL,
+    UNIT,
+    NewStep,
+    SelectedStep,
+    Subject,
+    condition_subjects,
+    group_templates_by_level,
+    read_step,
+    selected_candidate_group,
+)
+
+CHANGE: Final = "change"
+"""The action that edits the selected step. `before` and `after` insert a new one beside it."""
+NEW_ROLE: Final = "+"
+"""The option of a role list that creates a role."""
+_INITIAL_STEP: Final = NewStep("", due="working-days:3", approval=True)
+
+
+class StepChoices:
+    """The dialog's initial settings and options. A place that allows no such edit raises `ChangeRefused`."""
+
+    def __init__(self, files: Mapping[str, bytes], file: str, step: str, act: str) -> None:
+        self._selected = SelectedStep(files, file, step)
+        self._process = self._selected.process
+        self.is_new = act != CHANGE
+        self.is_before = act in {"before", CHANGE}
+        self._stored = None if self.is_new else read_step(files, file, step)
+        if not self.is_new and self._stored is None:
+            raise ChangeRefused(why="no_settings")
+        self.initial = self._stored.step if self._stored else _INITIAL_STEP
+        self.selected_name = self._step_name(step)
+        self.is_for_both_levels = self._process.id in PROCESSES_FOR_BOTH_LEVELS
+        targets = self._stored.return_targets if self._stored else self._selected.return_targets(before=self.is_before)
+        self.return_targets = {
+            target: _("A new correction step") if target == CORRECTION else self._step_name(target)
+            for target in targets
+        }
+
+    def can_edit(self, setting: str) -> bool:
+        """Return whether the dialog can change a setting. The others are edited in the diagram."""
+        return self._stored is None or setting in self._stored.editable
+
+    @cached_property
+    def current_assignee(self) -> str:
+        """Who does the selected step, or an empty string if a new step cannot go to the same people."""
+        return describe_setting_value(selected_candidate_group(self._selected))
+
+    @cached_property
+    def roles(self) -> dict[str, str]:
+        """The names of the roles that can work here, by code."""
+        return {
+            code: role_display_name(code)
+            for level in group_templates_by_level(self._selected)
+            for code, role in current_role_names().roles.items()
+            if role.level is level and code not in READ_ONLY_ROLES
+        }
+
+    @property
+    def levels(self) -> dict[str, str]:
+        """The kinds of unit in which a new role could work here."""
+        usable = group_templates_by_level(self._selected)
+        return {level: str(label) for level, label in LEVELS.items() if level in usable}
+
+    @cached_property
+    def calendar_steps(self) -> dict[str, str]:
+        """The dates of the cycle's calendar that can be a due date here."""
+        if self._process.id not in PLANNING_PROCESSES:
+            return {}
+        steps = ACTION_CALENDAR if self._process.id == ACTION_PLAN else CALENDAR
+        return {f"cycle:{step.code}": translated(step.name) for step in steps}
+
+    @cached_property
+    def units(self) -> dict[str, str]:
+        """The names of the units that run the process, by code."""
+        return dict(unit_value(self._process).choices)
+
+    @cached_property
+    def subjects(self) -> dict[str, Subject]:
+        """What a condition can ask about here, by name."""
+        return {subject.name: subject for subject in condition_subjects(self._selected, before=self.is_before)}
+
+    @cached_property
+    def known_values(self) -> dict[str, KnownValue]:
+        """The label and options of each subject, by name."""
+        return {name: self._labelled(subject) for name, subject in self.subjects.items()}
+
+    def _labelled(self, subject: Subject) -> KnownValue:
+        if subject.name == TOTAL:
+            return plan_total_value()
+        if subject.name == UNIT:
+            return unit_value(self._process)
+        options = {code: translated(label) for code, label in subject.options.items()}
+        if subject.kind == "boolean":
+            options = {"true": _("yes"), "false": _("no")}
+        label = f"{translated(subject.label) or subject.name} ({self._step_name(subject.step)})"
+        return KnownValue(subject.name, label, subject.kind, tuple(options.items()))
+
+    def _step_name(self, step: str) -> str:
+        return translated(self._process.elements[step].name) or str(_("an unnamed step"))

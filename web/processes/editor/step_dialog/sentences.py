@@ -1,0 +1,53 @@
+"""Says what a step with the chosen settings will do."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from flask_babel import gettext as _
+
+from web.core.text.escalation import role_display_name
+from web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
+from web.processes.text.expressions.condition_form import describe_step_conditions
+from web.processes.text.versions import describe_due_dates
+from web.processes.text.word_lists import all_of, any_of
+from workflows.processes.step_edits import CORRECTION, NewStep
+
+
+def describe_step(step: NewStep, choices: StepChoices, new_role_name: str = "") -> list[str]:
+    """Return the sentences that describe a step, in the order in which things happen."""
+    special_names = {"": choices.current_assignee, NEW_ROLE: new_role_name.strip()}
+    roles = [(special_names[code] or "…") if code in special_names else role_display_name(code) for code in step.roles]
+    sentences = [_describe_work(step, roles)]
+    if step.only_if:
+        condition = describe_step_conditions(step.only_if, choices.known_values)
+        sentences.insert(0, _("This step takes place only if: %(condition)s.", condition=condition))
+    if step.notice is None and (step.due or step.unit_dues):
+        sentences.append(_("Due: %(due)s.", due=describe_due_dates(step.due, step.unit_dues)))
+    if step.approval:
+        sentences += _describe_approval(step, choices)
+    return sentences
+
+
+def _describe_work(step: NewStep, roles: list[str]) -> str:
+    if step.notice is not None:
+        return str(_("The system notifies %(roles)s, and the case continues at once.", roles=all_of(roles)))
+    if step.everyone and step.approval:
+        return str(_("%(roles)s must all approve. Nobody can answer twice.", roles=all_of(roles)))
+    if step.everyone:
+        return str(_("%(roles)s each get a task. Nobody can answer twice.", roles=all_of(roles)))
+    if step.approval:
+        return str(_("%(roles)s must approve.", roles=any_of(roles)))
+    return str(_("%(roles)s does this task.", roles=any_of(roles)))
+
+
+def _describe_approval(step: NewStep, choices: StepChoices) -> Iterator[str]:
+    if not step.allow_requester and choices.can_edit("allow_requester"):
+        yield _("The person who submitted the work cannot approve it.")
+    target = step.return_to or next(iter(choices.return_targets), "")
+    if target == CORRECTION:
+        yield _("Returned work is corrected in a new step, and then comes back here.")
+    elif target in choices.return_targets:
+        yield _("Returned work goes back to “%(step)s”.", step=choices.return_targets[target])
+    if step.everyone:
+        yield _("If one returns it, the others' tasks are withdrawn. After the correction, all are asked again.")
