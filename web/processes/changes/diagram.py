@@ -7,15 +7,15 @@ and `target` are set only for a sequence flow. A mapping copies a variable into 
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
 from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
 from engine import Change, ChangeKind
 from web.processes.text.expressions.diagram_values import read_due, read_wait
-from web.processes.text.versions import VersionDescriber, describe_setting_value, setting_label
+from web.processes.text.versions import ROLES_SETTING, VersionDescriber, describe_setting_value, setting_label
 
 # Keyed by the kind of change and by whether it concerns a sequence flow.
 _CHANGE_MESSAGES: Final = {
@@ -40,6 +40,7 @@ _MAPPING_MESSAGES: Final = {
     (False, True): _l("“%(step)s” also passes “%(what)s” on to later steps"),
     (False, False): _l("“%(step)s” no longer passes “%(what)s” on to later steps"),
 }
+_LOOP_DETAIL: Final = re.compile(r"multi_instance\.(?!completion_condition)|outputs\.(?:approval|step)_")
 _REROUTED_MESSAGE: Final = _l("The path from “%(step)s” to “%(to)s” now passes through “%(over)s”")
 
 
@@ -59,7 +60,7 @@ def describe_diagram_changes(
     """Describe each change in one sentence, using the names from the version that it refers to."""
     real_changes = (
         change
-        for change in (*changes, *after.paths_of_new_steps(before))
+        for change in (*_without_loop_details(changes, before, after), *after.paths_of_new_steps(before))
         if not _is_same_default_flow(change, before, after)
     )
     return [
@@ -67,6 +68,21 @@ def describe_diagram_changes(
         for change in real_changes
         if not _is_described_elsewhere(change, before, after)
     ]
+
+
+def _without_loop_details(
+    changes: Sequence[Change], before: VersionDescriber, after: VersionDescriber
+) -> Iterator[Change]:
+    """Report the loop of a step that several roles must answer as one change of who does it.
+
+    The condition that ends the loop early is still reported, because it decides whether everybody is heard.
+    """
+    for change in changes:
+        old_roles, new_roles = (version.everyone(change.element_id) for version in (before, after))
+        if old_roles and new_roles and change.fact == "multi_instance.input_collection":
+            yield replace(change, fact=ROLES_SETTING)
+        elif bool(old_roles) == bool(new_roles) or not _LOOP_DETAIL.match(change.fact):
+            yield change
 
 
 def _is_described_elsewhere(change: Change, before: VersionDescriber, after: VersionDescriber) -> bool:
@@ -93,6 +109,9 @@ def _describe_mapping(change: Change, before: VersionDescriber, after: VersionDe
         return ""
     step = change.element_id
     name = match["name"]
+    if name == "recipients" and before.notice(step) and after.notice(step):
+        notices = {"what": setting_label("work.type"), "before": before.notice(step), "after": after.notice(step)}
+        return str(_CHANGE_MESSAGES[ChangeKind.CHANGED, False]) % (notices | {"step": after.name(step)})
     label = after.field_labels_of_step(step).get(name) or before.field_labels_of_step(step).get(name) or name
     placeholders = {"step": after.name(step), "what": label}
     if change.before is None or change.after is None:

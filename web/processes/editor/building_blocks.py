@@ -13,8 +13,18 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from engine import EventKind, with_layout
+from engine import DiagramSteps, ElementKind, EventKind, Process, with_layout
+from workflows.core.job_types import PLAN_FACTS, PLAN_TOTAL
+from workflows.core.process_ids import SHIPPED
+from workflows.organization.assignees import (
+    PROCESSES_FOR_BOTH_LEVELS,
+    UNIT_VARIABLE,
+    has_instances_per_unit,
+    unit_kinds_of,
+)
+from workflows.organization.roles import UnitKind
 from workflows.processes.definitions import building_block_files
+from workflows.processes.deploy_rules.lost_results import names_read
 
 # The placeholders are the ID of the first step and the XML of the block's elements.
 _FRAGMENT_TEMPLATE: Final = (
@@ -115,6 +125,46 @@ EVENTS: Final = {
     EventKind.MESSAGE: _l("When a message arrives"),
 }
 """The labels of the boundary events that can be attached to a step."""
+
+
+_READ_TOTAL: Final = "อ่านวงเงินรวมของแผน"  # "Read the plan's total"
+
+
+def single_steps_for(process_id: str | None) -> dict[str, BuildingBlock]:
+    """Return the single steps that the list editor offers in a process. Forms may still submit the others.
+
+    A lone parallel gateway is no working diagram, and the built-in automatic steps need a plan.
+    """
+    left_out = {"together"} if process_id in SHIPPED else {"together", "work"}
+    return {name: block for name, block in STEPS.items() if name not in left_out}
+
+
+def ready_blocks_for(process: Process | None) -> dict[str, BuildingBlock]:
+    """Return the ready-made blocks that can run in a process. Their tasks go to the roles of a province."""
+    if process is None:
+        return READY_BLOCKS
+    if process.id in SHIPPED and not has_instances_per_unit(process):
+        return {}
+    is_provincial = unit_kinds_of(process)[UNIT_VARIABLE] in {None, UnitKind.PROVINCE}
+    if is_provincial and process.id not in PROCESSES_FOR_BOTH_LEVELS:
+        return READY_BLOCKS
+    return {name: block for name, block in READY_BLOCKS.items() if not block.forms}
+
+
+def read_total_before(diagram: DiagramSteps, flow_id: str) -> None:
+    """Put a step that reads the plan's total before a flow's gateway, if the flow's condition needs one."""
+    steps = diagram.steps()
+    gateways = {
+        step.id
+        for step in steps
+        for flow in step.ways
+        if flow.id == flow_id and step.kind is ElementKind.EXCLUSIVE_GATEWAY
+        if PLAN_TOTAL in names_read(flow.condition.removeprefix("=") or "true")
+    }
+    others = (step for step in steps if step.settings.get("work") != PLAN_FACTS)
+    if incoming := [flow.id for step in others for flow in step.ways if flow.target in gateways]:
+        reader = diagram.insert(STEPS["work"].content, incoming[0], name=_READ_TOTAL, joining=incoming[1:])
+        diagram.assign(reader, "work", PLAN_FACTS)
 
 
 @cache

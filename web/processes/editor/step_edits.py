@@ -3,26 +3,34 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Final
 
 from flask import flash, jsonify, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from engine import ChangeRefused, DeploymentRejected, DraftNotEditable, DraftState, DiagramSteps, DraftChanged, LimitExceeded, UnitOfWork
+from engine import (
+    ChangeRefused,
+    DeploymentRejected,
+    DiagramSteps,
+    DraftChanged,
+    DraftNotEditable,
+    DraftState,
+    LimitExceeded,
+    UnitOfWork,
+)
 from web.core.composition import reading, transact
 from web.core.http.request_limits import takes_files
-from web.core.inputs import Action, Code
+from web.core.inputs import Code
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
-from web.core.text.escalation import current_role_names, load_role_names, role_display_name
+from web.core.text.escalation import current_role_names, load_role_names
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.drafts.step_notes import step_notes
-from web.processes.editor.diagram_submission import DiagramSubmission, read_submitted_files
 from web.processes.editor.building_blocks import read_total_before
+from web.processes.editor.diagram_submission import DiagramSubmission, read_submitted_files
 from web.processes.editor.step_dialog.choices import CHANGE, NEW_ROLE, StepChoices
 from web.processes.editor.step_dialog.inputs import InputRefused, StepEdit, explain_refusal
 from web.processes.editor.step_dialog.sentences import describe_step
@@ -161,7 +169,9 @@ def _apply_requested_edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[
         return Edit(files, {file: diagram.written()}, step)
     new_role = ""
     if NEW_ROLE in inputs.roles:
-        new_role = add_role(uow.session, inputs.name_th, inputs.name_en, level=inputs.level, actor=uow.actor, now=uow.now)
+        new_role = add_role(
+            uow.session, inputs.name_th, inputs.name_en, level=inputs.level, actor=uow.actor, now=uow.now
+        )
         load_role_names(uow.session)
     settings = inputs.to_step(StepChoices(files, file, step, inputs.act), new_role=new_role)
     if inputs.act == CHANGE:

@@ -47,7 +47,7 @@ from web.processes.blueprint import blueprint
 from web.processes.deadline_impact.page import deadline_warning
 from web.processes.drafts.archives import pack_archive
 from web.processes.drafts.comments import copy_comments, load_draft_comments
-from web.processes.editor.building_blocks import READY_BLOCKS, blocks_for_editor
+from web.processes.editor.building_blocks import READY_BLOCKS, blocks_for_editor, ready_blocks_for
 from web.processes.editor.diagram_submission import DiagramSubmission, read_original_diagram, read_submitted_files
 from web.processes.editor.function_help import describe_functions
 from web.processes.editor.quick_fixes import with_remedies
@@ -56,10 +56,11 @@ from web.processes.text.choices import load_picker_choices
 from web.processes.text.diagrams import diagrams_in, element_names_in, lane_names
 from web.processes.text.editor_labels import editor_translations
 from web.processes.text.expressions.editor_values import EditorValues
-from web.processes.text.expressions.known_values import known_values_of_draft
+from web.processes.text.expressions.known_values import KnownValues, known_values_of_draft
 from web.processes.text.fixed_steps import editor_contract
 from web.processes.text.grouped_findings import grouped_findings
 from web.processes.text.lanes import Lanes, analyse_lanes
+from web.processes.text.versions import dialog_summaries
 from web.processes.versions.exports import send_process_file
 from workflows.core.calendar.durations import UNITS
 from workflows.organization.assignees import PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
@@ -139,6 +140,7 @@ def edit_draft(draft_id: int) -> str:
         diagrams = diagrams_in(files)
         file = requested_diagram_name(files, query.file)
         problems = read.deployments.check_proposed(files)
+        bundles = read.drafts.bundles(draft_id)
         editor_settings = {
             "file": file,
             "revision": draft.revision,
@@ -158,7 +160,8 @@ def edit_draft(draft_id: int) -> str:
             },
             "levels": {code: str(role.level) for code, role in current_role_names().roles.items()},
             # The process variables that expressions can use.
-            "known": known_values_of_draft(read, draft_id).for_editor(),
+            "known": KnownValues([bundle.process for bundle in bundles], files).for_editor(),
+            "summaries": dialog_summaries(bundles, files),
             "pieces": blocks_for_editor(),
             "translations": diagram_translations(files[file]),
             "step": query.step,  # The step from whose form or table the user returns.
@@ -176,7 +179,7 @@ def edit_draft(draft_id: int) -> str:
             diagrams=diagrams,
             file=file,
             settings=editor_settings,
-            pieces=READY_BLOCKS,
+            pieces=ready_blocks_for(next((bundle.process for bundle in bundles if bundle.file == file), None)),
             is_for_all=draft.process_id in PLANNING_PROCESSES and not serves_one_province(),
             comments=load_draft_comments(read, draft_id),
             base=read.deployments.get(draft.base_id) if draft.base_id else None,

@@ -17,6 +17,7 @@ from web.core.text.labels import PROCESS_MESSAGES, label
 from web.core.text.translated_names import translated
 from web.processes.text.diagrams import step_names_by_setting
 from web.processes.text.named_offices import load_office_names
+from workflows.core.job_types import NOTIFY, PLAN_FACTS, PLAN_FACTS_PROCESSES
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
 from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.deadlines.due_dates.listener import BASIS
@@ -84,6 +85,26 @@ CORRELATION_KEY_LABELS: Final[dict[str, LazyString]] = {
 """The labels of the correlation keys, with which a message finds the instance that waits for it."""
 
 
+POSITION_LABELS: Final[dict[str, LazyString]] = {
+    "=secretariat": _l("The planners of the province or cluster"),
+    "=recorders": _l("The planners of the province or cluster"),
+    "=convener": _l("The governor, or the head of the cluster"),
+    "=signer": _l("The governor, or the head of the cluster"),
+    "=committee_secretary": _l("The secretary of the province's or cluster's committee"),
+    "=committee_position": _l("Whoever records the decision of the province's or cluster's committee"),
+    "=regional_position": _l("Whoever records the regional subcommittee's decision"),
+    "=national_position": _l("Whoever records the national committee's decision"),
+    "=organisers": _l("The organisers of the meeting"),
+    "=requester": _l("The office that made the request"),
+    "=position": _l("The office that was asked"),
+    '=agency.role + "@" + agency.unit': _l("Each office that was asked"),
+    '=participant.role + "@" + participant.unit': _l("Each office that was asked"),
+    '=sender + "@" + unit': _l("Each office that was asked"),
+    '="regional_subcommittee@" + region.unit': _l("Whoever records the regional subcommittee's decision"),
+}
+"""The labels of the assignees that shipped diagrams read from variables, by expression."""
+
+
 class PickerOption(TypedDict):
     """One entry of a picker."""
 
@@ -102,10 +123,11 @@ def load_picker_choices(read: Reading, files: Mapping[str, bytes], process_id: s
     callees = [version for version in deployed if version.key in PLANNING_CYCLE_PROCESSES or version.key not in SHIPPED]
     return {
         "roles": _roles(process_id),
+        "positions": [_choice(expression, str(name)) for expression, name in POSITION_LABELS.items()],
         **_units(),
         "offices": [_choice(code, name) for code, name in load_office_names(read, files).items()],
         "forms": _forms(files),
-        "work": [_choice(kind, str(SERVICE_TASK_LABELS.get(kind, kind))) for kind in known_work()],
+        "work": [_choice(kind, str(SERVICE_TASK_LABELS.get(kind, kind))) for kind in _job_types(process_id)],
         "steps": [_choice(step.code, translated(step.name)) for step in EVERY_STEP],
         "processes": [_choice(callee.key, translated(callee.name) or callee.key) for callee in callees],
         "decisions": _decisions(files),
@@ -123,6 +145,12 @@ def load_picker_choices(read: Reading, files: Mapping[str, bytes], process_id: s
 def unit_kind_of_role(role: str) -> str:
     """Return the kind of unit that has a role, or an empty string for an unknown role."""
     return str(role_of(role).level) if find_role(role) is not None else ""
+
+
+def _job_types(process_id: str | None) -> list[str]:
+    """Return the automatic steps that a list offers. A notice needs its text and roles, so the step dialog adds it."""
+    unusable = {NOTIFY} if process_id in PLAN_FACTS_PROCESSES else {NOTIFY, PLAN_FACTS}
+    return [job_type for job_type in known_work() if job_type not in unusable]
 
 
 def _roles(process_id: str | None) -> list[PickerOption]:

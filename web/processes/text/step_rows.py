@@ -19,7 +19,13 @@ from web.processes.text.expressions.known_values import KnownValues
 from web.processes.text.expressions.result_roles import read_by_result
 from web.processes.text.findings import DescribedProblem
 from web.processes.text.step_names import KINDS, step_kind_label, step_name_or_kind
-from web.processes.text.versions import describe_assignment_by_result, describe_setting_value
+from web.processes.text.versions import (
+    describe_assignment_by_result,
+    describe_dialog_setting,
+    describe_everyone,
+    describe_notice,
+    describe_setting_value,
+)
 
 _SETTING_LABELS: Final = {
     "role": "Assigned to",
@@ -99,7 +105,11 @@ def build_step_rows(
             inside=names.get(step.scope, ""),
             host_name=names.get(step.attached_to, ""),
             facts=[
-                (_(_SETTING_LABELS[name]), _describe_setting(name, value, choices, known_values))
+                (
+                    _(_SETTING_LABELS[name]),
+                    dialog_settings(step, known_values).get(name)
+                    or _describe_setting(name, value, choices, known_values),
+                )
                 for name, value in step.settings.items()
                 if name in _SETTING_LABELS
             ]
@@ -116,6 +126,20 @@ def build_step_rows(
         )
         for number, step in enumerate(steps, start=1)
     ]
+
+
+def dialog_settings(step: Step, known_values: KnownValues) -> dict[str, str]:
+    """Describe the settings of a step that only the step dialog can edit, by name."""
+    process = known_values.process_of(step.id)
+    if process is None:
+        return {}
+    element = process.elements[step.id]
+    descriptions = {
+        "role": describe_everyone(element) or describe_dialog_setting(step.settings.get("role", "")),
+        "due": describe_dialog_setting(step.settings.get("due", "")),
+        "work": describe_notice(element),
+    }
+    return {name: description for name, description in descriptions.items() if description}
 
 
 def insertion_points_after(row: StepRow) -> list[PickerOption]:

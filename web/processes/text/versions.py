@@ -7,23 +7,25 @@ The comparison of two versions uses these texts. A setting is identified by its 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from workflows.organization.safeguards.excluded_people import NOT_BY
 
-from engine import Bundle, Change, ChangeKind, form_ids, walk_from
+from engine import Bundle, Change, ChangeKind, Element, form_ids, walk_from
 from web.core.composition import Reading
 from web.core.text.areas import area_name
 from web.core.text.escalation import role_display_name
 from web.core.text.labels import PROCESS_MESSAGES, describe_cycle_date
 from web.core.text.translated_names import translated
-from web.processes.text.choices import CORRELATION_KEY_LABELS, SERVICE_TASK_LABELS
+from web.processes.text.choices import CORRELATION_KEY_LABELS, POSITION_LABELS, SERVICE_TASK_LABELS
 from web.processes.text.decisions import decisions_in
 from web.processes.text.diagrams import element_names_in
 from web.processes.text.expressions.condition_form import describe_condition, quoted_expression
+from web.processes.text.expressions.conditions import read_condition
 from web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, read_assignee, read_due, read_wait
 from web.processes.text.expressions.known_values import KnownValue, KnownValues, KnownValuesByName
 from web.processes.text.expressions.result_roles import AssignmentByResult, answer_labels_of, read_by_result
@@ -31,9 +33,12 @@ from web.processes.text.forms import field_labels_by_key, form_title
 from web.processes.text.named_offices import load_office_names, office_or_area_name
 from web.processes.text.step_names import element_kind_label
 from web.processes.text.step_order import steps_before
+from web.processes.text.word_lists import all_of, any_of
+from workflows.core.job_types import NOTIFY
 from workflows.install import CONTRACTS
 from workflows.organization.assignees import OFFICE_VARIABLE, role_at_level
 from workflows.organization.roles import UnitKind, find_role
+from workflows.processes import step_edits
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.contracts import ACTION
 from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
@@ -47,6 +52,8 @@ _SETTING_LABELS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"properties\.saanphaen:stageName", _l("the stage that it begins")),
     (r"properties\.saanphaen:stage", _l("the stage of the plan")),
     (r"properties\.saanphaen:ladder", _l("the reminders")),
+    (r"properties\.saanphaen:notBy", _l("who may not do it")),
+    (r"work\.headers\.text", _l("the message")),
     (r"lane", _l("the lane")),
     (r"user_task\.(candidate_groups|candidate_users|assignee)", _l("who does it")),
     (r"user_task\.form_(id|key)", _l("the form")),
@@ -63,6 +70,7 @@ _SETTING_LABELS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"interrupting", _l("whether it interrupts the step")),
     (r"attached_to", _l("the step it is attached to")),
     (r"scope", _l("the sub-process that it is in")),
+    (r"multi_instance\.completion_condition", _l("when it ends early")),
     (r"multi_instance\..*|standard_loop\..*|ad_hoc\..*", _l("for whom or how often it is done")),
     (r"(inputs|outputs|keeps|data|data_objects)\..*", _l("its inputs and outputs")),
     (r"version_tag", _l("the label of the version")),
@@ -72,6 +80,7 @@ _CONDITIONS: Final = re.compile(
 )
 _ELEMENT_REFERENCES: Final = frozenset({"default_flow", "attached_to", "scope"})
 _GROUP: Final = re.compile(r'=?"?(\w+)@[^"]*"?(?: \+ \w+)?')
+ROLES_SETTING: Final = "user_task.candidate_groups"
 _MAX_TEXT_LENGTH: Final = 200
 
 
@@ -118,18 +127,30 @@ class VersionDescriber:
         return next((step for step in earlier if step in both), "")
 
     def task(self, element_id: str) -> str:
-        """Describe a task's assignees and due date. The result is empty for other kinds of step."""
+        """Describe a task's assignees and due date, or a notice. The result is empty for other kinds of step."""
         element = self._process.elements.get(element_id)
         user_task = element.user_task if element is not None else None
-        if user_task is None:
-            return ""
-        settings = {"user_task.candidate_groups": user_task.candidate_groups, "user_task.due_date": user_task.due_date}
+        if element is None or user_task is None:
+            return self.notice(element_id)
+        settings = {ROLES_SETTING: user_task.candidate_groups, "user_task.due_date": user_task.due_date}
         descriptions: list[str] = []
         for setting, expression in settings.items():
             if expression is not None:
                 text = f"={expression.text}" if expression.is_feel else expression.text
                 descriptions.append(f"{setting_label(setting)}: {self.value(setting, text, element_id)}")
+        if excluded := element.properties.get(NOT_BY):
+            descriptions.append(f"{_('who may not do it')}: {self._describe_excluded(excluded)}")
         return " · ".join(descriptions)
+
+    def everyone(self, element_id: str) -> str:
+        """Describe the roles of a step that all of them must answer. The result is empty for any other step."""
+        element = self._process.elements.get(element_id)
+        return describe_everyone(element) if element else ""
+
+    def notice(self, element_id: str) -> str:
+        """Describe whom a step notifies, and of what. The result is empty for any other step."""
+        element = self._process.elements.get(element_id)
+        return describe_notice(element) if element else ""
 
     def first_inserted_step(self, source: str, target: str, other: VersionDescriber) -> str:
         """Return the first step of a route from `source` to `target` whose steps the other version lacks."""
@@ -196,6 +217,8 @@ class VersionDescriber:
             return str(_("nothing"))
         if _CONDITIONS.fullmatch(setting):
             return describe_condition(text, self._known_values.at(element_id))
+        if setting == ROLES_SETTING and (everyone := self.everyone(element_id)):
+            return everyone
         if (assignment := read_by_result(text)) is not None:
             return describe_assignment_by_result(assignment, self._known_values.of_all_steps())
         named = self._action_title(text) if setting == f"properties.{ACTION}" else self._referenced_name(setting, text)
@@ -205,6 +228,8 @@ class VersionDescriber:
         """Return the name of the thing that a setting refers to, or an empty string if there is none."""
         if setting in _ELEMENT_REFERENCES:
             return self.name(text)
+        if setting == "properties.saanphaen:notBy":
+            return self._describe_excluded(text)
         if setting == "kind":
             return element_kind_label(text)
         if setting == "user_task.form_id":
@@ -216,6 +241,10 @@ class VersionDescriber:
             called = self._read.deployments.find(process_id=text, limit=1)
             return (translated(called[0].name)) if called else ""
         return str(translated(CALENDAR_NAMES.get(text, ""))) if setting == "properties.saanphaen:stage" else ""
+
+    def _describe_excluded(self, step_ids: str) -> str:
+        steps = [f"“{self.name(step.strip())}”" for step in step_ids.split(",")]
+        return str(_("whoever did %(steps)s", steps=any_of(steps)))
 
     def _action_title(self, name: str) -> str:
         """Return the quoted title of a built-in action of a shipped process, or "" if there is no such action."""
@@ -234,6 +263,8 @@ def describe_setting_value(text: str) -> str:
     """Describe a setting's value. An unrecognised expression is quoted, and other text is only shortened."""
     if description := _describe_timer(text) or _describe_due_date(read_due(text)) or _describe_assignee(text):
         return description
+    if description := describe_dialog_setting(text):
+        return description
     labels: Mapping[str, LazyString] = {
         **SERVICE_TASK_LABELS,
         **PROCESS_MESSAGES,
@@ -244,6 +275,74 @@ def describe_setting_value(text: str) -> str:
         return str(labels[text])
     short = text if len(text) <= _MAX_TEXT_LENGTH else f"{text[:_MAX_TEXT_LENGTH]}…"
     return quoted_expression(short) if text.startswith("=") else short
+
+
+def describe_dialog_setting(text: str) -> str:
+    """Describe a list of roles or due dates by unit, which only the step dialog edits. Other texts give ""."""
+    if roles := _listed_roles(text):
+        return any_of(roles)
+    due, unit_dues = step_edits.read_due(text)
+    return describe_due_dates(due, unit_dues) if unit_dues else ""
+
+
+def describe_due_dates(due: str, unit_dues: Sequence[step_edits.UnitDue] = ()) -> str:
+    """Describe a due date of the step dialog, followed by those of the units that have their own."""
+    usual = _describe_due_date(read_due(due)) or (
+        _("The date that the diagram calculates") if due else _("No due date")
+    )
+    exceptions = [f"{all_of([*map(area_name, row.units)])}: {describe_due_dates(row.due)}" for row in unit_dues]
+    return f"{usual} ({'; '.join(exceptions)})" if exceptions else str(usual)
+
+
+def describe_everyone(element: Element) -> str:
+    """Describe the roles of a step that all of them must answer. The result is empty for any other step."""
+    roles = _listed_roles(_role_collection(element))
+    return str(_("all of %(roles)s", roles=all_of(roles))) if roles else ""
+
+
+def describe_notice(element: Element) -> str:
+    """Describe whom a step notifies, and of what. The result is empty for any other step."""
+    if element.work is None or element.work.type.text != NOTIFY:
+        return ""
+    recipients = next((f"={mapping.source.text}" for mapping in element.inputs if mapping.target == "recipients"), "")
+    roles = all_of(_listed_roles(recipients)) or describe_setting_value(recipients)
+    return str(_("notifies %(roles)s: “%(text)s”", roles=roles, text=element.work.headers.get("text", "")))
+
+
+def dialog_summaries(bundles: Iterable[Bundle], files: Mapping[str, bytes]) -> dict[str, str]:
+    """Return the words that the properties panel shows for what the step dialog has written, by expression.
+
+    A list of roles that must all answer has the prefix `all`.
+    """
+    summaries = dict[str, str]()
+    for process in (bundle.process for bundle in bundles):
+        known_values = KnownValues([process], files)
+        for element in process.elements.values():
+            if task := element.user_task:
+                texts = (f"={setting.text}" for setting in (task.candidate_groups, task.due_date) if setting)
+                summaries |= {text: describe_dialog_setting(text) for text in texts}
+                summaries[f"all{_role_collection(element)}"] = describe_everyone(element)
+        for flow in process.flows.values():
+            if flow.condition and read_condition(text := f"={flow.condition.text}") is None:
+                description = describe_condition(text, known_values.at(flow.source))
+                summaries[text] = "" if description == quoted_expression(text) else description
+    return {text: summary for text, summary in summaries.items() if summary}
+
+
+def _role_collection(element: Element) -> str:
+    loop = element.multi_instance
+    groups = element.user_task.candidate_groups if element.user_task else None
+    if loop and loop.input_collection and groups and groups.text == loop.input_element == "role":
+        return f"={loop.input_collection.text}"
+    return ""
+
+
+def _listed_roles(text: str) -> list[str]:
+    """Return the names in a literal list of positions, or nothing if one of them is not a known role."""
+    if not (text.startswith("=[") and text.endswith("]")):
+        return []
+    names = [_describe_assignee(f"={position.strip(' ()')}") for position in text[2:-1].split(",")]
+    return names if all(names) else []
 
 
 def describe_assignment_by_result(assignment: AssignmentByResult, known_values: Iterable[KnownValue]) -> str:
@@ -302,6 +401,8 @@ def _describe_due_date(due: Due) -> str:
 
 def _describe_assignee(text: str) -> str:
     """Describe a role, with its unit if the diagram names one. Return "" if the text is not a role."""
+    if text in POSITION_LABELS:
+        return str(POSITION_LABELS[text])
     if code := role_at_level(text):
         return str(_("%(role)s (in plans of another level: the secretariat)", role=role_display_name(code)))
     group = _GROUP.fullmatch(text)

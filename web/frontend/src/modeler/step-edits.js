@@ -10,13 +10,14 @@ import { flowsIn, flowsOut } from "./ways.js";
 
 const AFTER_OTHER_PROVIDERS = 400;
 const BEFORE_DEFAULT_KEYS = 2000;
+const PLAN_FACTS = "saanphaen.plan_facts";
 const isStep = (shape) => is(shape, "bpmn:FlowNode") && !shape.labelTarget;
 const leavesGap = (shape) => is(shape, "bpmn:Activity") && flowsIn(shape).length > 0 && flowsOut(shape).length === 1;
 const isJoin = (shape) => isAny(shape, ["bpmn:ParallelGateway", "bpmn:InclusiveGateway", "bpmn:ComplexGateway"]) && flowsIn(shape).length > 1;
 const workOf = (shape) => extensionOf(shape, "zeebe:TaskDefinition")?.get("type");
 export const isNotice = (shape) => workOf(shape) === "saanphaen.notify";
 const lacksTotal = (flow) =>
-  is(flow.source, "bpmn:ExclusiveGateway") && /\bplan_total\b/.test(flow.businessObject.conditionExpression?.body ?? "") && flowsIn(flow.source).some(({ source }) => workOf(source) !== "saanphaen.plan_facts");
+  is(flow.source, "bpmn:ExclusiveGateway") && /\bplan_total\b/.test(flow.businessObject.conditionExpression?.body ?? "") && flowsIn(flow.source).some(({ source }) => workOf(source) !== PLAN_FACTS);
 
 export function startStepEdits({ modeler, place: container, settings, saving }) {
   const result = document.querySelector("[data-step-result]");
@@ -90,7 +91,7 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
   modeler.on("step.edit", ({ element }) => void open({ act: "change", step: element.id }));
   // A condition on the plan's total needs a step that reads the total first.
   modeler.on("commandStack.element.updateModdleProperties.postExecuted", ({ context: { element } }) => {
-    if (lacksTotal(element)) setTimeout(() => edit({ act: "total", step: element.id }));
+    if (lacksTotal(element) && settings.choices.work.some(({ value }) => value === PLAN_FACTS)) setTimeout(() => edit({ act: "total", step: element.id }));
   });
   container.querySelector("[data-canvas]").append(result);
   result.querySelector("button").addEventListener("click", () => showMessage({}));

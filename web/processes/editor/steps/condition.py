@@ -15,9 +15,11 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
+from web.processes.editor.building_blocks import read_total_before
 from web.processes.editor.steps.actions import REFUSALS, FormData, StepAction, save_step_change, submitted_values
 from web.processes.editor.steps.page import open_steps_page
 from web.processes.inputs import StepQuery
+from workflows.core.job_types import PLAN_FACTS_PROCESSES
 from workflows.organization.roles import ADMINISTRATOR
 
 
@@ -72,6 +74,8 @@ def save_condition(draft_id: int) -> Response | tuple[str, int]:
         else:
             steps.rename(condition_id, str(bound.values.get("name") or ""))
             steps.decide(condition_id, text, otherwise=is_default_flow)
+            if page.draft.process_id in PLAN_FACTS_PROCESSES:
+                read_total_before(steps, condition_id)
         return row.step.id
 
     next_endpoint = "processes.draft_condition" if bound.values.get("more") else "processes.draft_step"

@@ -8,7 +8,7 @@ step for each answer.
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 from flask_babel import gettext as _
@@ -77,17 +77,25 @@ MAX_NAME_LENGTH: Final = 255
 MAX_TEXT_LENGTH: Final = 5000
 
 
-def open_step_form(read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue]) -> BoundForm:
-    """Return a step's form, filled with its settings from the diagram."""
-    form_values, fields = _values_and_fields(step, choices, results)
+def open_step_form(
+    read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue], *, kept: Collection[str] = ()
+) -> BoundForm:
+    """Return a step's form, filled with its settings from the diagram. The settings in `kept` get no fields."""
+    form_values, fields = _values_and_fields(step, choices, results, kept)
     return _mark_needed_fields(editor_form(read, fields).open(form_values))
 
 
 def submit_step_form(
-    read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue], form_data: Mapping[str, Sequence[str]]
+    read: Reading,
+    step: Step,
+    choices: Choices,
+    results: Sequence[KnownValue],
+    form_data: Mapping[str, Sequence[str]],
+    *,
+    kept: Collection[str] = (),
 ) -> BoundForm:
     """Return a step's form with the submitted values and their errors."""
-    form_values, fields = _values_and_fields(step, choices, results)
+    form_values, fields = _values_and_fields(step, choices, results, kept)
     form_data, wrong_unit = strip_due_unit(form_data)
     bound = _mark_needed_fields(editor_form(read, fields).submit(form_values, form_data))
     if step.kind is not ElementKind.USER_TASK:
@@ -169,7 +177,9 @@ def _mark_needed_fields(form: BoundForm) -> BoundForm:
     return form
 
 
-def _values_and_fields(step: Step, choices: Choices, results: Sequence[KnownValue]) -> tuple[dict[str, object], Fields]:
+def _values_and_fields(
+    step: Step, choices: Choices, results: Sequence[KnownValue], kept: Collection[str]
+) -> tuple[dict[str, object], Fields]:
     """Return the initial values of a step's form, and the form's fields."""
     form_values: dict[str, object] = {"name": step.name, **step.settings}
     fields: Fields = {"name": Text(_("Name"), limit=MAX_NAME_LENGTH, required=False)}
@@ -184,19 +194,22 @@ def _values_and_fields(step: Step, choices: Choices, results: Sequence[KnownValu
         role, unit = assignment
         unit_key = "office" if role in _OFFICE_ROLES else "unit"
         form_values |= {"role": role, unit_key: "" if unit == OFFICE_VARIABLE else unit}
-    for name in _PICKED_SETTINGS.get(step.kind, ()):
+    for name in (name for name in _PICKED_SETTINGS.get(step.kind, ()) if name not in kept):
         if name != "role":
             fields[name] = picker(labels[name], choices[_CHOICE_LIST_BY_SETTING[name]], form_values.get(name))
         else:
             by_answer = result_fields(step.settings.get("role", ""), results, choices["roles"], form_values)
-            fields[name] = picker(labels[name], [*choices["roles"], *result_choices(results)], form_values.get(name))
+            current = [position for position in choices["positions"] if position["value"] == form_values.get(name)]
+            fields[name] = picker(
+                labels[name], [*choices["roles"], *current, *result_choices(results)], form_values.get(name)
+            )
             fields |= by_answer
             fields |= _unit_fields(choices, form_values)
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
         fields["result"] = Text(_("Name of the result"), required=False, limit=100)
     if step.kind is ElementKind.USER_TASK:
         form_values |= due_field_values(step.settings.get("due", ""))
-        fields |= due_field_group(form_values, choices)
+        fields |= {} if "due" in kept else due_field_group(form_values, choices)
         hint = _("Sets who is reminded and when. Leave empty to use the default for the role or process.")
         fields["ladder"] = picker(_("Escalation policy"), choices["ladders"], form_values.get("ladder"), hint=hint)
     if step.event is EventKind.MESSAGE:

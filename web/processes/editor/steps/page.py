@@ -13,12 +13,12 @@ from dataclasses import dataclass
 from flask import abort, render_template
 from flask_babel import gettext as _
 
-from engine import DeploymentRejected, DiagramSteps, Draft, DraftState, Step
+from engine import DeploymentRejected, DiagramSteps, Draft, DraftState, ElementKind, Step
 from web.core.composition import Reading
 from web.core.permissions.installation_scope import serves_one_province
 from web.core.task_forms import BoundForm, DifferentLine
 from web.core.text.formatting import date_time
-from web.processes.editor.building_blocks import EVENTS, READY_BLOCKS, STEPS
+from web.processes.editor.building_blocks import EVENTS, ready_blocks_for, single_steps_for
 from web.processes.editor.concurrent_edits import BASELINE_INPUT, baseline_for, displayed_inputs
 from web.processes.editor.steps.forms import open_step_form, submit_step_form
 from web.processes.editor.views import last_editor_name, requested_diagram_name
@@ -37,6 +37,7 @@ from web.processes.text.step_rows import (
     STEP_CONDITION_LABELS,
     StepRow,
     build_step_rows,
+    dialog_settings,
     insertion_points_after,
     insertion_points_before,
     move_destinations,
@@ -115,13 +116,30 @@ class StepsPage:
         """Return the results of earlier steps that can determine who does a step."""
         return values_with_fixed_answers(self.variables.before(row.step.id))
 
+    def dialog_settings(self, row: StepRow) -> dict[str, str]:
+        """Describe the settings of a step that the step dialog edits instead of the step's form."""
+        return dialog_settings(row.step, self.variables)
+
+    def _dialog_actions(self, row: StepRow) -> dict[str, str]:
+        """Return the labels of the buttons that open the step dialog, by action."""
+        actions = dict[str, str]()
+        if row.step.kind is ElementKind.USER_TASK or self.dialog_settings(row):
+            actions["change"] = _("Edit this step")
+        if insertion_points_before(row, self.lines):
+            actions["before"] = _("Insert before")
+        if row.step.kind is not ElementKind.END_EVENT and len(row.step.ways) <= 1:
+            actions["after"] = _("Insert after")
+        return actions
+
     def stored_step_form(self, row: StepRow) -> BoundForm:
         """Return a step's form, filled with its settings from the draft."""
-        return open_step_form(self.read, row.step, self.choices, self.results(row))
+        return open_step_form(self.read, row.step, self.choices, self.results(row), kept=self.dialog_settings(row))
 
     def submitted_step_form(self, row: StepRow, form_data: Mapping[str, Sequence[str]]) -> BoundForm:
         """Return a step's form with the submitted values."""
-        return submit_step_form(self.read, row.step, self.choices, self.results(row), form_data)
+        return submit_step_form(
+            self.read, row.step, self.choices, self.results(row), form_data, kept=self.dialog_settings(row)
+        )
 
     def render_list(self, error_message: str = "") -> str:
         """Render the list of steps."""
@@ -160,7 +178,11 @@ class StepsPage:
             refused=error_message,
             sent=form_data or {},
             lanes=lane_choices(self.lanes, self.choices),
-            kinds={_("Single steps"): STEPS, _("Ready-made blocks"): READY_BLOCKS},
+            kinds={
+                _("Single steps"): single_steps_for(self.draft.process_id),
+                _("Ready-made blocks"): ready_blocks_for(self.variables.process_of(row.step.id)),
+            },
+            dialog_actions=self._dialog_actions(row),
             insertion_places=[*insertion_points_after(row), *insertion_points_before(row, self.lines)],
             move_destinations=move_destinations(row, self.lines),
             targets=[other for other in self.lines if other.step.scope == row.step.scope and other is not row],

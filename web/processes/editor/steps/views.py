@@ -88,7 +88,8 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
         for name, value in step_settings_from_form(
             row.step, bound.values, page.results(row), shared=page.is_shared
         ).items():
-            steps.assign(row.step.id, name, value)
+            if name not in page.dialog_settings(row):
+                steps.assign(row.step.id, name, value)
         return ""
 
     return save_step_change(draft_id, form_data, StepAction(change, message), form=bound)

@@ -10,6 +10,7 @@ A new clause starts with the answer that its path most likely stands for. condit
 from __future__ import annotations
 
 import datetime as dt
+import re
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
@@ -37,8 +38,13 @@ from web.processes.text.expressions.conditions import (
     read_condition,
     write_condition,
 )
-from web.processes.text.expressions.known_values import ANY, KnownValue
+from web.processes.text.expressions.known_values import ANY, KnownValue, KnownValuesByName
+from web.processes.text.word_lists import any_of
 from workflows.core.numbers import without_exponent
+from workflows.core.typed_values.dates import read_date
+from workflows.core.typed_values.numbers import BAHT
+from workflows.processes.step_edits import Condition as StepCondition
+from workflows.processes.step_edits import read_conditions
 
 ALWAYS: Final = "always"
 OTHERWISE: Final = "default"
@@ -46,6 +52,15 @@ STRUCTURED: Final = "simple"
 FREE_EXPRESSION: Final = "other"
 _WITHOUT_VALUE: Final = frozenset({EMPTY, FILLED})
 _YES: Final = "true"
+_SOMEBODY_RETURNS: Final = re.compile(r'=(?:some answer in \w+ satisfies |approval_\w+_)answer\.outcome = "return"')
+_GUARDED: Final = re.compile(r"[= ]([\w.]+) != null and \1 [<>]")
+_DATE_OPERATORS: Final = {
+    "<": _l("is before"),
+    "<=": _l("is on or before"),
+    ">": _l("is after"),
+    ">=": _l("is on or after"),
+}
+_LIST_OPERATORS: Final = {"in": _l("includes"), "not in": _l("does not include")}
 _TEXT_COMPARISONS: Final = {"=": _l("%(what)s is “%(value)s”"), "!=": _l("%(what)s is not “%(value)s”")}
 """The sentences for comparing a text or a choice. The controls' own labels suit only numbers and dates."""
 
@@ -181,13 +196,44 @@ class ConditionForm:
 def describe_condition(text: str, values: Sequence[KnownValue]) -> str:
     """Describe a condition. One that the form cannot represent is quoted as an expression."""
     condition = read_condition(text)
+    values_by_name = {value.name: value for value in values}
+    if _SOMEBODY_RETURNS.fullmatch(text):
+        return str(_("one of the approvers returns the work"))
+    # The dialog checks that a number or date is filled in before it compares it, which readers need not be told.
+    if (condition is None or _GUARDED.search(text)) and (step_conditions := read_conditions(text.removeprefix("="))):
+        return describe_step_conditions(step_conditions, values_by_name)
     if condition is None:
         return quoted_expression(text)
-    values_by_name = {value.name: value for value in values}
     joint = _("and") if condition.joint == AND else _("or")
     return f" {joint} ".join(
         _describe_clause(clause, values_by_name.get(clause.variable)) for clause in condition.clauses
     )
+
+
+def describe_step_conditions(conditions: Sequence[StepCondition], values: KnownValuesByName) -> str:
+    """Describe the conditions under which a step of the step dialog takes place."""
+    clauses = list[str]()
+    for condition in conditions:
+        known = values.get(condition.subject, KnownValue(condition.subject, condition.subject))
+        compared = any_of([value_label(value, known) for value in condition.values])
+        unit = _("baht") if known.unit == BAHT else known.unit
+        clauses.append(f"{known.label} {operator_label(condition.operator, known.kind)} {compared} {unit}".strip())
+    return f" {_('and')} ".join(clauses)
+
+
+def operator_label(operator: str, kind: str) -> str:
+    """Return the words for an operator of the step dialog, which depend on the kind of value."""
+    special = {"date": _DATE_OPERATORS, "choices": _LIST_OPERATORS}.get(kind, {})
+    return str(special.get(operator) or _(COMPARISONS[{"in": "=", "not in": "!="}.get(operator, operator)]))
+
+
+def value_label(value: str, known: KnownValue) -> str:
+    """Return a compared value as people read and type it."""
+    if known.kind == "date" and (day := read_date(value)):
+        return long_date(day)
+    if known.kind == "yes-no":
+        return str(_("yes") if value == _YES else _("no"))
+    return with_commas(value) if known.kind == "number" else dict(known.choices).get(value, value)
 
 
 def quoted_expression(text: str) -> str:

@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
+from functools import cached_property
 from itertools import islice
 from typing import Final
 
@@ -22,6 +23,7 @@ from web.core.composition import Reading
 from web.core.task_forms import parse_form
 from web.core.task_forms.numbers import unit_from_label
 from web.core.task_forms.schema import Field, FieldType, FormSchemaError
+from web.core.text.areas import area_choices
 from web.core.text.labels import OUTCOMES
 from web.core.text.translated_names import translated
 from web.processes.text.choices import SERVICE_TASK_LABELS, PickerOption
@@ -29,9 +31,20 @@ from web.processes.text.decisions import decisions_in
 from web.processes.text.expressions.editor_values import EditorValue, EditorValues
 from web.processes.text.expressions.service_results import RESULTS
 from web.processes.text.step_order import StepOrder, steps_before, walk_back
+from workflows.core.job_types import PLAN_FACTS, PLAN_FACTS_PROCESSES, PLAN_TOTAL
+from workflows.core.typed_values.numbers import BAHT
+from workflows.organization.assignees import (
+    ACTION_PLAN,
+    CYCLE_PROCESSES,
+    PROCESSES_FOR_BOTH_LEVELS,
+    UNIT_VARIABLE,
+    unit_kinds_of,
+)
+from workflows.organization.roles import UnitKind
 from workflows.plans.states import CycleKind, PlanLevel
-from workflows.processes.decision_tables.contracts import Contract, contracts_of
+from workflows.processes.decision_tables.contracts import CONTRACTS, Contract, contracts_of
 from workflows.processes.deploy_rules.outcomes import Stance, stance_of
+from workflows.processes.step_edits import unit_choices
 
 ANY: Final = "any"
 _MAX_ELEMENTS: Final = 300
@@ -51,6 +64,12 @@ _KINDS: Final = {
 _LIST_KINDS: Final = {FieldType.CHECKLIST: "choices", FieldType.LIST: "rows"}
 """The kinds of value that conditions cannot compare."""
 _CHOICE_KINDS: Final = frozenset({"choice", "choices"})
+_PROCESSES_BY_START_VALUE: Final[Mapping[str, Collection[str]]] = {
+    "kind": {*CYCLE_PROCESSES, ACTION_PLAN, "provincial-plan", "cluster-plan", "national-review"},
+    "level": PROCESSES_FOR_BOTH_LEVELS,
+    "fiscal_year": CYCLE_PROCESSES,
+    "cluster_key": {"provincial-plan"},
+}
 _LIST_HIT_POLICIES: Final = frozenset({"COLLECT", "RULE ORDER", "OUTPUT ORDER"})
 _NAME: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
 _TEXT: Final = re.compile(r'"[^"\\]*"')
@@ -112,20 +131,23 @@ class KnownValues:
         """Return the values available after a step, including its own. For a new step, return all values."""
         process = self._process_of.get(element_id)
         if process is None:
-            return self.of_all_steps()
+            return _merge_by_name([*self._all_outputs(), *self._start_data])
         nearest_steps = list(islice(walk_back(process, element_id), _MAX_STEPS_WALKED))
         values = [value for name in nearest_steps for value in self._outputs_of(process.elements[name])]
         if len(nearest_steps) == _MAX_STEPS_WALKED:
             values += self._sources_of(process).before(element_id, excluding=nearest_steps)
         element = process.elements[element_id]
-        return _merge_by_name([*values, *(self._results(element) if element.multi_instance else ()), *_start_values()])
+        values += [*(self._results(element) if element.multi_instance else ()), *self._start_data]
+        # The editors add the step that reads the total when a condition first uses it.
+        if element.kind is ElementKind.EXCLUSIVE_GATEWAY and process.id in PLAN_FACTS_PROCESSES:
+            values.append(plan_total_value())
+        return _merge_by_name(values)
 
     def before(self, element_id: str) -> tuple[KnownValue, ...]:
         """Return the values that earlier steps set. For a new step, return those of all steps."""
         process = self._process_of.get(element_id)
         if process is None:
-            step_outputs = (self._outputs_of(process.elements[name]) for name, process in self._process_of.items())
-            return _merge_by_name(value for values in step_outputs for value in values)
+            return _merge_by_name(self._all_outputs())
         return _merge_by_name(self._sources_of(process).before(element_id))
 
     def results_of_step(self, element_id: str | None) -> tuple[KnownValue, ...]:
@@ -133,6 +155,10 @@ class KnownValues:
         process = self._process_of.get(element_id or "")
         results = tuple(self._results(process.elements[element_id or ""])) if process is not None else ()
         return results or self.of_all_steps()
+
+    def process_of(self, element_id: str) -> Process | None:
+        """Return the process that contains a step."""
+        return self._process_of.get(element_id)
 
     def field_labels(self, form_id: str) -> list[str]:
         """Return the labels of a form's input fields, or nothing if the form cannot be read."""
@@ -148,24 +174,21 @@ class KnownValues:
             if (called := process.elements[name].decision) is not None and called.decision_id.text == decision_id
         ]
         if not steps:
-            return self.of_all_steps()
+            return self.at("")
         earlier = (
             process.elements[name] for process, step in steps for name in steps_before(process, step) if name != step
         )
         return _merge_by_name(
-            [*(value for element in earlier for value in self._outputs_of(element)), *_start_values()]
+            [*(value for element in earlier for value in self._outputs_of(element)), *self._start_data]
         )
 
     def of_all_steps(self) -> tuple[KnownValue, ...]:
         """Return the values of all steps, and the start data."""
-        elements = (process.elements[name] for name, process in self._process_of.items())
-        return _merge_by_name(
-            [*(value for element in elements for value in self._outputs_of(element)), *_start_values()]
-        )
+        return _merge_by_name([*self._all_outputs(), *_start_values()])
 
     def for_editor(self) -> EditorValues:
         """Return all values for the diagram editor, indexed by the elements that can have conditions."""
-        indexes = {value: index for index, value in enumerate(self.of_all_steps())}
+        indexes = {value: index for index, value in enumerate(self.at(""))}
         places = {"": list(indexes.values())}  # The empty key is for new steps.
         for name, process in self._process_of.items():
             if len(places) < _MAX_ELEMENTS and _may_have_condition(process.elements[name]):
@@ -176,6 +199,17 @@ class KnownValues:
             for name in ("", *tasks[:_MAX_ELEMENTS])
         }
         return {"values": [_to_editor_value(value) for value in indexes], "places": places, "before": before}
+
+    @cached_property
+    def _start_data(self) -> list[KnownValue]:
+        """The values with which these processes really start."""
+        processes = {process.id: process for process in self._process_of.values()}
+        values = [value for value in _start_values() if processes.keys() & _PROCESSES_BY_START_VALUE[value.name]]
+        return values + [value for value in map(unit_value, processes.values()) if value.choices]
+
+    def _all_outputs(self) -> Iterator[KnownValue]:
+        for name, process in self._process_of.items():
+            yield from self._outputs_of(process.elements[name])
 
     def _sources_of(self, process: Process) -> _ValueSources:
         if process.id not in self._sources:
@@ -215,6 +249,8 @@ class KnownValues:
             yield from self._field_values(self._fields(form_id), step)
         if element.decision is not None and element.decision.result_variable:
             yield from self._decision_values(element.decision.decision_id.text, element.decision.result_variable, step)
+        if element.work is not None and element.work.type.text == PLAN_FACTS:
+            yield plan_total_value()
         if element.script is not None and element.script.result_variable:
             yield KnownValue(element.script.result_variable, element.script.result_variable, step=step)
 
@@ -256,14 +292,16 @@ class KnownValues:
         table = decision.table if decision is not None else None
         if table is None or (table.hit_policy in _LIST_HIT_POLICIES and not table.aggregation):
             label = decision.name if decision is not None and decision.name else name
-            yield KnownValue(name, label, step=step)
+            yield KnownValue(name, translated(label), step=step)
             return
         for column, (output_name, label) in enumerate(zip(table.output_names, table.outputs, strict=True)):
             cells = [rule.outputs[column] for rule in table.rules if column < len(rule.outputs)]
             cells += filter(None, table.otherwise[column : column + 1])
             kind, choices = _kind_of_cells(cells) if not table.aggregation else ("number", ())
             path = name if len(table.outputs) == 1 else f"{name}.{output_name}"
-            yield KnownValue(path, label or name, kind, choices, step)
+            meanings = CONTRACTS[decision_id].meanings.get(output_name, {}) if decision_id in CONTRACTS else {}
+            labelled = tuple((code, translated(meanings.get(code, text))) for code, text in choices)
+            yield KnownValue(path, translated(label) or name, kind, labelled, step, source_choices=choices)
 
 
 class _ValueSources:
@@ -322,13 +360,31 @@ def contract_values(contract: Contract) -> Iterator[KnownValue]:
         )
 
 
+def unit_value(process: Process) -> KnownValue:
+    """Return the unit that a case belongs to, with the units by name. It has no choices if the process has no unit."""
+    labels: dict[UnitKind | None, str] = {
+        UnitKind.PROVINCE: _("The province"),
+        UnitKind.CLUSTER: _("The cluster"),
+        UnitKind.REGION: _("The region"),
+    }
+    label = labels.get(unit_kinds_of(process)[UNIT_VARIABLE]) or _("The province or cluster")
+    codes = unit_choices(process)
+    choices = tuple((code, name) for code, name in area_choices(clusters_too=True) if code in codes)
+    return KnownValue(UNIT_VARIABLE, label, "choice", choices)
+
+
+def plan_total_value() -> KnownValue:
+    """Return the total of a plan's projects."""
+    return KnownValue(PLAN_TOTAL, _("The plan's total"), "number", unit=BAHT)
+
+
 def is_cycle_value(value: KnownValue) -> bool:
     """Return whether a value comes from the plan's cycle and not from a step."""
     return value in _start_values()
 
 
 def _start_values() -> Iterator[KnownValue]:
-    """Yield the values that every planning process starts with."""
+    """Yield the values that a planning cycle gives to some of its processes."""
     kinds = {CycleKind.NEW_PLAN: _("a new five-year plan"), CycleKind.REVISION: _("a revised edition")}
     levels = {PlanLevel.PROVINCE: _("a province"), PlanLevel.CLUSTER: _("a province cluster")}
     yield KnownValue("kind", _("Cycle type"), "choice", tuple((str(key), label) for key, label in kinds.items()))
@@ -408,7 +464,7 @@ def _mapped_values(value: KnownValue | None, name: str, element: Element) -> Ite
 
 def _to_editor_value(value: KnownValue) -> EditorValue:
     choices: list[PickerOption] = [{"value": code, "label": label} for code, label in value.choices]
-    is_given = all(start_value.name != value.name for start_value in _start_values())
+    is_given = value.name not in {UNIT_VARIABLE, *_PROCESSES_BY_START_VALUE}
     return EditorValue(
         value=value.name,
         label=value.label,

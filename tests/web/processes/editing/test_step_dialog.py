@@ -1,0 +1,119 @@
+"""The step dialog saves what was chosen, shows it again and describes it without expressions."""
+
+import re
+
+import pytest
+from lxml import html
+
+from engine import DiagramSteps
+from tests.support.processes.drafts import ADMIN, FILE, PLAN
+from tests.support.processes.statutory_step import FIRST
+from web.processes.changes.drafts import describe_draft_changes
+from workflows.processes.step_edits import TOTAL, UNIT
+
+REVIEW = {
+    "act": "before",
+    "step": "sign_submission",
+    "name": "ตรวจแผนขนาดใหญ่",
+    "kind": "approval",
+    "who": "all",
+    "role": "deputy_governor",
+    "other_roles": "province_office_head",
+    "only_if.0.subject": TOTAL,
+    "only_if.0.operator": ">",
+    "only_if.0.values": "๑๐๐ ล้านบาท",
+    "only_if.1.subject": UNIT,
+    "only_if.1.operator": "in",
+    "only_if.1.values": ["TH-52", "TH-55"],
+    "due_kind": "working-days",
+    "due": "5",
+    "unit_dues.0.units": "TH-52",
+    "unit_dues.0.due_kind": "working-days",
+    "unit_dues.0.due": "10",
+}
+
+
+class Dialog:
+    """The dialog of a draft of the provincial plan, as the list editor uses it."""
+
+    def __init__(self, product):
+        self.product = product
+        self.admin = product.browser(FIRST, ADMIN)
+        with product.engine.unit_of_work(product.holder(ADMIN).actor) as uow:
+            self.draft = uow.drafts.create(PLAN, base_id=uow.deployments.latest("provincial-plan").id).id
+        self.url = f"/processes/drafts/{self.draft}"
+
+    def files(self):
+        with self.product.engine.reading() as read:
+            return read.drafts.files(self.draft)
+
+    def send(self, fields):
+        with self.product.engine.reading() as read:
+            revision = read.drafts.get(self.draft).revision
+        return self.admin.post(f"{self.url}/step-edit", {"store": "1", "revision": revision} | fields)
+
+    def changes_since(self, files):
+        current = self.files()
+        with self.product.app.test_request_context(), self.product.engine.reading() as read:
+            return "\n".join(change.text for change in describe_draft_changes(read, self.draft, files, current))
+
+
+@pytest.fixture
+def dialog(product):
+    return Dialog(product)
+
+
+def test_a_step_is_described_by_names_before_and_after_it_is_saved(dialog):
+    preview = " ".join(dialog.send(REVIEW | {"preview": "1"}).json["sentences"])
+    assert dialog.files() == PLAN
+
+    step = dialog.send(REVIEW).json["url"].rpartition("step=")[2]
+    reopened = html.fromstring(dialog.admin.get(f"{dialog.url}/step-edit?act=change&step={step}").json["html"])
+
+    assert [sentence.text for sentence in reopened.xpath("//*[@data-step-sentences]/p")][0] in preview
+    for text in (preview, dialog.changes_since(PLAN)):
+        for words in ("100,000,000 บาท", "ลำปาง หรือ น่าน", "รองผู้ว่าราชการจังหวัด และ", "ลำปาง: 10 วันทำการ"):
+            assert words in text
+        assert not re.search("[a-z]", text), text
+
+
+def test_a_change_of_roles_and_a_notice_are_described_without_expressions(dialog):
+    step = dialog.send(REVIEW | {"who": "any"}).json["url"].rpartition("step=")[2]
+    before = dialog.files()
+
+    assert dialog.send(REVIEW | {"act": "change", "step": step, "requester": "allowed"}).status_code == 200
+    assert dialog.send(REVIEW | {"kind": "notify", "notice": "แผนพร้อมลงนาม"}).status_code == 200
+
+    changes = dialog.changes_since(before)
+    assert "แผนพร้อมลงนาม" in changes
+    assert not re.search("[a-z]", changes), changes
+
+
+def test_saving_the_list_form_keeps_what_only_the_dialog_edits(dialog):
+    page = dialog.admin.get(dialog.send(REVIEW).json["url"])
+    before = dialog.files()
+    form = html.fromstring(page.text).get_element_by_id("step-form")
+
+    assert dialog.admin.post(form.action, dict(form.form_values())).status_code == 303
+    assert DiagramSteps(dialog.files()[FILE]).steps() == DiagramSteps(before[FILE]).steps()
+
+
+def test_bad_input_is_refused_at_its_field_and_changes_nothing(dialog):
+    mistakes = {
+        "name": " ",
+        "role": "deputy",
+        "other_roles": "",
+        "only_if.0.values": "มาก",
+        "only_if.1.subject": "province",
+        "only_if.1.operator": ">",
+        "only_if.1.values": "Lampang",
+        "unit_dues.0.units": "",
+        "unit_dues.0.due": "0",
+        "return_to": "nowhere",
+    }
+    for field, value in mistakes.items():
+        answer = dialog.send(REVIEW | {field: value})
+        assert (answer.status_code, answer.json["field"]) == (422, field)
+    assert dialog.send(REVIEW | {"kind": "notify"}).json["field"] == "notice"
+    assert dialog.send(REVIEW | {"revision": 99}).status_code == 409
+    assert dialog.files() == PLAN
