@@ -13,7 +13,6 @@ from typing import Final
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from workflows.organization.safeguards.excluded_people import NOT_BY
 
 from engine import Bundle, Change, ChangeKind, Element, form_ids, walk_from
 from web.core.composition import Reading
@@ -36,8 +35,9 @@ from web.processes.text.step_order import steps_before
 from web.processes.text.word_lists import all_of, any_of
 from workflows.core.job_types import NOTIFY
 from workflows.install import CONTRACTS
-from workflows.organization.assignees import OFFICE_VARIABLE, role_at_level
+from workflows.organization.assignees import OFFICE_VARIABLE, candidate_groups_of, has_task_per_role, role_at_level
 from workflows.organization.roles import UnitKind, find_role
+from workflows.organization.safeguards.excluded_people import NOT_BY
 from workflows.processes import step_edits
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.contracts import ACTION
@@ -217,6 +217,8 @@ class VersionDescriber:
             return str(_("nothing"))
         if _CONDITIONS.fullmatch(setting):
             return describe_condition(text, self._known_values.at(element_id))
+        if setting == "properties.saanphaen:notBy":
+            return self._describe_excluded(text)
         if setting == ROLES_SETTING and (everyone := self.everyone(element_id)):
             return everyone
         if (assignment := read_by_result(text)) is not None:
@@ -228,8 +230,6 @@ class VersionDescriber:
         """Return the name of the thing that a setting refers to, or an empty string if there is none."""
         if setting in _ELEMENT_REFERENCES:
             return self.name(text)
-        if setting == "properties.saanphaen:notBy":
-            return self._describe_excluded(text)
         if setting == "kind":
             return element_kind_label(text)
         if setting == "user_task.form_id":
@@ -330,11 +330,8 @@ def dialog_summaries(bundles: Iterable[Bundle], files: Mapping[str, bytes]) -> d
 
 
 def _role_collection(element: Element) -> str:
-    loop = element.multi_instance
-    groups = element.user_task.candidate_groups if element.user_task else None
-    if loop and loop.input_collection and groups and groups.text == loop.input_element == "role":
-        return f"={loop.input_collection.text}"
-    return ""
+    groups = candidate_groups_of(element) if has_task_per_role(element) else None
+    return f"={groups.text}" if groups else ""
 
 
 def _listed_roles(text: str) -> list[str]:

@@ -1,4 +1,4 @@
-"""An administrator inserts a legal review on the canvas, undoes it, and removes it."""
+"""An administrator inserts, changes and removes steps with the step dialog, and undoes that."""
 
 import pytest
 from playwright.sync_api import expect
@@ -7,7 +7,9 @@ from engine import DiagramSteps, with_layout
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import assert_accessible, edit_new_draft, open_editor, select_element, sign_in
 from tests.support.web import DECIDE_FILE, GOVERNOR, PLANNERS
+from web.processes.editor.building_blocks import BUILDING_BLOCKS
 from workflows.processes.definitions import bundle
+from workflows.processes.step_edits import TOTAL, UNIT, Condition, UnitDue, read_step
 
 pytestmark = pytest.mark.browser
 REVIEW = "ตรวจสอบทางกฎหมาย"
@@ -103,3 +105,60 @@ def test_each_edit_is_one_undo_and_earlier_changes_can_still_be_undone(desk, add
     expect(review).to_have_count(1)
     _state, _steps, files = saved_draft(desk, office.engine, draft, "own.bpmn")
     assert len(files - original.keys()) == 1
+
+
+def test_both_deputies_approve_large_plans_of_two_provinces(desk, address, product):
+    admin, file = product.holder("system_admin@TH").actor, "provincial-plan.bpmn"
+    with product.engine.unit_of_work(admin) as uow:
+        draft = uow.drafts.create(bundle("provincial-plan"), base_id=uow.deployments.latest("provincial-plan").id).id
+    sign_in(desk, address, person=admin.id)
+    desk.goto(f"{address}/processes/drafts/{draft}/step?step=sign_submission")
+    dialog = desk.locator("#step-dialog")
+    desk.get_by_role("button", name="แทรกก่อน").click()
+    dialog.get_by_label("ชื่อขั้นตอนใหม่").fill(REVIEW)
+    for name, value in (("who", "all"), ("role", "deputy_governor"), ("other_roles", "deputy_governor")):
+        dialog.locator(f"[name={name}]").select_option(value)
+    for subject in (TOTAL, UNIT):
+        dialog.get_by_role("button", name="เพิ่มเงื่อนไข").click()
+        desk.locator(":focus").select_option(subject)
+    dialog.locator("[name='only_if.1.values']").select_option(label="ลำปาง")
+    dialog.locator(".step-row [data-step-add]").click()
+    desk.locator(":focus").select_option(label="น่าน")
+    dialog.locator("[type=submit]").click()
+    expect(dialog.locator("[name='only_if.0.values']")).to_be_focused()
+    desk.keyboard.insert_text("100 ล้าน")
+    expect(dialog.locator("[data-step-sentences]")).to_contain_text("100,000,000 บาท")
+    with desk.expect_navigation():
+        dialog.locator("[type=submit]").click()
+
+    step = desk.url.rpartition("step=")[2]
+    open_editor(desk, address, draft)
+    select_element(desk, step)
+    desk.locator("[data-entry-id=role]").get_by_role("button").click()
+    dialog.get_by_role("button", name="กำหนดเวลาเฉพาะบางหน่วยงาน").click()
+    desk.locator(":focus").select_option(label="น่าน")
+    assert_accessible(desk, "step-dialog-filled")
+    dialog.locator("[type=submit]").click()
+    expect(desk.locator("[data-entry-id=due-kind]")).to_contain_text("น่าน: 5 วันทำการ", timeout=20_000)
+
+    saved_draft(desk, product.engine, draft, file)
+    with product.engine.reading() as read:
+        saved = read_step(read.drafts.files(draft), file, step).step
+    assert (saved.roles, saved.everyone, saved.allow_requester) == (("deputy_governor",) * 2, True, False)
+    assert saved.only_if == (Condition(TOTAL, ">", ("100000000",)), Condition(UNIT, "in", ("TH-52", "TH-55")))
+    assert saved.unit_dues == (UnitDue(("TH-55",), "working-days:5"),)
+
+
+def test_a_drawn_return_stays_in_its_parallel_branch(desk, address, office):
+    plan = process("own", "จัดทำแผน").start().user_task("ask", name="เสนอ", groups=PLANNERS, form="decide")
+    plan.user_task("sign", name="ลงนาม", groups=GOVERNOR, form="decide").end()
+    diagram = DiagramSteps(with_layout(plan.xml()))
+    split = diagram.insert_before(BUILDING_BLOCKS["together"].content, "sign")
+    diagram.insert(BUILDING_BLOCKS["task"].content, split, name="ตรวจ")
+    draft = edit_new_draft(desk, address, office, {"own.bpmn": diagram.written(), DECIDE_FILE[0]: DECIDE_FILE[1]})
+
+    button = {"act": "draw", "at": "sign", "of": ["outcome", "back", '=outcome = "return"', "ส่งกลับ"]}
+    desk.evaluate("(button) => void window.saanphaenEditor.mend({ button })", button)
+
+    correction = saved_draft(desk, office.engine, draft, "own.bpmn")[1]["แก้ไขตามข้อสังเกต"]
+    assert ([flow.target for flow in correction.ways], correction.settings["role"]) == (["sign"], PLANNERS)

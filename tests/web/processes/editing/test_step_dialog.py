@@ -70,7 +70,7 @@ def test_a_step_is_described_by_names_before_and_after_it_is_saved(dialog):
     step = dialog.send(REVIEW).json["url"].rpartition("step=")[2]
     reopened = html.fromstring(dialog.admin.get(f"{dialog.url}/step-edit?act=change&step={step}").json["html"])
 
-    assert [sentence.text for sentence in reopened.xpath("//*[@data-step-sentences]/p")][0] in preview
+    assert " ".join(reopened.xpath("//*[@data-step-sentences]/p/text()")) == preview
     for text in (preview, dialog.changes_since(PLAN)):
         for words in ("100,000,000 บาท", "ลำปาง หรือ น่าน", "รองผู้ว่าราชการจังหวัด และ", "ลำปาง: 10 วันทำการ"):
             assert words in text

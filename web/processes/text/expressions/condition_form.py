@@ -53,7 +53,7 @@ FREE_EXPRESSION: Final = "other"
 _WITHOUT_VALUE: Final = frozenset({EMPTY, FILLED})
 _YES: Final = "true"
 _SOMEBODY_RETURNS: Final = re.compile(r'=(?:some answer in \w+ satisfies |approval_\w+_)answer\.outcome = "return"')
-_GUARDED: Final = re.compile(r"[= ]([\w.]+) != null and \1 [<>]")
+_GUARDED: Final = re.compile(r"[= ]([\w.]+) != (?:true|null and \1 [<>])")
 _DATE_OPERATORS: Final = {
     "<": _l("is before"),
     "<=": _l("is on or before"),
@@ -199,7 +199,7 @@ def describe_condition(text: str, values: Sequence[KnownValue]) -> str:
     values_by_name = {value.name: value for value in values}
     if _SOMEBODY_RETURNS.fullmatch(text):
         return str(_("one of the approvers returns the work"))
-    # The dialog checks that a number or date is filled in before it compares it, which readers need not be told.
+    # The dialog's expressions allow for blank answers, which readers need not be told.
     if (condition is None or _GUARDED.search(text)) and (step_conditions := read_conditions(text.removeprefix("="))):
         return describe_step_conditions(step_conditions, values_by_name)
     if condition is None:

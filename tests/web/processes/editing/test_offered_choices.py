@@ -1,0 +1,107 @@
+"""Each building block and each value of the condition builder works where the editor offers it."""
+
+import pytest
+
+from engine import DiagramSteps, ElementKind, Severity, validate
+from tests.support.processes.building_block_runs import play_pieces
+from web.processes.drafts.views import new_diagram
+from web.processes.editor.building_blocks import STEPS, read_total_before, ready_blocks_for, single_steps_for
+from web.processes.text.expressions.condition_form import ConditionForm
+from web.processes.text.expressions.known_values import KnownValues
+from workflows.core.job_types import PLAN_FACTS, PLAN_FACTS_PROCESSES
+from workflows.install import rules
+from workflows.processes.definitions import bundle
+from workflows.processes.step_edits import NewStep, insert_step
+
+NEW = "new"
+# What the list editor's form asks for after a single step was added.
+SETTINGS = {
+    "task": {"role": '="governor@" + unit'},
+    "work": {"work": PLAN_FACTS},
+    "decide": {"decision": "saanphaen-envelope"},
+    "call": {"process": "consultation"},
+    "send": {"message": "told", "key": "=unit"},
+    "receive": {"message": "told", "key": "=unit"},
+}
+
+
+def files_of(name):
+    """Return the files of a shipped process, or of a new one with a request and its approval, and the diagram's name."""
+    if name != NEW:
+        return dict(bundle(name)), f"{name}.bpmn"
+    files = new_diagram("ทดสอบ")
+    (file,) = files
+    request = insert_step(files, file, NewStep("เสนอ", "province_strategy"), after="start")
+    return insert_step(request.files, file, NewStep("ตรวจ", "governor", approval=True), after=request.step).files, file
+
+
+def process_in(diagram):
+    return DiagramSteps(diagram).parsed().processes[0]
+
+
+def errors_in(files):
+    problems = validate(files, rules=rules()).problems
+    return {(problem.rule, problem.element_id) for problem in problems if problem.severity is Severity.ERROR}
+
+
+def results_of(diagram):
+    return {output.target for element in process_in(diagram).elements.values() for output in element.outputs}
+
+
+@pytest.mark.parametrize("name", [NEW, "provincial-plan", "cluster-plan", "committee-meeting"])
+def test_each_offered_block_is_accepted_and_its_tasks_are_done(name):
+    files, file = files_of(name)
+    diagram = DiagramSteps(files[file], file)
+    original = {step.id for step in diagram.steps()}
+    forms = {}
+    for block in ready_blocks_for(process_in(files[file])).values():
+        assert not results_of(block.content) & results_of(files[file])
+        diagram.insert(block.content, diagram.steps()[0].ways[0].id)
+        forms |= block.forms
+    changed = {**files, **forms, file: diagram.written()}
+
+    assert errors_in(changed) <= errors_in(files)
+    if forms:
+        _state, unasked = play_pieces(changed, "return")
+        assert unasked <= original
+
+
+@pytest.mark.parametrize("name", [NEW, "provincial-plan"])
+def test_each_offered_single_step_is_accepted_once_its_form_is_filled_in(name):
+    files, file = files_of(name)
+    diagram = DiagramSteps(files[file], file)
+    for key, block in single_steps_for(name).items():
+        if key != "end":
+            step = diagram.insert(block.content, diagram.steps()[0].ways[0].id)
+            for setting, value in SETTINGS.get(key, {}).items():
+                diagram.assign(step, setting, value)
+
+    assert errors_in({**files, file: diagram.written()}) <= errors_in(files)
+
+
+@pytest.mark.parametrize(
+    "name", [NEW, "provincial-plan", "cluster-plan", "action-plan", "consultation", "project-change"]
+)
+def test_something_sets_each_value_that_the_condition_builder_offers(product, name):
+    files, file = files_of(name)
+    diagram = DiagramSteps(files[file], file)
+    last_task = [step for step in diagram.steps() if step.kind is ElementKind.USER_TASK and not step.depth][-1]
+    gateway = diagram.insert_before(STEPS["choice"].content, last_task.id)
+    (flow,) = next(step.ways for step in diagram.steps() if step.id == gateway)
+    diagram.insert(STEPS["wait"].content, flow.id)
+    (flow,) = next(step.ways for step in diagram.steps() if step.id == gateway)
+    diagram.decide(diagram.connect(gateway, last_task.id), "", otherwise=True)
+    with product.app.test_request_context(), product.engine.reading() as read:
+        values = KnownValues([process_in(diagram.written())], files).at(gateway)
+        form = ConditionForm(read, "", values, None, ())
+        clauses = [form.submitted_condition({"more": value.name})[0].removeprefix("=") for value in values]
+        diagram.decide(flow.id, f"={' or '.join(clauses)}")
+        read_total_before(diagram, flow.id)
+        problems = read.deployments.check_proposed({**files, file: diagram.written()})
+
+    found = [problem for problem in problems if problem.element_id in {gateway, flow.id}]
+    assert [
+        problem.message for problem in found if problem.rule not in {"answer_may_be_blank", "step_on_one_way"}
+    ] == []
+    assert "unit" in {value.name for value in values}
+    assert (PLAN_FACTS.encode() in diagram.written()) == (name in PLAN_FACTS_PROCESSES)
