@@ -25,6 +25,7 @@ from workflows.organization.assignees import (
 from workflows.organization.roles import UnitKind
 from workflows.processes.definitions import building_block_files
 from workflows.processes.deploy_rules.lost_results import names_read
+from workflows.processes.step_edits.templates import PLAN_FACTS_FRAGMENT
 
 # The placeholders are the ID of the first step and the XML of the block's elements.
 _FRAGMENT_TEMPLATE: Final = (
@@ -127,9 +128,6 @@ EVENTS: Final = {
 """The labels of the boundary events that can be attached to a step."""
 
 
-_READ_TOTAL: Final = "อ่านวงเงินรวมของแผน"  # "Read the plan's total"
-
-
 def single_steps_for(process_id: str | None) -> dict[str, BuildingBlock]:
     """Return the single steps that the list editor offers in a process. Forms may still submit the others.
 
@@ -163,8 +161,7 @@ def read_total_before(diagram: DiagramSteps, flow_id: str) -> None:
     }
     others = (step for step in steps if step.settings.get("work") != PLAN_FACTS)
     if incoming := [flow.id for step in others for flow in step.ways if flow.target in gateways]:
-        reader = diagram.insert(STEPS["work"].content, incoming[0], name=_READ_TOTAL, joining=incoming[1:])
-        diagram.assign(reader, "work", PLAN_FACTS)
+        diagram.insert(PLAN_FACTS_FRAGMENT, incoming[0], joining=incoming[1:])
 
 
 @cache
