@@ -132,6 +132,8 @@ const manifestNames = {
   analytics: "analytics.css",
   chapter: "chapter-editor.css",
   welcome: "welcome.css",
+  stepDialog: "step-dialog.js",
+  stepEdits: "step-edits.css",
   workspace: "workspace.css",
 };
 for (const [path, output] of Object.entries(result.metafile.outputs)) {

@@ -113,9 +113,12 @@ def _edit_stored_draft(draft_id: int) -> Response | tuple[Response, int]:
     submission = DiagramSubmission()
 
     def save(uow: UnitOfWork) -> str:
+        revision = uow.drafts.get(draft_id).revision
+        if revision != submission.revision:
+            raise DraftChanged(revision=revision)
         file = requested_diagram_name(uow.drafts.files(draft_id), submission.file)
         edit = _apply_requested_edit(uow, draft_id, {}, file)
-        uow.drafts.save(draft_id, edit.changes, revision=submission.revision or 0, undoable=True)
+        uow.drafts.save(draft_id, edit.changes, revision=revision, undoable=True)
         return edit.step
 
     try:

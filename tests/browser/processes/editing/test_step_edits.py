@@ -160,5 +160,7 @@ def test_a_drawn_return_stays_in_its_parallel_branch(desk, address, office):
     button = {"act": "draw", "at": "sign", "of": ["outcome", "back", '=outcome = "return"', "ส่งกลับ"]}
     desk.evaluate("(button) => void window.saanphaenEditor.mend({ button })", button)
 
-    correction = saved_draft(desk, office.engine, draft, "own.bpmn")[1]["แก้ไขตามข้อสังเกต"]
+    _state, steps, files = saved_draft(desk, office.engine, draft, "own.bpmn")
+    correction = steps["แก้ไขตามข้อสังเกต"]
+    assert f"{correction.settings['form']}.form" in files
     assert ([flow.target for flow in correction.ways], correction.settings["role"]) == (["sign"], PLANNERS)

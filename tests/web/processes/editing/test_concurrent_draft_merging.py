@@ -84,7 +84,7 @@ def test_undo_on_a_form_says_what_it_undid_and_stays_there(admin: Browser, offic
 
 def test_undo_of_a_table_names_it(admin: Browser, office: Office) -> None:
     draft, _xml = _begun(office)
-    admin.post(f"{draft}/decisions", {"v:name": "ระดับวงเงิน", "v:asks": "unit", "v:answers": "ระดับ"})
+    admin.post(f"{draft}/decisions", {"v:name": "ระดับวงเงิน", "v:asks": "outcome", "v:answers": "ระดับ"})
 
     undone = admin.post(f"{draft}/undo", {"revision": 2, "place": "decisions"}, follow_redirects=True)
 

@@ -3,9 +3,16 @@
 import pytest
 
 from engine import DiagramSteps, ElementKind, Severity, validate
+from engine.validation import Known
 from tests.support.processes.building_block_runs import play_pieces
 from web.processes.drafts.views import new_diagram
-from web.processes.editor.building_blocks import STEPS, read_total_before, ready_blocks_for, single_steps_for
+from web.processes.editor.building_blocks import (
+    READY_BLOCKS,
+    STEPS,
+    read_total_before,
+    ready_blocks_for,
+    single_steps_for,
+)
 from web.processes.text.expressions.condition_form import ConditionForm
 from web.processes.text.expressions.known_values import KnownValues
 from workflows.core.job_types import PLAN_FACTS, PLAN_FACTS_PROCESSES
@@ -14,9 +21,10 @@ from workflows.processes.definitions import bundle
 from workflows.processes.step_edits import NewStep, insert_step
 
 NEW = "new"
+KNOWN = Known(processes=frozenset({"consultation"}), decisions=frozenset({"saanphaen-envelope"}))
 # What the list editor's form asks for after a single step was added.
 SETTINGS = {
-    "task": {"role": '="governor@" + unit'},
+    "task": {"role": '="governor@" + unit', "form": "piece-amend"},
     "work": {"work": PLAN_FACTS},
     "decide": {"decision": "saanphaen-envelope"},
     "call": {"process": "consultation"},
@@ -40,7 +48,7 @@ def process_in(diagram):
 
 
 def errors_in(files):
-    problems = validate(files, rules=rules()).problems
+    problems = validate(files, known=KNOWN, rules=rules()).problems
     return {(problem.rule, problem.element_id) for problem in problems if problem.severity is Severity.ERROR}
 
 
@@ -76,7 +84,9 @@ def test_each_offered_single_step_is_accepted_once_its_form_is_filled_in(name):
             for setting, value in SETTINGS.get(key, {}).items():
                 diagram.assign(step, setting, value)
 
-    assert errors_in({**files, file: diagram.written()}) <= errors_in(files)
+    assert errors_in({**files, **READY_BLOCKS["committee-resolution"].forms, file: diagram.written()}) <= errors_in(
+        files
+    )
 
 
 @pytest.mark.parametrize(

@@ -3,6 +3,7 @@ import { is } from "bpmn-js/lib/util/ModelUtil";
 
 /** Make the menu's buttons insert pieces. `addForms` receives the forms that belong to a piece. */
 export function startPieces(modeler, container, pieces, addForms) {
+  modeler.on("pieces.formNeeded", ({ file }) => addForms({ [file]: Object.values(pieces).find(({ forms }) => file in forms).forms[file] }));
   for (const button of container.querySelectorAll("[data-piece]")) {
     button.addEventListener("click", async (event) => {
       const { xml, forms } = pieces[button.dataset.piece];

@@ -1,9 +1,11 @@
 // Fixes for validation findings that redraw the diagram. Each is one undo step and leaves no new dead end.
 import { getBusinessObject, is, isAny } from "bpmn-js/lib/util/ModelUtil";
 import { conditionLocation, textOf, writeText } from "./condition-fields.js";
+import { writeExtension } from "./extensions.js";
 import { flowsIn, flowsOut, reach } from "./ways.js";
 import { assigneeExpression, writeGroups } from "./who-fields.js";
 
+const CORRECTION_FORM = "piece-amend";
 const GAP = 110;
 const definitionOf = (shape) => getBusinessObject(shape).get("eventDefinitions")?.[0];
 const isOutsideNormalFlow = (shape) => getBusinessObject(shape).get("triggeredByEvent") || getBusinessObject(shape).get("isForCompensation");
@@ -60,7 +62,10 @@ export function createRedrawFixes(modeler, flows) {
     if (!author) return connect(gateway, task);
     const correction = append(gateway, newShape("bpmn:UserTask"));
     modeling.updateLabel(correction, service("translate")("Correct according to the remarks"));
-    writeGroups({ modeling, bpmnFactory: service("bpmnFactory") }, correction, assigneeExpression(author));
+    const services = { modeling, bpmnFactory: service("bpmnFactory") };
+    writeGroups(services, correction, assigneeExpression(author));
+    writeExtension(services, correction, "zeebe:FormDefinition", { formId: CORRECTION_FORM });
+    service("eventBus").fire("pieces.formNeeded", { file: `${CORRECTION_FORM}.form` });
     connect(correction, task);
     return flowsIn(correction)[0];
   }

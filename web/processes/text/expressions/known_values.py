@@ -173,13 +173,16 @@ class KnownValues:
             for name, process in self._process_of.items()
             if (called := process.elements[name].decision) is not None and called.decision_id.text == decision_id
         ]
+        # A value of the cycle keeps its label in a table that already reads it, whichever process has the table.
+        tables = b"".join(content for name, content in self._files.items() if name.endswith(".dmn"))
+        already_read = [value for value in _start_values() if f">{value.name}<".encode() in tables]
         if not steps:
-            return self.at("")
+            return _merge_by_name([*self._all_outputs(), *self._start_data, *already_read])
         earlier = (
             process.elements[name] for process, step in steps for name in steps_before(process, step) if name != step
         )
         return _merge_by_name(
-            [*(value for element in earlier for value in self._outputs_of(element)), *self._start_data]
+            [*(value for element in earlier for value in self._outputs_of(element)), *self._start_data, *already_read]
         )
 
     def of_all_steps(self) -> tuple[KnownValue, ...]:
