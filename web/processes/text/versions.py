@@ -32,7 +32,7 @@ from web.processes.text.forms import field_labels_by_key, form_title
 from web.processes.text.named_offices import load_office_names, office_or_area_name
 from web.processes.text.step_names import element_kind_label
 from web.processes.text.step_order import steps_before
-from web.processes.text.word_lists import all_of, any_of
+from web.processes.text.word_lists import all_of, any_of, every_role
 from workflows.core.job_types import NOTIFY
 from workflows.install import CONTRACTS
 from workflows.organization.assignees import OFFICE_VARIABLE, candidate_groups_of, has_task_per_role, role_at_level
@@ -297,7 +297,7 @@ def describe_due_dates(due: str, unit_dues: Sequence[step_edits.UnitDue] = ()) -
 def describe_everyone(element: Element) -> str:
     """Describe the roles of a step that all of them must answer. The result is empty for any other step."""
     roles = _listed_roles(_role_collection(element))
-    return str(_("all of %(roles)s", roles=all_of(roles))) if roles else ""
+    return str(_("all of %(roles)s", roles=every_role(roles))) if roles else ""
 
 
 def describe_notice(element: Element) -> str:

@@ -4,6 +4,7 @@ import pytest
 
 from engine import DiagramSteps, ElementKind, Severity, validate
 from engine.validation import Known
+from tests.support.engine.bpmn import process
 from tests.support.processes.building_block_runs import play_pieces
 from web.processes.drafts.views import new_diagram
 from web.processes.editor.building_blocks import (
@@ -21,6 +22,7 @@ from workflows.processes.definitions import bundle
 from workflows.processes.step_edits import NewStep, insert_step
 
 NEW = "new"
+CALLED = {"z.bpmn": process("consultation").start().end().xml()}
 KNOWN = Known(processes=frozenset({"consultation"}), decisions=frozenset({"saanphaen-envelope"}))
 # What the list editor's form asks for after a single step was added.
 SETTINGS = {
@@ -70,7 +72,7 @@ def test_each_offered_block_is_accepted_and_its_tasks_are_done(name):
 
     assert errors_in(changed) <= errors_in(files)
     if forms:
-        _state, unasked = play_pieces(changed, "return")
+        _state, unasked = play_pieces(changed | CALLED, "return")
         assert unasked <= original
 
 

@@ -117,3 +117,15 @@ def test_bad_input_is_refused_at_its_field_and_changes_nothing(dialog):
     assert dialog.send(REVIEW | {"kind": "notify"}).json["field"] == "notice"
     assert dialog.send(REVIEW | {"revision": 99}).status_code == 409
     assert dialog.files() == PLAN
+
+
+@pytest.mark.parametrize("step", ["sign_submission", "correct"])
+def test_a_shipped_step_gets_a_due_date_for_one_province_and_keeps_the_rest(dialog, step):
+    shown = dialog.admin.get(f"{dialog.url}/step-edit?act=change&step={step}").json["html"]
+    fields = dict(html.fromstring(f"<form>{shown}</form>").form_values())
+    lampang = {name: value for name, value in REVIEW.items() if name.startswith("unit_dues")}
+
+    assert dialog.send(fields | lampang | {"act": "change", "step": step}).status_code == 200
+
+    (change,) = dialog.changes_since(PLAN).splitlines()
+    assert change.endswith("(ลำปาง: 10 วันทำการ)")

@@ -10,7 +10,7 @@ from web.core.text.escalation import role_display_name
 from web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
 from web.processes.text.expressions.condition_form import describe_step_conditions
 from web.processes.text.versions import describe_due_dates
-from web.processes.text.word_lists import all_of, any_of
+from web.processes.text.word_lists import all_of, any_of, every_role
 from workflows.processes.step_edits import CORRECTION, NewStep
 
 
@@ -33,9 +33,9 @@ def _describe_work(step: NewStep, roles: list[str]) -> str:
     if step.notice is not None:
         return str(_("The system notifies %(roles)s, and the case continues at once.", roles=all_of(roles)))
     if step.everyone and step.approval:
-        return str(_("%(roles)s must all approve. Nobody can answer twice.", roles=all_of(roles)))
+        return str(_("%(roles)s must all approve. Nobody can answer twice.", roles=every_role(roles)))
     if step.everyone:
-        return str(_("%(roles)s each get a task. Nobody can answer twice.", roles=all_of(roles)))
+        return str(_("%(roles)s each get a task. Nobody can answer twice.", roles=every_role(roles)))
     if step.approval:
         return str(_("%(roles)s must approve.", roles=any_of(roles)))
     return str(_("%(roles)s does this task.", roles=any_of(roles)))
