@@ -100,7 +100,7 @@ from engine.ports import (
     VersionRule,
     WorkingCalendar,
 )
-from engine.problems import PathAnswer, PathStep, Problem, Rule, Severity, StuckProblem
+from engine.problems import PathAnswer, PathProblem, PathStep, Problem, Rule, Severity, StuckProblem
 from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict, Waiting
 from engine.search_text import fold, mended, sought_words
 from engine.states import DraftState, IncidentState, InstanceState, JobKind, JobState, MigrationState, TaskState
@@ -186,6 +186,7 @@ if TYPE_CHECKING:
     from engine.rehearsal import Rehearsal
     from engine.services.bundles import Bundle, BundleFile, form_ids
     from engine.services.checked_variables import PreparedVariables
+    from engine.services.example_paths import ExamplePaths
     from engine.services.history_search import HistoryFilter
     from engine.services.inbox import COUNT_LIMIT, PART_LIMIT, InboxFilter, TaskList, TaskPage, Withheld
     from engine.services.inbox_lists import CameLate
@@ -279,6 +280,7 @@ __all__ = [
     "EventDefinition",
     "EventKind",
     "EventListener",
+    "ExamplePaths",
     "Expression",
     "ExpressionError",
     "FeelError",
@@ -330,6 +332,7 @@ __all__ = [
     "Outcome",
     "Overtaken",
     "PathAnswer",
+    "PathProblem",
     "PathStep",
     "Ports",
     "Prepared",

@@ -88,6 +88,7 @@ MODULES: Final = {
     "PreparedVariables": "engine.services.checked_variables",
     "read_anchors": "engine.audit.anchor_series",
     "in_utf_8": "engine.bpmn.layout",
+    "ExamplePaths": "engine.services.example_paths",
     "expressions_in": "engine.validation.expressions",
     "is_variable_path": "engine.validation",
     "with_layout": "engine.bpmn.layout",

@@ -55,13 +55,23 @@ class PathStep:
     flows: tuple[str, ...] = ()  #: The IDs of the flows on which the token leaves.
     choices: tuple[str, ...] = ()  #: The names of those flows, if the element chooses among several.
     answers: tuple[PathAnswer, ...] = ()
+    examples: tuple[tuple[str, object], ...] = ()
+    """Further results of this element that keep an instance on the path, by dotted name.
+
+    The first element of a path has the values that no element is known to set.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class StuckProblem(Problem):
-    """A problem with a path from the start to the element at which an instance gets stuck."""
+class PathProblem(Problem):
+    """A problem with a path from the start to the element at which it shows."""
 
     path: tuple[PathStep, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class StuckProblem(PathProblem):
+    """A problem with a path from the start to the element at which an instance gets stuck."""
 
 
 STANDARD = "BPMN 2.0.2"

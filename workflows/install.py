@@ -78,6 +78,7 @@ from workflows.processes.deploy_rules.default_outcomes import default_outcomes
 from workflows.processes.deploy_rules.exempting_answers import exempting_answers
 from workflows.processes.deploy_rules.failed_actions import with_missing_step_errors
 from workflows.processes.deploy_rules.lost_results import lost_results
+from workflows.processes.deploy_rules.playable.findings import playable_findings
 from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS, legally_protected_steps, required_steps
 from workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES
 from workflows.processes.deploy_rules.validation import NOT_APPROVED, definition_rules, known_offices
@@ -270,7 +271,7 @@ def open_with(
         not_approved=NOT_APPROVED | DECISION_MISTAKES,
         refuse_stuck=True,
         release_on_migration=True,
-        proposal_rules=(default_outcomes,),
+        proposal_rules=(default_outcomes, playable_findings),
         tenancy=TENANCY,
         mask_history=masked_history,
         messages=messages(),

@@ -172,10 +172,10 @@ class StuckVersions:
 
     def _unlinked_source(self, version: int | str) -> ProcessSource:
         if isinstance(version, str):
-            return _source_of(self._drafted[version])
+            return source_of(self._drafted[version])
         tx = self._tx
         content_hash = tx.models.get(tx.connection, version).definition.bundle_hash
-        source = _SOURCES.get_or_load(content_hash, lambda: _source_of(stored_bundle(tx, version)))
+        source = _SOURCES.get_or_load(content_hash, lambda: source_of(stored_bundle(tx, version)))
         # The tables that were deployed with a version may have been replaced since.
         hashes = {file.sha256 for file in stored_bundle(tx, version).files.values()} if source.tables else ()
         return replace(
@@ -209,7 +209,8 @@ def _conditions(process: Process) -> dict[str, set[Expression | None]]:
     }
 
 
-def _source_of(bundle: Bundle) -> ProcessSource:
+def source_of(bundle: Bundle) -> ProcessSource:
+    """Return the input of the search for one process, without the processes that it calls."""
     forms, _problems = read_forms({name: file.content for name, file in bundle.files.items() if file.kind == "form"})
     tables = table_expressions({name: file.content for name, file in bundle.files.items() if is_decision(name)})
     return ProcessSource(bundle.sha256, bundle.process, forms, tables=tuple(tables))

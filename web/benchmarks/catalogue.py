@@ -66,6 +66,7 @@ SCENARIOS: Final = {
     "partnerships": "the pages of 200 agreements with 1,000 commitments",
     "api-jobs": "jobs per second through /v2, and task pages beside 60 open polls",
     "api-planning": "lists of 100 projects through /api/v1",
+    "draft-checks": "checking the largest shipped diagram, and a draft's deadline impact for 94 units",
     "stuck-paths": "the search for stuck paths, with faults injected into the shipped diagrams",
 }
 """The benchmarks of whole features. They use the tests' helpers, so only a source checkout has them."""

@@ -76,6 +76,8 @@ _SCENARIO_TARGETS: Final = {
     "data-pages/profile": 200,
     "data-pages/catalogue": 200,
     "data-pages/import": 5,
+    "draft-checks/check": 1_000,
+    "draft-checks/impact": 3_000,
     "global-search": 100,
     "monitoring-pages/governor": 200,
     "monitoring-pages/national": 500,

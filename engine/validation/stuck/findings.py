@@ -11,11 +11,15 @@ from dataclasses import asdict, dataclass, replace
 from functools import lru_cache
 
 from engine.bpmn.model import ElementKind
+from engine.feel.tree import Node
 from engine.problems import PathAnswer, PathStep, Problem, Severity, StuckProblem
 from engine.validation.catalogue.structure import JOIN_NEVER_FIRES
+from engine.validation.condition_cases import OTHER_TEXT, is_variable, variable_path_text
+from engine.validation.stuck.constraints import related_constraints, solve_constraints
 from engine.validation.stuck.search import StateSpaceSearch
 from engine.validation.stuck.states import Fault, Visit
 from engine.validation.stuck.steps import ProcessSource, Step
+from engine.validation.stuck.symbols import symbols_in
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,9 +59,7 @@ def find_stuck_steps(source: ProcessSource) -> tuple[StuckFinding, ...]:
             problem = fault.rule.problem(element_id=step.id, file="", line=step.element.line, **_facts(fault))
             ahead = frozenset(after.id for after in step.reachable_steps)
             visits = list(_visits_leading_to(step, move.visits)) if _is_structural(fault) else move.visits
-            findings[fault] = StuckFinding(
-                process.name or process.id, with_path(problem, _describe_path(visits)), ahead
-            )
+            findings[fault] = StuckFinding(process.name or process.id, with_path(problem, describe_path(visits)), ahead)
     return tuple(findings.values())
 
 
@@ -91,10 +93,11 @@ def _visits_leading_to(join: Step, visits: Sequence[Visit]) -> Iterator[Visit]:
             yield visit._replace(flows=flows)
 
 
-def _describe_path(visits: Sequence[Visit]) -> list[PathStep]:
+def describe_path(visits: Sequence[Visit]) -> list[PathStep]:
     """Describe visits. The search picks an answer when a gateway reads it, but the path shows it at its form."""
     path: list[PathStep] = []
     position_by_step: dict[str, int] = {}
+    constraints: frozenset[Node] = frozenset()
     for visit in visits:
         step = visit.step
         element = visit.step.element
@@ -111,7 +114,21 @@ def _describe_path(visits: Sequence[Visit]) -> list[PathStep]:
             label = next((label for option, label in symbol.options if option == value), "")
             answer = PathAnswer(symbol.name, value, "" if symbol.is_outcome else symbol.label, label)
             path[position] = replace(path[position], answers=(*path[position].answers, answer))
+        for writer, name, value in _example_values(visit.constraints, constraints):
+            position = position_by_step.get(writer, 0)
+            examples = {**dict(path[position].examples), name: value}
+            path[position] = replace(path[position], examples=tuple(examples.items()))
+        constraints = visit.constraints
     return path
+
+
+def _example_values(constraints: frozenset[Node], earlier: frozenset[Node]) -> Iterator[tuple[str, str, object]]:
+    """Yield the step that sets each newly constrained variable, the variable's name, and a value that fits."""
+    for constraint in sorted(constraints - earlier, key=repr):
+        solution = solve_constraints(related_constraints(constraints, [constraint]))
+        for term, value in solution.example if solution else ():
+            if is_variable(term) and symbols_in(term) and value not in (None, OTHER_TEXT):
+                yield symbols_in(term)[0].writer, variable_path_text(term), value
 
 
 def _chosen_flow_names(visit: Visit) -> Iterator[str]:

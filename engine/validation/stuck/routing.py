@@ -51,7 +51,7 @@ def _move_along(step: Step, flows: Sequence[str], state: State, data: PathData) 
     if step.id in step.graph.links:
         tokens = [Token(step.graph.links[step.id])]
     after = State((*state.tokens, *tokens * step.element.completion_quantity), data, state.escalated)
-    return Move(after, (Visit(step, tuple(flows), data.answers),))
+    return Move(after, (Visit(step, tuple(flows), data.answers, data.constraints),))
 
 
 def _missing_case_move(step: Step, state: State, branch: Branch) -> Move:
@@ -74,7 +74,9 @@ def _missing_case_move(step: Step, state: State, branch: Branch) -> Move:
     elif not branch.assumed and any(symbol.is_outcome for symbol, _value in data.answers):
         data = replace(data, certain=True)  # The outcome alone decides, whichever path led to its task.
     fault = Fault(CASE_MISSING, step, {"case": _describe_case(step, data, example)})
-    return ending_move(state._replace(data=data), (Visit(step, (), (*data.answers, *user_inputs.items())),), fault)
+    return ending_move(
+        state._replace(data=data), (Visit(step, (), (*data.answers, *user_inputs.items()), data.constraints),), fault
+    )
 
 
 def _describe_case(step: Step, data: PathData, example: dict[Node, object]) -> str:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from engine.bpmn.model import EventKind
+from engine.feel.tree import Node
 from engine.problems import Rule
 from engine.validation.stuck.data import ChosenOption, PathData
 from engine.validation.stuck.steps import Step
@@ -45,6 +46,7 @@ class Visit(NamedTuple):
     step: Step
     flows: tuple[str, ...] = ()
     answers: tuple[ChosenOption, ...] = ()
+    constraints: frozenset[Node] = frozenset()  #: What the data must satisfy when the token leaves.
 
 
 @dataclass(frozen=True, slots=True)

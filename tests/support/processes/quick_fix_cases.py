@@ -155,6 +155,9 @@ DOMAIN_CASES: list[tuple[str, str | None, bytes]] = [
         "x",
         settings("userTask", _assignment(escape('=if a = true then "nesdc@TH" else "nesdc@TH"')) + FORM),
     ),
+    ("name_never_set", "x_a", IN_FORCE["p.bpmn"].replace(GIVES, b"")),
+    ("unit_unknown", "x_a", IN_FORCE["p.bpmn"].replace(b"=total = 1", b"=unit = &quot;Nan&quot;")),
+    ("field_unfillable", "x", _task_with_form("no-options")),
     ("result_gone", "x_a", IN_FORCE["p.bpmn"].replace(GIVES, b"")),
     ("answer_gone", "y", IN_FORCE["p.bpmn"].replace(GIVER.encode(), WHOLE.encode())),
     ("nobody_may_take_it", "x", settings("userTask", FORM)),
@@ -288,7 +291,11 @@ ADDITIONAL_CASES: list[tuple[str, str | None, bytes]] = [
     ("named_by_id", "x", _plain(node("serviceTask"))),
     ("starts_of_one_run", "x", bpmn_file(BY_TWO + E + line("s", "e") + line("x", "e"), roots=ONE_KEY)),
 ]
-OTHER_FILES = {"duplicate_process": {"0.bpmn": bpmn_file(S + E + line("s", "e"), process_id="twice")}}
+NO_OPTIONS = b'{"id": "no-options", "components": [{"type": "select", "key": "a", "validate": {"required": true}}]}'
+OTHER_FILES = {
+    "field_unfillable": {"no-options.form": NO_OPTIONS},
+    "duplicate_process": {"0.bpmn": bpmn_file(S + E + line("s", "e"), process_id="twice")},
+}
 """Further files of the deployment, by rule."""
 SCRIPT = ["=1", ["resultVariable", "r"]]
 ANSWERS: dict[str, Sequence[Any]] = {
@@ -299,6 +306,9 @@ ANSWERS: dict[str, Sequence[Any]] = {
     "role_without_authority": ["central_team"],
     **dict.fromkeys(("case_missing", "default_missing", "condition_missing", "assumed_condition"), ("default",)),
     "answer_gone": ["h"],
+    "name_never_set": ["=true"],
+    "unit_unknown": ["=true"],
+    "field_unfillable": ["f"],
     "answer_may_be_blank": ["f"],
     "link_name_missing": ["l"],
     "link_dangling": ["l"],

@@ -20,6 +20,7 @@ from flask_babel import gettext as _
 
 from engine import Bundle, Problem, Severity, StuckProblem
 from web.core.composition import Reading
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.visibility import sight
 from web.processes.deadline_impact.verdicts import (
     AttentionLevel,
@@ -39,6 +40,7 @@ from workflows.deadlines.impact.results import (
     StepDates,
 )
 
+_MAX_UNITS_NAMED: Final = 3
 _MARGIN_PERCENT: Final = 3
 _MAX_TICKS: Final = 3  # as many dates as fit on a phone
 _LABEL_MARGIN_PERCENT: Final = 12
@@ -110,11 +112,27 @@ class ComparisonView:
 
 
 @dataclass(frozen=True, slots=True)
+class UnitRow:
+    """The units for which a draft has the same verdict."""
+
+    text: str
+    names: Sequence[str]
+
+    @property
+    def short_names(self) -> str:
+        """The first few names, and the number of the others."""
+        shown = ", ".join(self.names[:_MAX_UNITS_NAMED])
+        rest = len(self.names) - _MAX_UNITS_NAMED
+        return shown + " " + str(_("and %(count)s more", count=rest)) if rest > 0 else shown
+
+
+@dataclass(frozen=True, slots=True)
 class ProcessView:
     """The effect on one process. The first comparison uses due dates."""
 
     impact: ProcessImpact
     comparisons: Sequence[ComparisonView]
+    units: Sequence[UnitRow]  # The worst comes first. It is empty if all units have the same verdict.
 
     @property
     def level(self) -> AttentionLevel:
@@ -131,6 +149,7 @@ class ImpactView:
     processes: Sequence[ProcessView] = ()
     undated: Sequence[str] = ()  # names of steps whose duration the draft leaves unknown
     cycle_name: str = ""
+    scope: str = ""  # A sentence that names the units to which the summary applies, unless it applies to all.
 
 
 def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Problem] = ()) -> ImpactView:
@@ -144,7 +163,11 @@ def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Pro
             ImpactSummary(AttentionLevel.WARNING, _("The deadline impact is unknown, because a case can get stuck."))
         )
     processes = [
-        ProcessView(process, [_build_comparison_view(comparison, process.start) for comparison in process.comparisons])
+        ProcessView(
+            process,
+            [_build_comparison_view(comparison, process.start) for comparison in process.comparisons],
+            _unit_rows(process),
+        )
         for process in impact.processes
     ]
     if not processes:
@@ -158,6 +181,7 @@ def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Pro
         processes=[process for process in processes if process.level is not AttentionLevel.UNCHANGED],
         undated=list(dict.fromkeys(undated)),
         cycle_name=impact.cycle_name,
+        scope=next(_describe_scope(process.units) for process in processes if main in process.comparisons),
     )
 
 
@@ -165,9 +189,25 @@ def deadline_warning(read: Reading, draft_id: int, problems: Sequence[Problem]) 
     """Return the editor's one-line verdict by due dates, if a draft without errors endangers a deadline."""
     if any(problem.severity is Severity.ERROR for problem in problems):
         return ""
-    summaries = (summarise_comparison(process.comparisons[0]) for process in draft_impact(read, draft_id).processes)
-    worst = max(summaries, key=lambda summary: summary.level, default=None)
-    return f"{worst.text} {worst.advice}".strip() if worst and worst.level >= AttentionLevel.WARNING else ""
+    processes = draft_impact(read, draft_id).processes
+    worst = max(processes, key=lambda process: summarise_comparison(process.comparisons[0]).level, default=None)
+    if worst is None or (summary := summarise_comparison(worst.comparisons[0])).level < AttentionLevel.WARNING:
+        return ""
+    return " ".join(filter(None, (summary.text, _describe_scope(_unit_rows(worst)), summary.advice)))
+
+
+def _unit_rows(process: ProcessImpact) -> list[UnitRow]:
+    units_by_text: dict[str, list[str]] = {}
+    for impact in process.by_unit:
+        units_by_text.setdefault(summarise_comparison(impact.comparison).text, []).extend(impact.units)
+    if len(units_by_text) <= 1:
+        return []
+    names = dict(served_area_choices(clusters_too=True))
+    return [UnitRow(text, [names.get(unit, unit) for unit in units]) for text, units in units_by_text.items()]
+
+
+def _describe_scope(rows: Sequence[UnitRow]) -> str:
+    return str(_("This applies to %(units)s.", units=rows[0].short_names)) if rows else ""
 
 
 def diagram_urls(read: Reading, view: ImpactView, draft_id: int, bundles: Sequence[Bundle]) -> Mapping[str, str]:

@@ -36,6 +36,7 @@ from web.processes.drafts.outdated_drafts import NewerVersion, describe_newer_ve
 from web.processes.drafts.presence import other_users_present
 from web.processes.drafts.step_notes import step_notes
 from web.processes.inputs import ShowAllQuery
+from web.processes.test_runs.coverage import tested_bundle, unreached_steps
 from web.processes.test_runs.scenario_labels import ScenarioRow, build_scenario_rows
 from web.processes.text.diagrams import diagrams_in
 from web.processes.text.findings import DescribedProblem, describe_problems
@@ -174,10 +175,13 @@ def render_draft_page(
         newer_version=describe_newer_version(read, draft_id),
         is_update=read.drafts.offered_release(draft_id) is not None,
     )
+    tested = tested_bundle(draft, bundles) if draft.state in _OPEN_STATES and not page.has_blocking_errors else None
+    outcomes = [scenario.outcome for scenario in page.scenarios if scenario.is_played]
     deadlines = impact_view(read, bundles, validated) if draft.state in _OPEN_STATES else None
     return render_template(
         "processes/draft.html",
         deadlines=deadlines,
+        unreached=unreached_steps(read, tested, outcomes),
         deadline_diagrams=diagram_urls(read, deadlines, draft_id, bundles) if deadlines else {},
         notes=step_notes(read, bundles) if page.affected else [],
         comments=load_draft_comments(read, draft_id),

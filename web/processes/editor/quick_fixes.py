@@ -306,6 +306,10 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "result_shared": _FORM,
     "answer_may_be_blank": _FORM,
     "answers_not_collected": _field("multiInstance-outputCollection"),
+    "task_doubled": Remedy(FixAction.NONE),  # Only the author knows where the paths should join.
+    "name_never_set": _OPEN_EXPRESSION_FIELD,
+    "unit_unknown": _OPEN_EXPRESSION_FIELD,
+    "field_unfillable": _FORM,
     "result_gone": _OPEN_EXPRESSION_FIELD,
     "answer_gone": _FORM,
     "way_stops": _CONNECT_ONWARD,

@@ -8,6 +8,7 @@ from __future__ import annotations
 import datetime as dt
 import re
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import Final
 
 from flask_babel import gettext as _
@@ -31,17 +32,19 @@ from web.core.text.formatting import bangkok_date
 from web.core.text.translated_names import translated
 from workflows.core.calendar import BANGKOK, OFFICE_OPENS, moment_of
 from workflows.core.numbers import format_plain
+from workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
+from workflows.organization.geography import clusters, provinces
 from workflows.plans.queries.cycle import cycles
 from workflows.plans.states import CycleKind
-from workflows.simulation.test_runs.runner import Trial
+from workflows.simulation.test_runs.runner import MoveRefused, RefusalReason, Trial
 from workflows.simulation.test_runs.scenarios import MAX_NAME_LENGTH
-from workflows.simulation.test_runs.script import Script
+from workflows.simulation.test_runs.script import Script, TaskAnswer
 from workflows.simulation.test_runs.start_data import planning_data
 
 FormInputs = Mapping[str, Sequence[str]]
 _MAX_EXAMPLE_ROUNDS: Final = 4
 """How often examples are filled in, because one answer can reveal more required fields."""
-_EXAMPLE_URL: Final = re.compile(r"เช่น (https?://\S+)")  # The example URL in a field's error message.
+_EXAMPLE_URL: Final = re.compile(r"(https?://\S*\w)")  # The example URL in a field's error message.
 _NEW_ROW_ID: Final = "n0"
 
 
@@ -132,9 +135,9 @@ class TrialStartForm(VariablesForm):
         self.change("unit", choices=dict(served_area_choices(clusters_too=True)))
         self.change("cycle", choices={cycle.code: translated(cycle.name) for cycle in cycles(read.session)})
 
-    def script(self, read: Reading) -> Script:
+    def script(self, read: Reading, process_id: str) -> Script:
         """Return the script that a valid form begins."""
-        variables = planning_data(read.session, self.unit, self.cycle, self.day) | self.variables
+        variables = planning_data(read.session, self.unit, self.cycle, self.day, process_id) | self.variables
         return Script(begins=moment_of(self.day, OFFICE_OPENS), variables=variables)
 
 
@@ -154,26 +157,35 @@ class AdvanceTimeForm(Form):
         return TaskForm(self.schema, evaluate=evaluate, today=self._today)
 
 
-def trial_start_form(read: Reading, earlier_script: Script | None) -> TrialStartForm:
+def newest_cycle(read: Reading, process_id: str) -> str:
+    """Return the code of the newest cycle of the kind in which a process runs, or an empty string."""
+    is_annual = process_id in {ACTION_PLAN, ACTION_CYCLE}
+    return next(
+        (cycle.code for cycle in cycles(read.session) if (cycle.kind == CycleKind.ACTION_PLAN) == is_annual), ""
+    )
+
+
+def trial_start_form(read: Reading, process_id: str, earlier_script: Script | None) -> TrialStartForm:
     """Return the start form of a test run, prefilled from an earlier run if there is one."""
-    newest = next((cycle.code for cycle in cycles(read.session) if cycle.kind != CycleKind.ACTION_PLAN), None)
+    newest = newest_cycle(read, process_id)
     data: Mapping[str, object] = {}
     if earlier_script is not None:
         data = earlier_script.variables
     elif newest:
         data = {"cycle": newest}
-    unit = data.get("unit") or _first_province()
+    unit = data.get("unit") or _first_unit(process_id)
     cycle = data.get("cycle")
     day = bangkok_date(earlier_script.begins if earlier_script is not None else read.now)
-    standard_data = planning_data(read.session, str(unit), str(cycle or ""), day)
+    standard_data = planning_data(read.session, str(unit), str(cycle or ""), day, process_id)
     extra_data = {name: value for name, value in data.items() if name not in standard_data}
     form = TrialStartForm(read, extra_data)
     form.initial |= {"day": day, "unit": unit, "cycle": cycle}
     return form
 
 
-def _first_province() -> str:
-    return next(code for code, _name in served_area_choices() if code.startswith("TH-"))
+def _first_unit(process_id: str) -> str:
+    served = [code for code, _name in served_area_choices(clusters_too=process_id == "cluster-plan")]
+    return min(served, key=lambda code: (code not in clusters(), code not in provinces()))
 
 
 def task_form(trial_run: Trial, task: Task) -> TaskForm:
@@ -187,6 +199,26 @@ def task_form(trial_run: Trial, task: Task) -> TaskForm:
     return TaskForm(
         form_schema, evaluate=trial_run.evaluate, today=bangkok_date(trial_run.now), references=lambda _kind: (example,)
     )
+
+
+def answer_with_examples(trial_run: Trial, answer: TaskAnswer) -> TaskAnswer:
+    """Return an answer with examples for the required fields for which it has no value.
+
+    Raises:
+        MoveRefused: The task is not open, or its form refuses the examples.
+    """
+    task = trial_run.task(answer)
+    form = task_form(trial_run, task)
+    opened = form.open(task.variables)
+    inputs = dict(opened.controls[0].shown if opened.controls else {})
+    for field in form.schema.walk():
+        if field.key in answer.values:
+            inputs = {name: texts for name, texts in inputs.items() if name not in field.names()}
+            inputs |= value_to_inputs(field, answer.values[field.key])
+    bound = submit_with_examples(form, task.variables, inputs, bangkok_date(trial_run.now))
+    if bound.errors:
+        raise MoveRefused(RefusalReason.OWN_ANSWER)
+    return replace(answer, values=dict(bound.values), outcome=str(bound.outcome.value) if bound.outcome else None)
 
 
 def submit_with_examples(

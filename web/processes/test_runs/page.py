@@ -26,6 +26,7 @@ from web.core.text.escalation import describe_audience, describe_timing
 from web.core.text.formatting import weekday_date
 from web.core.text.labels import PROCESS_MESSAGES, label
 from web.processes.tasks.assignees import describe_task_holders
+from web.processes.test_runs.coverage import UnreachedSteps, tested_bundle, unreached_steps
 from web.processes.test_runs.forms import (
     AdvanceTimeForm,
     ScenarioForm,
@@ -36,8 +37,10 @@ from workflows.core.calendar import day_of
 from workflows.deadlines.due_dates import explain_period_rule
 from workflows.organization.roles import unit_of
 from workflows.organization.structure.calendar_areas import areas_of
+from workflows.simulation.test_runs.coverage import unreached_elements, untaken_flows
 from workflows.simulation.test_runs.reminders import reminders
 from workflows.simulation.test_runs.runner import AppliedMove, MoveRefused, RefusalReason, Trial
+from workflows.simulation.test_runs.scenarios import outcome_of
 from workflows.simulation.test_runs.script import AdvanceToLastDay, MessageMove, OptionalStepMove, TaskAnswer
 from workflows.simulation.test_runs.storage import StoredTrialRun
 
@@ -106,6 +109,8 @@ class TrialPage:
     is_changed: bool  # The draft was edited after the test run began.
     current_position: InstancePosition
     steps: Sequence[Step]
+    unreached: UnreachedSteps
+    dashed_ids: Sequence[str]  # The elements and flows that a finished run has left out.
     tasks: Sequence[TrialTaskRow]
     choices: Sequence[AdHocChoice]  # The optional work that can be started.
     automatic_steps: Sequence[AutomaticStepRow]
@@ -146,6 +151,12 @@ def trial_page(
     waiting = trial_run.tasks
     next_move = trial_run.next_clock_move
     holders = describe_task_holders(read, [task for _answer, task in waiting])
+    bundle = tested_bundle(draft, read.drafts.bundles(draft.id))
+    outcome = outcome_of(trial_run, stored_run.script)
+    dashed_ids = []
+    if bundle is not None and trial_run.is_over:
+        dashed_ids = [element.id for element in unreached_elements(bundle.process, [outcome])]
+        dashed_ids += untaken_flows(bundle.process, outcome)
     return TrialPage(
         draft=draft,
         now=trial_run.now,
@@ -154,6 +165,8 @@ def trial_page(
         is_changed=read.drafts.is_edited_since(draft.id, stored_run.revision),
         current_position=progress,
         steps=steps,
+        unreached=unreached_steps(read, bundle, [outcome]),
+        dashed_ids=dashed_ids,
         tasks=[_task_row(read, trial_run, answer, task, holders[task.id]) for answer, task in waiting],
         choices=[choice for _instance, choice in trial_run.choices],
         automatic_steps=[

@@ -14,7 +14,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading
 from web.core.text.formatting import long_date
-from workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference
+from workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference, TrialRunOutcome
 from workflows.simulation.test_runs.scenarios import Scenario, hash_files, scenarios_changed_by_rollback, scenarios_of
 
 _DIFFERENCE_MESSAGES: Final[dict[DifferenceKind, LazyString]] = {
@@ -41,6 +41,7 @@ class ScenarioRow:
     changes: Sequence[str]
     # Identifies the result that the page shows, so that the user accepts only that result.
     version: str
+    outcome: TrialRunOutcome
 
 
 def build_scenario_rows(read: Reading, draft_id: int) -> list[ScenarioRow]:
@@ -57,7 +58,12 @@ def scenarios_undone_by_rollback(read: Reading, definition_id: int) -> list[Scen
 
 def _scenario_row(scenario: Scenario, *, is_played: bool) -> ScenarioRow:
     return ScenarioRow(
-        scenario.id, scenario.name, is_played, difference_sentences(scenario.differences), scenario.version
+        scenario.id,
+        scenario.name,
+        is_played,
+        difference_sentences(scenario.differences),
+        scenario.version,
+        scenario.latest_outcome,
     )
 
 

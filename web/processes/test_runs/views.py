@@ -3,9 +3,6 @@
 Only the script of a test run (`Trial`) is stored: its start data and the tester's moves. Every request replays it.
 Forms carry the stored run's `mark`, which reveals a change from another window. Messages flashed as "due" are displayed
 as warnings.
-
-A test run can also continue by itself. Every task is then completed at noon on its due date, with example values and
-the first choice.
 """
 
 from __future__ import annotations
@@ -20,7 +17,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import Awaited, DeploymentRejected
+from engine import Awaited, DeploymentRejected, Draft
 from web.core.composition import Reading, reading, transact
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -38,23 +35,23 @@ from web.processes.test_runs.forms import (
     TrialStartForm,
     TrialTarget,
     VariablesForm,
+    answer_with_examples,
     submit_with_examples,
     task_form,
     trial_start_form,
 )
 from web.processes.test_runs.page import explain_refused_move, parse_task_url_key, task_url_key, trial_page
+from web.processes.test_runs.paths import PlayTarget, script_to_target
 from workflows.core.calendar import OFFICE_OPENS, moment_of
 from workflows.organization.roles import ADMINISTRATOR
+from workflows.simulation.test_runs.autoplay import play_to_end
 from workflows.simulation.test_runs.environment import environment_for_draft
-from workflows.simulation.test_runs.runner import MAX_MOVES, MoveRefused, RefusalReason, Trial, noon_of, play_script
+from workflows.simulation.test_runs.runner import MoveRefused, RefusalReason, Trial, play_script
 from workflows.simulation.test_runs.script import (
     AdvanceClock,
-    AdvanceToLastDay,
     MessageMove,
-    Move,
     OptionalStepMove,
     Script,
-    TaskAnswer,
 )
 from workflows.simulation.test_runs.storage import StoredTrialRun, begin_trial, change_trial, find_trial
 from workflows.simulation.test_runs.stubs import MESSAGES
@@ -62,44 +59,6 @@ from workflows.simulation.test_runs.stubs import MESSAGES
 ViewResponse = str | Response | tuple[str, int]
 TrialAction = Callable[[Reading, Trial, StoredTrialRun], str | None]
 """An action in a test run. It returns a page if the input has errors, and otherwise None."""
-
-
-def play_automatically(trial_run: Trial) -> None:
-    """Continue until the instance ends or waits for something that only the tester can supply.
-
-    Raises:
-        MoveRefused: The next move is not possible.
-    """
-    for _move in range(MAX_MOVES):
-        move = None if trial_run.is_over else _next_automatic_move(trial_run)
-        if move is None:
-            return
-        trial_run.do(move)
-
-
-def _next_automatic_move(trial_run: Trial) -> Move | None:
-    """Return the next move, assuming that everybody uses all their time, or None if there is none."""
-    if waiting := trial_run.tasks:
-        answer, task = min(waiting, key=lambda answer_and_task: answer_and_task[1].due_at or trial_run.now)
-        if task.due_at is not None and noon_of(task.due_at) > trial_run.now:
-            return AdvanceToLastDay(element_id=answer.element_id, place=answer.place)
-        return _answer_with_examples(trial_run, answer)
-    if expected := trial_run.blocking_events:
-        first = expected[0]
-        values = MESSAGES.get(first.name, {})
-        return MessageMove(name=first.name, key=first.correlation_key, values=values, signal=first.kind == "signal")
-    # `next_move` is the next time at which something happens, with the move that advances to it.
-    following = trial_run.next_clock_move
-    return following[1] if following else None
-
-
-def _answer_with_examples(trial_run: Trial, answer: TaskAnswer) -> TaskAnswer:
-    task = trial_run.task(answer)
-    bound = submit_with_examples(task_form(trial_run, task), task.variables, None, bangkok_date(trial_run.now))
-    if bound.errors:
-        raise MoveRefused(RefusalReason.OWN_ANSWER)
-    outcome = str(bound.outcome.value) if bound.outcome else None
-    return dataclasses.replace(answer, values=dict(bound.values), outcome=outcome)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/try")
@@ -112,7 +71,7 @@ def try_draft(draft_id: int) -> ViewResponse:
         draft = read.drafts.get(draft_id)
         stored_run = find_trial(read.session, draft_id, current_user.person_id)
         if stored_run is None or query.begin:
-            form = trial_start_form(read, stored_run.script if stored_run else None)
+            form = trial_start_form(read, draft.process_id, stored_run.script if stored_run else None)
             return render_template("processes/try_begin.html", draft=draft, form=form)
         try:
             with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
@@ -133,17 +92,43 @@ def try_draft(draft_id: int) -> ViewResponse:
 @requires_role(ADMINISTRATOR)
 @describe_route(_l("Start a test run of a draft"), expect.RECORD_ADMINS)
 def begin_draft_trial(draft_id: int) -> ViewResponse:
-    """Start a test run with the chosen date and data, replacing the previous one."""
+    """Start a test run with the chosen date and data, or along the path to a target. It replaces the previous one."""
+    target = PlayTarget()
+    if target.play_finding or target.play_step:
+        return _play_to_target(draft_id, target)
     with reading() as read:
         draft = read.drafts.get(draft_id)
         form = TrialStartForm(read, {})
         if not form.validate():
             return render_template("processes/try_begin.html", draft=draft, form=form), 422
-        script = form.script(read)
+        script = form.script(read, draft.process_id)
+    return _begin(draft, script)
+
+
+def _play_to_target(draft_id: int, target: PlayTarget) -> Response:
+    with reading() as read:
+        draft = read.drafts.get(draft_id)
+        try:
+            played = script_to_target(read, draft, target)
+        except DeploymentRejected:
+            return _redirect_to_draft_errors(draft_id)
+    if played is None:
+        flash(_("No path to this step was found in the current draft. Check the conditions before it."), "due")
+        return redirect(url_for("processes.draft", draft_id=draft_id), code=303)
+    script, has_arrived = played
+    if has_arrived:
+        flash(_("The test run has followed the path with sample answers."), "done")
+    else:
+        flash(
+            _("Sample answers did not lead all the way to the step. Check the conditions, or continue by hand."), "due"
+        )
+    return _begin(draft, script)
+
+
+def _begin(draft: Draft, script: Script) -> Response:
     person = current_user.person_id
-    revision = draft.revision
-    transact(lambda uow: begin_trial(uow.session, draft_id, person, script, revision=revision, now=uow.now))
-    return _redirect_to_trial_run(draft_id)
+    transact(lambda uow: begin_trial(uow.session, draft.id, person, script, revision=draft.revision, now=uow.now))
+    return _redirect_to_trial_run(draft.id)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/<any(answer, wait, send, choose, go_on):act>")
@@ -240,7 +225,7 @@ def _choose_optional_work(_read: Reading, trial_run: Trial, _stored_run: StoredT
 
 
 def _continue_automatically(_read: Reading, trial_run: Trial, _stored_run: StoredTrialRun) -> None:
-    play_automatically(trial_run)
+    play_to_end(trial_run, answer_with_examples)
 
 
 TRIAL_ACTIONS: Final[dict[str, TrialAction]] = {

@@ -103,7 +103,7 @@ CUSTOM_PANEL: Final = (
     "Cite the legal change",
     "Draw a line to …",
     "Draw a line from …",
-    "Path that gets stuck",
+    "Play it",
     "Earlier steps",
     "Let it end here",
     "Add an end event",

@@ -18,7 +18,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import GATE_RULES, ElementKind, PathAnswer, PathStep, Problem, Rule, Severity, StuckProblem
+from engine import GATE_RULES, ElementKind, PathAnswer, PathProblem, PathStep, Problem, Rule, Severity, StuckProblem
 from web.core.http.double_submit import submission_key
 from web.core.text.escalation import role_display_name
 from web.core.text.template_texts import language
@@ -145,30 +145,40 @@ _CAPITAL: Final = re.compile(r"(?<=[a-z])[A-Z]")
 
 @dataclass(frozen=True, slots=True)
 class StuckPath:
-    """A stuck path as pages show it. The `earlier` lines are collapsed."""
+    """The path to a finding as pages show it. The `earlier` lines are collapsed."""
 
     earlier: Sequence[str]
     lines: Sequence[str]
     highlight: Mapping[str, object]
+    title: str
+    is_stuck: bool
 
 
 def stuck_path(problem: Problem, names: Mapping[str, str]) -> StuckPath | None:
     """Return a problem's path in the reader's language, or None if it has none."""
-    if not isinstance(problem, StuckProblem):
+    if not isinstance(problem, PathProblem):
         return None
     path = problem.path
     last = problem.path[-1]
-    process_id = next(step.process_id for step in reversed(path) if step.element_id == problem.element_id)
+    process_id = next((step for step in reversed(path) if step.element_id == problem.element_id), last).process_id
+    is_stuck = isinstance(problem, StuckProblem)
+    name = _describe_step(last, names)
     ids = [
         element_id for step in path if step.process_id == process_id for element_id in (step.element_id, *step.flows)
     ]
     lines = [
         *_describe_path(path[:-1], names),
-        _("The case gets stuck at “%(step)s”.", step=_describe_step(last, names)),
+        _("The case gets stuck at “%(step)s”.", step=name)
+        if is_stuck
+        else _("The case arrives at “%(step)s”.", step=name),
     ]
     collapsed_count = len(lines) - _MAX_PATH_LINES if len(lines) > _MAX_PATH_LINES + 1 else 0
     return StuckPath(
-        lines[:collapsed_count], lines[collapsed_count:], {"kind": "stuck", "path": ids, "focus": problem.element_id}
+        lines[:collapsed_count],
+        lines[collapsed_count:],
+        {"kind": "stuck", "path": ids, "focus": problem.element_id},
+        _("Path that gets stuck") if is_stuck else _("Path to this problem"),
+        is_stuck,
     )
 
 

@@ -68,7 +68,7 @@ def _describe_group(group: ProblemGroup, names: Mapping[str, str]) -> DescribedP
         """Return a sort key in which earlier criteria weigh more and True comes first."""
         is_beside_deletion = problem.element_id in group.beside and not problem.needs_grounds
         return (
-            problem.path is not None,
+            problem.path is not None and problem.path.is_stuck,
             is_beside_deletion and problem.refuses and problem.rule != RESULT_GONE.code,
             problem.rule == REQUIRED_STEP_GONE.code,
             is_beside_deletion and problem.rule in {"implicit_start", "unreachable"},

@@ -43,6 +43,10 @@ class DaysOff:
         # A holiday on a weekend does not reduce the number of working days.
         self._weekdays = sorted(day.toordinal() for day in holidays_by_date if day.weekday() < _SATURDAY)
 
+    def weekday_holidays_from(self, first: dt.date) -> tuple[int, ...]:
+        """Return the ordinals of the weekday holidays from a day on. Areas that agree in these count days alike."""
+        return tuple(ordinal for ordinal in self._weekdays if ordinal >= first.toordinal())
+
     def find(self, day: dt.date) -> NonWorkingDay | None:
         """Return the day off on a date, or None for a working day. A holiday takes priority over a weekend."""
         holiday = self._named.get(day)

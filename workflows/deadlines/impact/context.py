@@ -7,6 +7,7 @@ sets a date for each main step. A unit is the province or cluster of provinces t
 from __future__ import annotations
 
 import datetime as dt
+import re
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from functools import partial
@@ -38,6 +39,8 @@ CycleDays = Mapping[str, tuple[dt.date, bool]]
 UNKNOWN: Final = object()
 """The value of an expression that cannot be evaluated in advance."""
 _NOON: Final = dt.time(12)
+_AND: Final = re.compile(r"\s+and\s+(?!time\b)")
+_BINDS_LOOSER_THAN_AND: Final = re.compile(r"\b(or|if|satisfies|for|function)\b")
 
 
 class CycleCalendars:
@@ -104,6 +107,7 @@ class ScheduleContext:
         self.depends_on_unit = False
         """Whether a choice or duration has read the unit, so that the dates do not apply to other units."""
         self._unit_variables = {"unit", "plan_key", "cluster_key"}
+        self._unit_expressions: list[tuple[Expression, Variables, str]] = []
         self._session = session
         self._due_dates = _InMemoryCycleDueDates(days)
         unit_calendar = UnitCalendar(areas_or_nation)
@@ -114,31 +118,53 @@ class ScheduleContext:
         # Without a cycle, infer its kind: only annual action plans have a step that ranks projects.
         assumed_kind = CycleKind.ACTION_PLAN if "ranking" in days else CycleKind.NEW_PLAN
         code, kind = (cycle.code, cycle.kind) if cycle else ("", str(assumed_kind))
-        self.variables: dict[str, object] = {"unit": unit}
-        if days:
-            self.variables |= {"cycle": code, "kind": kind, "plan_key": plan_key(code, unit)}
-            self.variables["cluster_key"] = plan_key(code, cluster_of(unit) or unit)
+        self._cycle_variables = {"cycle": code, "kind": kind} if days else {}
+        self.variables = self._start_variables(unit)
         self.deadlines = {step: day for step in days if (day := self.due(CYCLE_DUE + step, start, self.variables))}
         stages = (step.code for step in calendar_steps_for(kind) if days and step.code != "cluster_inputs")
         self.done_earlier = frozenset(takewhile(lambda stage: stage not in days, stages))
         """The stages that an office finished before it started a cycle halfway."""
+
+    def _start_variables(self, unit: str) -> dict[str, object]:
+        if not self._cycle_variables:
+            return {"unit": unit}
+        code = self._cycle_variables["cycle"]
+        keys = {"plan_key": plan_key(code, unit), "cluster_key": plan_key(code, cluster_of(unit) or unit)}
+        return {"unit": unit, **self._cycle_variables, **keys}
 
     def slack(self, day: dt.date, limit: dt.date) -> int:
         """Return the working days from a day to a limit. A later day gives a negative number, even on a weekend."""
         days = self.days_off.between(day, limit)
         return min(days, -1) if day > limit else days
 
-    def track_unit_dependency(self, expression: Expression, target: str = "") -> None:
+    def track_unit_dependency(self, expression: Expression, variables: Variables, target: str = "") -> None:
         """Record whether an expression depends on the unit.
 
         If it does, the variable `target` that receives its value depends on the unit too. Without a target, the
         schedule does.
         """
         if expression.is_feel and any(name in expression.text for name in self._unit_variables):
+            self._unit_expressions.append((expression, dict(variables), target))
             if target:
                 self._unit_variables.add(target)
             else:
                 self.depends_on_unit = True
+
+    def choices_for(self, unit: str) -> list[object]:
+        """Return the results that the choices and durations tracked so far would have in a unit.
+
+        Units with equal results and calendars have the same schedule. A list only gives a number of instances.
+        """
+        own = self._start_variables(unit)
+        results: list[object] = []
+        for expression, variables, target in self._unit_expressions if self.depends_on_unit else ():
+            scope = {**variables, **own}
+            value = self.value(expression, scope, self.start)
+            if target:
+                own[target] = value
+            else:
+                results += [len(value) if isinstance(value, list) else value, self._is_ruled_out(expression, scope)]
+        return results
 
     def value(self, expression: Expression, variables: Variables, day: dt.date) -> object:
         """Evaluate an expression on a day. As in the engine, a missing variable is null."""
@@ -154,8 +180,16 @@ class ScheduleContext:
         """Evaluate an expression that needs neither the clock nor an unknown variable, or return `UNKNOWN`."""
         names = _variables_read(expression)
         if names is None or not names <= variables.keys():
-            return UNKNOWN
+            return False if self._is_ruled_out(expression, variables) else UNKNOWN
         return self.value(expression, variables, self.start)
+
+    def _is_ruled_out(self, condition: Expression, variables: Variables) -> bool:
+        """Return whether a condition joins tests with "and", of which a test of the unit is known to fail."""
+        tests = [Expression(text, is_feel=True) for text in _AND.split(condition.text)]
+        if len(tests) == 1 or _BINDS_LOOSER_THAN_AND.search(condition.text) or None in map(_variables_read, tests):
+            return False
+        unit_tests = (test for test in tests if self._unit_variables.intersection(_variables_read(test) or ()))
+        return any(self.evaluate_constant(test, variables) is False for test in unit_tests)
 
     def due(self, value: object, day: dt.date, variables: Variables) -> dt.date | None:
         """Return the due date of a task that opens on a day, or None if the value is no due date."""

@@ -9,8 +9,10 @@ IDs of the built-in processes that are shipped with the application.
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import cached_property
 
 from sqlalchemy import select
 
@@ -18,7 +20,7 @@ from engine import Bundle, Process, UnitOfWork, walk_from
 from workflows.core.calendar import day_of, read_calendar
 from workflows.core.form_values import day
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
-from workflows.deadlines.impact.context import CycleCalendars, ScheduleContext
+from workflows.deadlines.impact.context import CycleCalendars, CycleDays, ScheduleContext
 from workflows.deadlines.impact.critical_path import ObservedDurations, Timing
 from workflows.deadlines.impact.diagrams import ProcessLibrary, definitions, shipped_process
 from workflows.deadlines.impact.expected_path import ImpactDiagram
@@ -38,8 +40,10 @@ from workflows.deadlines.impact.results import (
     Schedule,
     ScheduleComparison,
     StepDates,
+    UnitImpact,
 )
 from workflows.deadlines.impact.statutory import CLUSTER, CLUSTER_INPUT, CYCLE, NATIONAL, PROVINCE
+from workflows.deadlines.impact.units import severity, units_running
 from workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
 from workflows.organization.geography import NATION, provinces
 from workflows.organization.structure.calendar_areas import areas_of
@@ -93,6 +97,20 @@ def meets_all_milestones(read: UnitOfWork, bundles: Iterable[Bundle], visibility
         return False
 
 
+@dataclass(slots=True)
+class _UnitGroup:
+    """The networks with and without the draft, and the units to which they apply."""
+
+    context: ScheduleContext
+    targets: Mapping[str, dt.date]
+    new_nodes: Sequence[ScheduleNode]
+    new_end: ScheduleNode
+    old_nodes: Sequence[ScheduleNode] = ()
+    old_end: ScheduleNode | None = None
+    choices: Sequence[object] = ()
+    units: list[str] = field(default_factory=list)
+
+
 class _Calculation:
     """Calculates the schedules of the processes that a draft affects, with and without the draft."""
 
@@ -128,15 +146,50 @@ class _Calculation:
         yield from (root for root in self._drafted if root not in covered)
 
     def is_on_time(self, root: str) -> bool:
-        """Return whether a process meets its milestones with the draft, on every basis."""
-        context = self._context(root)
-        targets = self._earlier_target_dates(root, context)
-        nodes, _last = self._network(root, self._draft_library, context)
-        for basis in Basis:
-            observed = self._applicable_durations(self._history.durations(nodes, basis))
-            if (basis is Basis.DUE or observed) and _missed_milestone_nodes(Timing(nodes, context, targets, observed)):
-                return False
+        """Return whether a process meets its milestones with the draft, in every unit and on every basis."""
+        for group in self._unit_groups(root, with_current=False):
+            for basis in Basis:
+                observed = self._applicable_durations(self._history.durations(group.new_nodes, basis))
+                if basis is not Basis.DUE and not observed:
+                    continue
+                if _missed_milestone_nodes(Timing(group.new_nodes, group.context, group.targets, observed)):
+                    return False
         return True
+
+    def _unit_groups(self, root: str, *, with_current: bool) -> list[_UnitGroup]:
+        """Unfold a process once for each set of units whose cycle dates, holidays and choices are equal."""
+        session = self._read.session
+        process = self._draft_library.get(root)
+        cycle = self._cycle if root in PLANNING_CYCLE_PROCESSES else None
+        by_calendar: dict[Hashable, list[_UnitGroup]] = {}
+        for unit in units_running(process, self._unit) if process else [self._unit]:
+            days = self._calendars.days_for_unit(cycle.id, unit) if cycle else {}
+            days_off = read_calendar(session, areas_of(session, unit)).non_working_days
+            holidays = days_off.weekday_holidays_from(_start_of(cycle, days) if cycle else day_of(self._read.now))
+            groups = by_calendar.setdefault((frozenset(days.items()), holidays), [])
+            group = next((group for group in groups if group.context.choices_for(unit) == group.choices), None)
+            if group is None:
+                group = self._new_group(root, unit, groups[0].targets if groups else None, with_current=with_current)
+                groups.append(group)
+            group.units.append(unit)
+        return [group for groups in by_calendar.values() for group in groups]
+
+    def _new_group(
+        self, root: str, unit: str, targets: Mapping[str, dt.date] | None, *, with_current: bool
+    ) -> _UnitGroup:
+        context = self._context(root, unit)
+        if targets is None:
+            targets = self._earlier_target_dates(root, context)
+        group = _UnitGroup(context, targets, *self._network(root, self._draft_library, context))
+        if with_current:
+            with suppress(NotCalculable):
+                group.old_nodes, group.old_end = self._network(root, self._current_library, context)
+        group.choices = context.choices_for(unit)
+        return group
+
+    @cached_property
+    def _calendars(self) -> CycleCalendars:
+        return CycleCalendars(self._read.session, [self._cycle.id] if self._cycle else [])
 
     def _with_called_processes(self, roots: Collection[str]) -> set[str]:
         """Return some processes and all that they call, directly or indirectly."""
@@ -168,13 +221,13 @@ class _Calculation:
         custom_partners = [key for key in walk_from(sorted(inside), senders) if key not in inside]
         return [NATIONAL, *custom_partners] if root in {PROVINCE, CLUSTER, ACTION_PLAN} else custom_partners
 
-    def _context(self, root: str) -> ScheduleContext:
+    def _context(self, root: str, unit: str) -> ScheduleContext:
         """Return the start date and calendar for a process. Without an issued cycle, a proposed calendar is used."""
         session = self._read.session
         start = day_of(self._read.now)
         cycle = self._cycle
         if root not in PLANNING_CYCLE_PROCESSES:
-            return ScheduleContext(session, self._unit, start, {}, None, by_letter=False)
+            return ScheduleContext(session, unit, start, {}, None, by_letter=False)
         if cycle is None:
             days_off = read_calendar(session, areas_of(session, self._unit)).non_working_days
             rows = proposed_calendar(
@@ -182,9 +235,9 @@ class _Calculation:
             )
             days = {str(row["step"]): (day(row, "due") or start, False) for row in rows}
         else:
-            days = dict(CycleCalendars(session, [cycle.id]).days_for_unit(cycle.id, self._unit))
-            start = min([cycle.circular_date or day_of(cycle.opened_at), *(date for date, _ordered in days.values())])
-        return ScheduleContext(session, self._unit, start, days, cycle, by_letter=self._unit != NATION)
+            days = dict(self._calendars.days_for_unit(cycle.id, unit))
+            start = _start_of(cycle, days)
+        return ScheduleContext(session, unit, start, days, cycle, by_letter=self._unit != NATION)
 
     def _network(
         self, root: str, library: ProcessLibrary, context: ScheduleContext
@@ -219,31 +272,38 @@ class _Calculation:
         return targets
 
     def _compare(self, root: str) -> ProcessImpact:
-        context = self._context(root)
-        targets = self._earlier_target_dates(root, context)
-        new_nodes, new_end = self._network(root, self._draft_library, context)
-        old_nodes: Sequence[ScheduleNode] = ()
-        old_end: ScheduleNode | None = None
-        with suppress(NotCalculable):
-            old_nodes, old_end = self._network(root, self._current_library, context)
-        comparisons = []
-        for basis in Basis:
-            observed = self._history.durations([*old_nodes, *new_nodes], basis)
-            if basis is not Basis.DUE and not observed:
-                continue
-            before = None
-            with suppress(NotCalculable):
-                before = schedule_of(Timing(old_nodes, context, targets, observed), old_end) if old_end else None
-            after = schedule_of(Timing(new_nodes, context, targets, self._applicable_durations(observed)), new_end)
-            cases = self._history.fewest_cases(observed)
-            comparisons.append(ScheduleComparison(basis, before, after, _milestone_changes(before, after), cases))
+        results = [
+            (group, self._comparison(group, Basis.DUE, {})) for group in self._unit_groups(root, with_current=True)
+        ]
+        results.sort(key=lambda result: (severity(result[1]), len(result[0].units)), reverse=True)
+        by_unit = tuple(UnitImpact(tuple(group.units), comparison) for group, comparison in results)
+        worst, by_due_dates = results[0]
+        context = worst.context
+        comparisons = [by_due_dates]
+        comparisons += [
+            self._comparison(worst, basis, observed)
+            for basis in Basis
+            if (observed := self._history.durations([*worst.old_nodes, *worst.new_nodes], basis))
+        ]
         process = self._draft_library.get(root)
         name = process.name if process and process.name else root
         provisional = context.calendar.may_gain_holidays(
             context.start, max(comparison.after.end for comparison in comparisons)
         )
         calls_draft = any(key != root and key in self._drafted for key in self._with_called_processes([root]))
-        return ProcessImpact(root, name, context.unit, context.start, tuple(comparisons), provisional, calls_draft)
+        return ProcessImpact(
+            root, name, context.unit, context.start, tuple(comparisons), provisional, calls_draft, by_unit
+        )
+
+    def _comparison(self, group: _UnitGroup, basis: Basis, observed: ObservedDurations) -> ScheduleComparison:
+        before = None
+        if group.old_end:
+            with suppress(NotCalculable):
+                before = schedule_of(Timing(group.old_nodes, group.context, group.targets, observed), group.old_end)
+        timing = Timing(group.new_nodes, group.context, group.targets, self._applicable_durations(observed))
+        after = schedule_of(timing, group.new_end)
+        cases = self._history.fewest_cases(observed)
+        return ScheduleComparison(basis, before, after, _milestone_changes(before, after), cases)
 
     def _applicable_durations(self, observed: ObservedDurations) -> ObservedDurations:
         return {key: days for key, days in observed.items() if self._keeps_due_date(*key)}
@@ -256,6 +316,10 @@ class _Calculation:
             rule = element.user_task.due_date if element and element.user_task else None
             rules.add(rule.text.strip('" ') if rule else "")
         return len(rules) == 1
+
+
+def _start_of(cycle: Cycle, days: CycleDays) -> dt.date:
+    return min([cycle.circular_date or day_of(cycle.opened_at), *(date for date, _ordered in days.values())])
 
 
 def _milestone_changes(before: Schedule | None, after: Schedule) -> tuple[MilestoneChange, ...]:

@@ -245,7 +245,7 @@ class Network:
 
         Built-in processes (`PLANNING_CYCLE_PROCESSES`) assume their service tasks' usual results.
         """
-        self._context.track_unit_dependency(expression)
+        self._context.track_unit_dependency(expression, scope.variables)
         expected = self._context.expected_results if scope.diagram.process.id in PLANNING_CYCLE_PROCESSES else {}
         return self._context.evaluate_constant(expression, {**scope.variables, **expected})
 
@@ -258,5 +258,5 @@ class Network:
                 known.pop(name.partition(".")[0], None)
             else:
                 known[name] = value
-                self._context.track_unit_dependency(source, name)
+                self._context.track_unit_dependency(source, known, name)
         return known

@@ -94,8 +94,8 @@ def _apply_rule(
 ) -> None:
     """Set a node's due date function and the source of its duration from a due date or timer expression."""
     for input_mapping in element.inputs:
-        context.track_unit_dependency(input_mapping.source, input_mapping.target)
-    context.track_unit_dependency(rule)
+        context.track_unit_dependency(input_mapping.source, variables, input_mapping.target)
+    context.track_unit_dependency(rule, variables)
 
     @cache
     def due(start: dt.date) -> dt.date | None:

@@ -149,8 +149,19 @@ class ScheduleComparison:
 
 
 @dataclass(frozen=True, slots=True)
+class UnitImpact:
+    """The effect by due dates on the units that share a schedule."""
+
+    units: tuple[str, ...]
+    comparison: ScheduleComparison
+
+
+@dataclass(frozen=True, slots=True)
 class ProcessImpact:
-    """The effect on one process. The first comparison uses due dates; two more follow if there is history."""
+    """The effect on one process, in the unit where it is worst.
+
+    The first comparison uses due dates; two more follow if there is history.
+    """
 
     process_id: str
     name: str
@@ -159,6 +170,7 @@ class ProcessImpact:
     comparisons: tuple[ScheduleComparison, ...]
     provisional: bool  # some holidays of the period have not been announced yet
     calls_draft: bool  # it calls a drafted process, so the draft can reach running instances without a migration
+    by_unit: tuple[UnitImpact, ...] = ()  # It covers every unit, with the worst effect first.
 
 
 @dataclass(frozen=True, slots=True)

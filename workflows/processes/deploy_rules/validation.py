@@ -59,6 +59,7 @@ from workflows.processes.deploy_rules.outcomes import (
     Outcomes,
 )
 from workflows.processes.deploy_rules.own_requests import NOT_BY_UNKNOWN_STEP, OWN_REQUEST, check_own_requests
+from workflows.processes.deploy_rules.playable.findings import PLAYABLE_RULES
 from workflows.processes.deploy_rules.recent_findings import with_cached_findings
 from workflows.processes.deploy_rules.required_steps import LAW_RULES
 from workflows.processes.deploy_rules.shared_results import (
@@ -180,6 +181,7 @@ DOMAIN_RULES: Final = {
         BUDDHIST_YEAR,
         *LAW_RULES,
         *TABLE_RULES,
+        *PLAYABLE_RULES,
         *DECLARED_STEP_RULES,
         STEP_ON_SINGLE_PATH,
         UNIT_FIXED,

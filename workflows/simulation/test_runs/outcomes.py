@@ -37,6 +37,8 @@ class TrialRunOutcome:
     """The date on which the instance ended, or None if it has not ended."""
     undone: int = 0
     """The number of the script's moves that could not be applied."""
+    flows: tuple[str, ...] = ()
+    """The IDs of the flows taken. Outcomes are not compared by these, because older ones lack them."""
 
 
 class DifferenceKind(StrEnum):
@@ -91,6 +93,7 @@ def read_outcome(stored: str) -> TrialRunOutcome:
         dues=tuple(TaskDueDate(**due) for due in fields["dues"]),
         ended=fields["ended"],
         undone=fields["undone"],
+        flows=tuple(fields.get("flows", ())),
     )
 
 

@@ -28,11 +28,13 @@ from engine import (
     Incident,
     Instance,
     InstanceState,
+    JobKind,
     Ports,
     Process,
     Rehearsal,
     Task,
     UnitOfWork,
+    walk_from,
 )
 from workflows.core.calendar import day_of, moment_of
 from workflows.install import config
@@ -282,6 +284,29 @@ class Trial:
                 candidates.append((task.due_at, AdvanceClock(until=task.due_at)))
         upcoming = (candidate for candidate in candidates if candidate[0] > self.now)
         return min(upcoming, key=lambda candidate: candidate[0], default=None)
+
+    def timer_due(self, element_id: str) -> dt.datetime | None:
+        """Return when the timer of an element fires next, or None if it is not running."""
+        with self.reading() as read:
+            timers = read.jobs.find(kind=JobKind.TIMER, limit=MAX_SHOWN)
+        return min(
+            (job.due_at for job in timers if job.element_id == element_id and job.due_at > self.now), default=None
+        )
+
+    def instances_called_at(self, element_id: str) -> set[str]:
+        """Return the IDs of the running instances that a call activity has started, directly or through others."""
+        with self.reading() as read:
+            running = read.instances.find(state=InstanceState.ACTIVE, limit=MAX_SHOWN)
+        called = [instance.id for instance in running if instance.parent_element_id == element_id]
+        return set(walk_from(called, lambda parent: [child.id for child in running if child.parent_id == parent]))
+
+    def has_reached(self, element_id: str) -> bool:
+        """Return whether any instance has entered an element or is waiting at it."""
+        with self.reading() as read:
+            ids = [instance.id for instance in read.instances.find(limit=MAX_SHOWN)]
+            reached = {entry.element_id for instance_id in ids for entry in read.history.of_instance(instance_id)}
+        reached.update(token.element_id for instance_id in ids for token in self._rehearsal.engine.tokens(instance_id))
+        return element_id in reached
 
     def task(self, answer: TaskAnswer | AdvanceToLastDay) -> Task:
         """Return the open task to which a move refers, with its variables.

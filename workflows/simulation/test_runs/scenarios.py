@@ -80,14 +80,17 @@ def outcome_of(trial_run: Trial, script: Script) -> TrialRunOutcome:
     """Return the outcome of a test run."""
     instance = trial_run.instance
     path: list[tuple[str, str]] = []
+    flows: set[str] = set()
     if instance is not None:
         with trial_run.reading() as read:
             elements = read.deployments.process(instance.definition_id).elements
             entries = read.history.of_instance(instance.id, kinds=_ENTERED)
         path = [(str(entry.element_id), elements[str(entry.element_id)].name or "") for entry in entries]
+        flows = {flow for entry in entries if isinstance(taken := entry.details.get("flows"), list) for flow in taken}
     tasks = trial_run.recorded_events.tasks.values()
     return TrialRunOutcome(
         path=tuple(path),
+        flows=tuple(sorted(flows)),
         dues=tuple(
             TaskDueDate(task.element_id, task.name, day_of(task.due_at) if task.due_at else None) for task in tasks
         ),

@@ -30,6 +30,7 @@ from workflows.processes.definitions import messages
 from workflows.processes.deploy_rules.added_steps import find_bypassed_steps
 from workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES
 from workflows.processes.deploy_rules.lost_results import lost_results
+from workflows.processes.deploy_rules.playable.findings import PLAYABLE_RULES, playable_findings
 from workflows.processes.deploy_rules.validation import DOMAIN_RULES, known_offices
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -80,6 +81,8 @@ def _check(office: Office, data: bytes, rule: str) -> list[Problem]:
     if rule in {"result_gone", "answer_gone"}:
         in_force = validate(IN_FORCE).definitions[0].processes[0], SUPPORTING_FILES
         return [*result.problems, *lost_results("a.bpmn", (result.definitions[0].processes[0], files), in_force)]
+    if rule in {playable.code for playable in PLAYABLE_RULES}:
+        return playable_findings(result.problems, "a.bpmn", (result.definitions[0].processes[0], files), None)
     if rule == "step_on_one_way":
         now, old = (one.definitions[0].processes[0] for one in (result, validate({"p.bpmn": THREE_WAYS})))
         assert now.elements["g"].default_flow == "g_t"  # wherever it leads

@@ -9,6 +9,7 @@ from sqlalchemy import delete
 
 from engine import SYSTEM, DiagramSteps
 from tests.integration.deadlines.impact.support import impact_of, milestones, new_draft, noon, play, with_review
+from tests.support.processes.playable_findings import conditional_review
 from workflows.core.calendar import DaysOff
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.deadlines.impact.impact import draft_impact
@@ -190,3 +191,24 @@ def test_the_suggested_calendar_allows_for_a_long_notice_period():
         "2027-03-09",
         "2027-03-16",
     ]
+
+
+def test_the_unit_with_the_worst_result_comes_first(memory_driver):
+    rule = b"if unit = &quot;TH-52&quot; then &quot;working-days:60&quot; else &quot;working-days:1&quot;"
+    files = {name: content.replace(b"&quot;working-days:60&quot;", rule) for name, content in with_review(60).items()}
+
+    impact = impact_of(memory_driver.engine, files)
+
+    worst, *others = impact.processes[0].by_unit
+    assert worst.units == ("TH-52",)
+    assert verdicts(impact)["submission"] is MilestoneVerdict.NEWLY_MISSED
+    assert sum(len(group.units) for group in others) == 75
+    assert len(others) < 5, "units with equal choices and calendars share a calculation"
+
+
+def test_an_unknown_amount_counts_only_in_the_unit_that_the_condition_names(memory_driver):
+    impact = impact_of(memory_driver.engine, conditional_review('=unit in ["TH-55"] and amount > 500'))
+
+    worst, *others = impact.processes[0].by_unit
+    assert (worst.units, worst.comparison.after.days) == (("TH-55",), 6)
+    assert {group.comparison.after.days for group in others} == {3}

@@ -154,6 +154,7 @@ def test_no_rule_is_without_an_example() -> None:
         "not_by_unknown_step",
         "step_with_basis_gone",
         "stuck_in_other_process",
+        "task_doubled",
         "needed_step_missing",
         "needed_step_skipped",
         "needed_step_skipped_to_end",

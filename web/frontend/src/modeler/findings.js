@@ -29,7 +29,7 @@ export function startFindings({ modeler, place: container, mend, draft, files })
     if (problem.cause) text.prepend(Object.assign(document.createElement("span"), { textContent: problem.cause }));
     item.append(text);
     if (mend) item.append(...[problem.button, isInThisFile && problem.other].filter((action) => action && action.act !== "none").map((action) => renderButton({ ...problem, button: action }, isInThisFile)));
-    if (problem.path) item.append(stuck.steps(problem.path, isInThisFile));
+    if (problem.path) item.append(stuck.playForm(problem.mark, draft), stuck.steps(problem.path, isInThisFile));
     if (problem.consequences.length) item.append(consequences(problem.consequences));
     return item;
   }

@@ -78,7 +78,7 @@ export async function showDiagram(element) {
 
   // Changed elements exist in both versions. They come first, so that side-by-side diagrams open at the
   // same place.
-  const changed = marks.sort(([a], [b]) => (b === "changed") - (a === "changed")).flatMap(([, ids]) => ids).filter((id) => shapes.get(id)).map((id) => ({ element: id }));
+  const changed = marks.filter(([kind]) => kind !== "unreached").sort(([a], [b]) => (b === "changed") - (a === "changed")).flatMap(([, ids]) => ids).filter((id) => shapes.get(id)).map((id) => ({ element: id }));
   const end = done.findLast((id) => shapes.get(id)?.type === "bpmn:EndEvent") ?? shapes.find(({ type }) => type === "bpmn:StartEvent")?.id;
   const focusTargets = tokens.length ? tokens : changed.length ? changed : end ? [{ element: end }] : [];
   const highlight = highlighter(viewer);

@@ -1,0 +1,102 @@
+"""Sample answers reach the end of the shipped processes, and "Play it" leads to findings and untested steps."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from flask_babel import force_locale
+
+from tests.support.processes.playable_findings import conditional_review, return_across_split
+from tests.support.processes.statutory_step import FIRST
+from tests.support.speedups.sampling import is_sampled
+from web.processes.test_runs.forms import answer_with_examples
+from workflows.core.process_ids import SHIPPED
+from workflows.simulation.test_runs.autoplay import play_to_end
+from workflows.simulation.test_runs.environment import environment_for_version
+from workflows.simulation.test_runs.runner import play_script
+from workflows.simulation.test_runs.script import MessageMove, Script, TaskAnswer
+from workflows.simulation.test_runs.start_data import planning_data
+
+
+def shipped_run(read, process_id):
+    unit = "NU1" if process_id == "cluster-plan" else "TH-52"
+    script = Script(begins=read.now, variables=planning_data(read.session, unit, "", read.now.date(), process_id))
+    return play_script(environment_for_version(read, read.deployments.latest(process_id).id), script, seconds=120)
+
+
+@pytest.fixture(scope="module")
+def admin(shared_product):
+    return shared_product.browser(FIRST, "system_admin@TH")
+
+
+def draft_url(product, files):
+    with product.engine.unit_of_work() as uow:
+        return f"/processes/drafts/{uow.drafts.create(files).id}"
+
+
+def open_tasks(response):
+    return re.findall(r"task=\d+:(\w+)", response.text)
+
+
+@pytest.mark.parametrize(
+    "process_id", [name for name in SHIPPED if name == "provincial-plan" or is_sampled(name, every=1)]
+)
+def test_sample_answers_reach_the_end(shared_product, process_id):
+    with (
+        shared_product.app.test_request_context(),
+        force_locale("en"),
+        shared_product.engine.reading() as read,
+        shipped_run(read, process_id) as run,
+    ):
+        play_to_end(run, answer_with_examples)
+        assert run.is_over, (run.refused, run.incidents)
+
+
+def test_units_that_join_a_cycle_open_no_second_intake(shared_product):
+    joined = MessageMove(name="plans-joined", key="TRIAL", values={"awaited": []})
+    opened = MessageMove(name="review-intake", key="TRIAL/next", values={"bundle": 2})
+    with shared_product.engine.reading() as read, shipped_run(read, "national-review") as run:
+        for _round in range(2):
+            for move in (joined, joined, opened, opened):
+                run.do(move)
+            assert [task.element_id for _answer, task in run.tasks].count("close_intake") == 1
+            run.do(TaskAnswer(element_id="close_intake"))
+
+
+def test_each_addendum_opens_its_own_task(shared_product):
+    with (
+        shared_product.app.test_request_context(),
+        shared_product.engine.reading() as read,
+        shipped_run(read, "cluster-plan") as run,
+    ):
+        while not (waits := [wait for wait in run.awaited_events if wait.name == "cluster-addendum"]):
+            run.do(answer_with_examples(run, run.tasks[0][0]) if run.tasks else run.next_clock_move[1])
+        for province in ("ลำปาง", "ลำพูน"):
+            run.do(
+                MessageMove(
+                    name=waits[0].name, key=waits[0].correlation_key, values={"cluster_input": {"name": province}}
+                )
+            )
+        tasks = [run.task(answer) for answer, task in run.tasks if task.element_id == "settle_addendum"]
+        assert [task.variables["cluster_input"]["name"] for task in tasks] == ["ลำปาง", "ลำพูน"]
+
+
+def test_a_doubled_task_is_played(shared_product, admin):
+    url = draft_url(shared_product, return_across_split())
+    mark = re.search(r'name="play_finding"\s+value="([^"]+)"', admin.get(url).text)[1]
+
+    assert open_tasks(admin.post(f"{url}/try", {"play_finding": mark}, follow_redirects=True)).count("other") == 2
+    assert admin.post(f"{url}/try", {"play_finding": "outdated"}).location == url
+
+
+def test_an_untested_step_is_listed_and_played(shared_product, admin):
+    url = draft_url(shared_product, conditional_review('=unit in ["TH-55"] and amount != null and amount > 500'))
+    assert 'value="review"' in admin.get(url).text
+
+    played = admin.post(f"{url}/try", {"play_step": "review"}, follow_redirects=True)
+    assert open_tasks(played) == ["review"]
+    assert 'id="unreached"' not in played.text
+
+    admin.post(f"{url}/try/keep", {"mark": re.search(r'name="mark" value="(\w+)"', played.text)[1], "name": "Nan"})
+    assert 'id="unreached"' not in admin.get(url).text
