@@ -33,11 +33,16 @@ def find_doubled_tasks(source: ProcessSource) -> Mapping[str, tuple[PathStep, ..
     """Return a path for each user task that can certainly be open twice, by its ID.
 
     Non-interrupting events and loops that only wait for the next event are meant to open a task each time, so they
-    never fire here. A path ends at its first doubled task, because the later ones have the same cause.
+    never fire here. A task whose two tokens have both passed another doubled task is left out.
     """
     if not _has_concurrency(source.process):
         return {}
-    return _PathSearch(source, target=None).run()
+    paths: dict[str, tuple[PathStep, ...]] = {}
+    for element_id, path in _PathSearch(source, target=None).run().items():
+        passes = Counter(step.element_id for step in path)
+        if all(passes[earlier] <= 1 for earlier in paths):
+            paths[element_id] = path
+    return paths
 
 
 @lru_cache(maxsize=64)

@@ -14,9 +14,9 @@ def return_across_split(names=("decide", "other")):
     """Return a process in which one of two parallel tasks sends the work back to before their split."""
     built = process("trip").start().user_task("ask", form="plain", **TASK).parallel("split")
     built.user_task(names[0], form="decision", **TASK).exclusive("result")
-    built.flow_if('=outcome = "approve"').parallel("join").end()
+    built.flow_if('=outcome = "approve"').end()
     built.at("result").flow_if('=outcome = "return"').to("ask")
-    built.at("split").user_task(names[1], form="plain", **TASK).to("join")
+    built.at("split").user_task(names[1], form="plain", **TASK).to("end")
     return {"trip.bpmn": built.xml(), **PLAIN, **form("decision", choice("outcome", "approve", "return"))}
 
 

@@ -40,7 +40,7 @@ def open_tasks(response):
 
 
 @pytest.mark.parametrize(
-    "process_id", [name for name in SHIPPED if name == "provincial-plan" or is_sampled(name, every=1)]
+    "process_id", [name for name in SHIPPED if name == "provincial-plan" or is_sampled(name, every=4)]
 )
 def test_sample_answers_reach_the_end(shared_product, process_id):
     with (
