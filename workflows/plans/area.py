@@ -47,6 +47,7 @@ from workflows.plans.handover.legacy_unsealed import seal_submitted_drafts
 from workflows.plans.paper_records import external_decisions
 from workflows.plans.paper_records.before_adoption import RecordEarlierWork
 from workflows.plans.paper_records.exchange.importing import ImportSealedFile
+from workflows.plans.paper_records.exchange.issuing import RecordSentFile
 from workflows.plans.paper_records.external_decisions import RecordDecisions
 from workflows.plans.paper_records.options import expire_requests
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
@@ -136,6 +137,7 @@ AREA: Final = PlanningArea(
         CorrectPaperRecord,
         RecordDecisions,
         RecordClusterLetter,
+        RecordSentFile,
         ImportSealedFile,
         RecordReply,
         RecordSignature,

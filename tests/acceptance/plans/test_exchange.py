@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import io
 import re
 import shutil
@@ -26,15 +27,18 @@ from tests.support.plans.seal_checks import countersigned
 from web.plans.exchange import forms
 from web.plans.paper_records.letter_fields import scan_field
 from workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects
+from workflows.core.calendar import day_of
 from workflows.core.richtext.blocks import Block, Run
 from workflows.data.releases.commands import withdraw
 from workflows.organization.approvals.models import ApprovalRequest
+from workflows.plans.commands import reissue_due
 from workflows.plans.content.checks.cluster_findings import accepted_by_cluster
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.annual_values import Evidence
-from workflows.plans.content.objects.kinds import Activity, Project, Section
+from workflows.plans.content.objects.kinds import Activity, Issue, Project, Section
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Answer, Money, Party
+from workflows.plans.content.offers.answering import OfferReply, record_offer_answer
 from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import ClusterInput, IssuedFile, PackageKind, PaperRecord, ReceivedFile
@@ -123,7 +127,8 @@ def test_two_provinces_and_their_cluster_consolidate_projects_by_exchanging_pdf_
     check = cluster.planner.post("/check", {"file": (io.BytesIO(from_lampang), "offers.pdf")}).text
     assert "File issued by" in check
     assert "Signed by" not in check
-    lampang.confirm(lampang.submit("/exchange", "/exchange/sent"))
+    lampang.submit("/exchange", "/exchange/sent")
+    assert "0017.2/101" in lampang.planner.get(f"/confirmations/{lampang.office.rows(ApprovalRequest)[-1].id}").text
     assert not lampang.office.engine.tasks(element_id="record_cluster_letter")
 
     task = cluster.planner.get(f"/tasks/{cluster.office.task('record_member_input').id}")
@@ -175,13 +180,14 @@ def test_later_files_update_and_withdraw_offers_and_late_ones_are_an_addendum(in
     cluster.receive(lampang.seal(offers_file(1, "a", "b", "c")))
     answer(cluster, "project-c", "taken", "ตามมติ")
 
-    assert "Withdrawn offer" in cluster.receive(lampang.seal(offers_file(3, "a2")))
+    preview = cluster.receive(lampang.seal(offers_file(3, "a2")))
+    assert "Withdrawn offer b No longer listed c" in preview
     assert [offer.state for offer in cluster.office.rows(Offer)] == ["replaced", "withdrawn", "taken", "open"]
     assert "A newer file" in cluster.refusal(lampang.seal(offers_file(2, "a", "b")))
     assert "ลป 0017.2/3" in cluster.receive(lampang.seal(offers_file(3, "a2") | {"serial": 4}))
 
     cluster.office.do("planner", "close_gathering")
-    cluster.receive(lampang.seal(offers_file(5, "a2", "d")))
+    assert "Came after the cut-off" in cluster.receive(lampang.seal(offers_file(5, "a2", "d")))
     cluster.receive(lampang.seal(offers_file(6, "a2", "d", "e")))
     assert (cluster.offer_states().count("late"), cluster.office.open().count("settle_addendum")) == (2, 1)
     cluster.office.do("planner", "settle_addendum", "accept")
@@ -190,7 +196,7 @@ def test_later_files_update_and_withdraw_offers_and_late_ones_are_an_addendum(in
     assert lampang.office.rows(Offer) == []
 
     cluster.receive(lampang.seal(offers_file(7, "a2", "d")))
-    assert [row.projects for row in cluster.office.rows(ClusterInput)] == ["a\nc", "a", "d", ""]
+    assert [row.projects for row in cluster.office.rows(ClusterInput)] == ["a", "a", "d", ""]
 
 
 def test_a_province_learns_what_became_of_a_withdrawn_a_removed_and_a_deferred_offer(pair):
@@ -241,7 +247,7 @@ def test_refusals_name_their_cause_and_change_nothing(pair):
         "another office": lampang.seal(empty | {"recipient": "NU2"}),
         "FY2572-REV": lampang.seal(empty | {"cycle": "FY2572-REV"}),
         "Check who sent it": lampang.seal(empty | {"sender": "TH-50"}),
-        "newer data format": lampang.seal(empty | {"version": 2}),
+        "newer data format": lampang.seal(empty | {"version": 3}),
         "The invalid part is “serial”": lampang.seal(empty | {"serial": "first"}),
         "dated in the future": lampang.seal(empty | {"issuer": tomorrow}),
     }.items():
@@ -295,7 +301,8 @@ def test_offers_and_an_edition_leak_nothing_and_the_cluster_copies_from_the_newe
         assert "564738" in everything
         assert ("NOT-OFFERED" in everything) == (pdf is edition)
 
-    cluster.receive(edition)
+    code = re.search(r"Edition hash (\w+)", cluster.receive(edition))[1]
+    assert printed(edition).count(code) > 1
     assert cluster.office.open().count("record_member_input") == 3
     members = cluster.page("/content/members")
     assert texts(members, "//*[@data-imported-editions]//@href") == [f"{cluster.url}/exchange/edition?sender=TH-52"]
@@ -428,3 +435,50 @@ def test_a_project_that_the_cluster_accepted_is_not_requested_twice_unnoticed(pa
     lampang.office.start_after("committee")
     signing = lampang.office.browser("governor").get(f"/tasks/{lampang.office.task('sign_submission').id}")
     assert re.search("กลุ่มจังหวัดของบประมาณด้วย|กลุ่มจังหวัดรับโครงการนี้", texts(signing, "//*[@data-concerns]")[0])
+
+
+def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as_changes(pair):
+    cluster, lampang = pair
+    cluster.do(add, Issue(name="การท่องเที่ยวเชื่อมโยง"))
+    dates = {"cluster_inputs": dt.date(2027, 1, 14), "work_plan": dt.date(2026, 12, 15)}
+    with cluster.office.engine.unit_of_work(cluster.office.actor("planner")) as uow:
+        for step, due in dates.items():
+            reissue_due(uow, cluster.office.cycle, step=step, due=due, reason="ตามมติ", order_ref="1/2569")
+    call = cluster.issue("call:NU1:0")
+    assert re.search(r"File code (\w+)", lampang.receive(call, adopts_calendar="1"))[1] in printed(call)
+    tasks = map(lampang.office.task, ("record_cluster_letter", "work_plan"))
+    assert [day_of(task.due_at) for task in tasks] == list(dates.values())
+    assert "การท่องเที่ยวเชื่อมโยง" in texts(lampang.page("/offers"), "//*[@data-cluster-call]")[0]
+
+    def request(uow, key, baht):
+        with edit_working_copy(uow, key) as copy:
+            copy.change(activity, Activity(name="งาน", money=(Money(year=2028, satang=baht * 100),)))
+
+    uid = lampang.do(add, Project(name="ยกระดับสินค้าชุมชน"))
+    activity = lampang.do(add, Activity(name="งาน"), uid)
+    lampang.do(request, 65_000_000)
+    lampang.submit("/offers", "/offers", uid=uid, note=NOTE)
+    cluster.receive(lampang.issue(OFFERS))
+    reply = OfferReply(outcome="returned", reason="ลดวงเงิน โทร 081-234-5678", due=dates["work_plan"])
+    cluster.do(record_offer_answer, 1, reply)
+    older = cluster.issue("answers:TH-52:0", version="1")
+    assert data_in(older)["answers"][0].keys() == {"reference", "uid", "edition", "name", "outcome", "reason"}
+    assert "Not recorded" in lampang.receive(older)
+    returned = cluster.issue("answers:TH-52:0")
+    assert "234-5678" not in f"{data_in(older)} {data_in(returned)} {printed(returned)}"
+    assert "Returned for revision" in lampang.receive(returned)
+    assert "settle_proposals" in lampang.office.open()
+
+    lampang.do(request, 30_000_000)
+    lampang.submit("/offers", "/offers", uid=uid, note=NOTE)
+    assert "From 65,000,000 to 30,000,000 baht" in cluster.receive(lampang.issue(OFFERS))
+    answer(cluster, uid, "taken", "ตามมติ")
+    accepted = cluster.issue("answers:TH-52:0")
+    assert [amount in printed(accepted) for amount in ("65,000,000", "30,000,000")] == [False, True]
+    preview = lampang.receive(accepted)
+    assert "Was: Returned for revision. Now: Accepted into the plan." in preview
+    assert "New disagreement: Both plans" in preview
+
+    lampang.do(request, 0)
+    lampang.office.start_after("consultation")
+    assert "Disagreement that ends: Both plans" in cluster.receive(lampang.issue("edition:NU1:1"))

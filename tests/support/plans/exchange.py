@@ -79,16 +79,18 @@ class Installation:
     def choices(self):
         return texts(self.page("/exchange"), "//input[@name='contents']/@value")
 
-    def order(self, contents):
-        self.submit("/exchange", "/exchange", contents=contents, document_number=f"0017.2/{next(self._letters)}")
+    def order(self, contents, **entries):
+        self.submit(
+            "/exchange", "/exchange", contents=contents, document_number=f"0017.2/{next(self._letters)}", **entries
+        )
 
     def run_worker(self):
         office = self.office
         ExchangePrinter(office.engine, seal_of(office), site="https://plans.example.org", files=office.store).run_due()
 
-    def issue(self, contents):
+    def issue(self, contents, **entries):
         """Create a file and download it."""
-        self.order(contents)
+        self.order(contents, **entries)
         assert texts(self.page("/exchange/progress"), "//*[@hx-get]//progress")
         self.run_worker()
         (link,) = texts(
@@ -117,11 +119,11 @@ class Installation:
         assert page.status_code == 422
         return texts(page, "//main")[0]
 
-    def request_import(self, pdf):
+    def request_import(self, pdf, **choices):
         """Return the text of a file's preview, and the address of its request for confirmation."""
         preview = self.upload(pdf)
         assert preview.status_code == 200, texts(preview, "//main")
-        response = self.planner.post(f"{self.url}/exchange/import", form_in(preview, "/import"))
+        response = self.planner.post(f"{self.url}/exchange/import", form_in(preview, "/import") | choices)
         assert response.status_code == 303, texts(response, "//main")
         return texts(preview, "//*[@data-preview]")[0], response.location
 
@@ -129,8 +131,8 @@ class Installation:
         response = self.secretary.post(f"{request}/confirm", form_in(self.secretary.get(request), "/confirm"))
         assert response.status_code == 303, texts(response, "//main")
 
-    def receive(self, pdf):
+    def receive(self, pdf, **choices):
         """Import a file with the second person, and return the text of its preview."""
-        preview, request = self.request_import(pdf)
+        preview, request = self.request_import(pdf, **choices)
         self.confirm(request)
         return preview

@@ -60,14 +60,17 @@ def decided(body, outcome, on=ADOPTED, **texts):
 class LoneOffice:
     """The installation on its adoption day, with a plan at its first task unless `kind` is None."""
 
-    def __init__(self, url, data_dir, unit="TH-55", kind=CycleKind.NEW_PLAN, *, serves=None):
+    def __init__(self, url, data_dir, unit="TH-55", kind=CycleKind.NEW_PLAN, *, serves=None, member=None):
+        self.units = [unit, member] if member else [unit]
         self.unit = unit
         self.clock = ManualClock(f"{ADOPTED}T09:30:00+07:00")
         self.cycle = f"FY2571-{'REV' if kind is CycleKind.REVISION else 'NEW'}"
         self.key = f"{self.cycle}/{unit}"
         roles = ROLES["TH-55" if unit.startswith("TH-") else "NU2"]
         self.positions = {"admin": "system_admin@TH"} | {person: f"{role}@{unit}" for person, role in roles.items()}
-        fill_once(url, ("lone office", unit, kind, serves), lambda: self._prepare(url, kind, serves or unit))
+        if member:
+            self.positions["member"] = f"province_strategy@{member}"
+        fill_once(url, ("lone office", *self.units, kind, serves), lambda: self._prepare(url, kind, serves or unit))
         self.engine = install.open_engine(url, clock=self.clock)
         self.store = DirectoryStore(data_dir / "files")
         self.settings = Settings(database_url=url, data_dir=data_dir, secret_key="k" * 40)
@@ -83,7 +86,7 @@ class LoneOffice:
             with self.engine.unit_of_work(self.actor("admin")) as uow:
                 office = {"name_th": "สำนักงานเกษตรจังหวัดน่าน", "name_en": "", "sector": "regional", "owes_data": True}
                 add_unit(uow.session, "TH-55-A1", kind=UnitKind.AGENCY, parent="TH-55", **office)
-                units = install.units_for_cycle(uow.session, [self.unit], uow.now)
+                units = install.units_for_cycle(uow.session, self.units, uow.now)
                 period = {"fiscal_year": 2571, "plan_from": 2571, "plan_to": 2575}
                 commands.open_cycle(uow, NewCycle(kind=kind, units=units, announced=True, **period))
             (task,) = self.engine.tasks(business_key=self.cycle)

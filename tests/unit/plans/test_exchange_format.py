@@ -43,7 +43,7 @@ def test_the_documented_example_survives_reading_and_writing():
 @pytest.mark.parametrize(
     ("path", "value", "error"),
     [
-        (("version",), 2, PackageTooNew),
+        (("version",), 3, PackageTooNew),
         ((*CONTENT, "schema"), 99, PackageTooNew),
         (("unknown",), 1, PackageMalformed),
         (("kind",), "edition", PackageMalformed),
@@ -94,3 +94,25 @@ def test_a_sealed_pdf_may_have_an_attachment_but_no_script(tmp_path):
         store.receive(io.BytesIO(with_attachment))
     with pytest.raises(FileRefused):
         store.receive(io.BytesIO(pdf(b"<</S/JavaScript/EmbeddedFile 1>>")), also=[SEALED_PDF])
+
+
+PROPOSED = {"reference": "e1", "offer": "7f3a", "uid": "p1", "edition": 1, "act": "propose", "at": "2026-11-24T02:00Z"}
+
+
+@pytest.mark.parametrize(
+    "fault",
+    [
+        {"act": "accept"},
+        {"act": "report"},
+        {"reference": ""},
+        {"reference": "e1"},
+        {"at": "2026-11-24"},
+        {"offer": "x"},
+    ],
+)
+def test_an_event_must_be_well_formed_and_belong_to_the_sender(fault):
+    valid = example() | {"version": 2, "events": [PROPOSED]}
+    assert read_package(orjson.dumps(valid)).events
+    for invalid in ({"version": 1}, {"events": []}, {"events": [PROPOSED, PROPOSED | {"reference": "e2"} | fault]}):
+        with pytest.raises(PackageMalformed):
+            read_package(orjson.dumps(valid | invalid))

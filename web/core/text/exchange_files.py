@@ -10,9 +10,11 @@ from workflows.plans.models import PackageKind
 
 
 def contents_label(kind: str, edition: int) -> str:
-    """Return the label for a file's contents: an edition of a plan, offered projects, or the answers to them."""
+    """Return the label for a file's contents: an edition of a plan, a call, offered projects, or the answers to them."""
     if kind == PackageKind.EDITION:
         return str(_("Edition %(number)s", number=edition))
+    if kind == PackageKind.CALL:
+        return str(_("The cluster's call for offers"))
     return str(_("Offers to the cluster") if kind == PackageKind.OFFERS else _("The cluster's answers"))
 
 
@@ -23,7 +25,8 @@ def recipient_label(unit: str) -> str:
 
 def outgoing_label(kind: str, edition: int, recipient: str) -> str:
     """Return the label for a file's contents and recipient."""
-    return str(_("%(contents)s, for %(unit)s", contents=contents_label(kind, edition), unit=recipient_label(recipient)))
+    unit = _("all its provinces") if kind == PackageKind.CALL else recipient_label(recipient)
+    return str(_("%(contents)s, for %(unit)s", contents=contents_label(kind, edition), unit=unit))
 
 
 def incoming_label(kind: str, edition: int, sender: str) -> str:

@@ -19,7 +19,7 @@ from werkzeug.datastructures import FileStorage
 from web.core.composition import composition, current_or_new_reading
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.http.uploads import largest_file
-from web.core.inputs import Button
+from web.core.inputs import Button, Flag, Many
 from web.core.record_forms import Choice, Day, FileField, Form, Text
 from web.core.text.exchange_files import outgoing_label, recipient_label
 from web.organization.approvals.forms import ApprovalForm
@@ -42,16 +42,32 @@ class IssueForm(Form):
         hint=_l("The letter with which you email the file."),
     )
     document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
+    version = Choice[str](
+        _l("File version"),
+        {
+            "known": _l("The version that the recipient is known to read"),
+            "2": _l("Version 2: the recipient's page for files also has this choice"),
+            "1": _l("Version 1: the recipient has not upgraded"),
+        },
+        radio=True,
+        required=False,
+        hint=_l("Your choice is remembered for this recipient. A call always uses version 2."),
+    )
 
     def __init__(self, dispatches: Sequence[Dispatch], today: dt.date) -> None:
         self.dispatches = {f"{option.kind}:{option.recipient}:{option.edition}": option for option in dispatches}
         only_choice = next(iter(self.dispatches)) if len(dispatches) == 1 else None
-        super().__init__({"contents": only_choice, "document_date": today})
+        super().__init__({"contents": only_choice, "document_date": today, "version": "known"})
         labels = {
             code: outgoing_label(option.kind, option.edition, option.recipient)
             for code, option in self.dispatches.items()
         }
         self.change("contents", choices=labels)
+
+    @property
+    def chosen_version(self) -> int | None:
+        """The version of the format, if the planner has named one."""
+        return {"1": 1, "2": 2}.get(self.version)
 
 
 class SealedFileField(FileField):
@@ -90,6 +106,8 @@ class ImportForm(ApprovalForm):
     """Receives a sealed file. It is uploaded once for the preview, and then confirmed by reference."""
 
     previewed = Button()
+    still_offered = Many(str)
+    adopts_calendar = Flag()
 
     def __init__(self, plan_key: str) -> None:
         super().__init__()
@@ -105,7 +123,14 @@ class ImportForm(ApprovalForm):
         upload = self.upload
         assert upload.value is not None
         assert upload.verified is not None
-        return ImportSealedFile(upload.plan_key, upload.value, upload.verified.data, upload.verified.fingerprint)
+        return ImportSealedFile(
+            upload.plan_key,
+            upload.value,
+            upload.verified.data,
+            upload.verified.fingerprint,
+            still_offered=tuple(self.still_offered),
+            adopts_calendar=self.adopts_calendar,
+        )
 
 
 def _detail(error: DomainError) -> str:

@@ -16,22 +16,28 @@ from web.core.text.exchange_files import incoming_label
 from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
 from web.organization.approvals.descriptions import CommandDescription, describes
-from web.plans.editions.object_descriptions import describe_provinces
+from web.plans.documents.verification import paper_code
+from web.plans.exchange.proposal_changes import change_facts, content_facts
 from web.plans.paper_records.letter_fields import plan_url
-from web.plans.projects.cluster_offers.page import OFFER_STATE_LABELS
 from workflows.core.money import format_baht
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import content_from_file, read_file
-from workflows.plans.content.offers.queries import OfferState
-from workflows.plans.content.projects.budget_totals import project_budget
+from workflows.plans.content.objects.rows import content_from_file
+from workflows.plans.data_requests.inputs import takes_only_addenda
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import PackageKind
-from workflows.plans.paper_records.exchange.answers import unknown_answers
+from workflows.plans.models import Document
+from workflows.plans.paper_records.exchange.calls import DateChange, cut_off_day, date_changes
 from workflows.plans.paper_records.exchange.importing import ImportSealedFile
-from workflows.plans.paper_records.exchange.offers import OfferChanges, offer_changes
-from workflows.plans.paper_records.exchange.package import AnswerEntry, EditionEntry, ExchangePackage, Official
+from workflows.plans.paper_records.exchange.package import (
+    CUT_OFF_STEP,
+    CallEntry,
+    EditionEntry,
+    ExchangePackage,
+    Official,
+    file_code,
+)
 from workflows.plans.paper_records.exchange.queries import is_newest_package
 from workflows.plans.seals.register import format_fingerprint
+from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 Fact = tuple[str, str]
 
@@ -50,17 +56,27 @@ def describe_import(read: Reading, command: ImportSealedFile) -> CommandDescript
         (_("File issued by"), _official(package.issuer)),
         (_("Registered certificate of the seal"), format_fingerprint(command.fingerprint)),
     ]
+    if package.version > 1 and not package.edition:
+        facts.append((_("File code"), file_code(command.data.encode())))
+    effect = _("Once the import is confirmed, these changes are added to the record of each proposal.")
     if package.edition:
         facts += _edition_facts(package.edition)
         effect = _("Once the import is confirmed, this edition replaces any earlier one from the same sender.")
-    elif package.kind is PackageKind.OFFERS:
-        changes = offer_changes(read.session, document, package) if is_pending else OfferChanges([], [])
-        facts += _offer_facts(package, changes)
-        effect = _("Once the import is confirmed, the cluster can answer the new offers.")
+    task = command.waiting_task(read) if is_pending else None
+    if package.call:
+        moved = date_changes(read.session, document, package.call) if is_pending else []
+        facts += _call_facts(package.call, moved, adopts_calendar=command.adopts_calendar)
+        effect = _(
+            "Once the import is confirmed, open tasks follow the new dates, and the page of offers shows the issues."
+        )
+    elif is_pending:
+        found = command.changes(read)
+        if found.new_offers or task:
+            facts += _lateness_facts(read, document, package)
+        facts += change_facts(package, found)
     else:
-        facts += _answer_facts(package, unknown_answers(read.session, document, package))
-        effect = _("Once the import is confirmed, these answers replace any earlier ones at the offers.")
-    if is_pending and (task := command.waiting_task(read)):
+        facts += content_facts(package)
+    if task:
         facts.append((_("Task that the import completes"), translated(task.name)))
     return CommandDescription(
         facts,
@@ -70,30 +86,47 @@ def describe_import(read: Reading, command: ImportSealedFile) -> CommandDescript
     )
 
 
-def _offer_facts(package: ExchangePackage, changes: OfferChanges) -> Iterator[Fact]:
-    new = {offer.reference for offer in changes.new}
-    for offer in package.offers:
-        content = read_file(offer.content.encode())
-        budget = _("%(baht)s baht", baht=format_baht(project_budget(content, offer.uid)))
-        lines = [content.items[offer.uid].body.name, f"{budget} · {describe_provinces(offer.provinces)}", offer.note]
-        yield _("New or changed offer") if offer.reference in new else _("Project"), "\n".join(lines)
-    for withdrawn in changes.withdrawn:
-        yield _("Withdrawn offer"), withdrawn.name
+def import_choices(read: Reading, command: ImportSealedFile) -> list[tuple[str, str, str]]:
+    """Return the name, value and label of each checkbox in a preview."""
+    if call := command.package.call:
+        moved = date_changes(read.session, get_document(read.session, command.plan_key), call)
+        has_other_dates = any(change.step != CUT_OFF_STEP for change in moved)
+        return [("adopts_calendar", "1", _("Use the cluster's other dates too"))] if has_other_dates else []
+    return [
+        ("still_offered", proposal.uid, _("The province has not withdrawn “%(name)s”", name=proposal.name))
+        for proposal in command.changes(read).unlisted
+    ]
 
 
-def _answer_facts(package: ExchangePackage, skipped: list[AnswerEntry]) -> Iterator[Fact]:
-    for answer in package.answers:
-        outcome = str(OFFER_STATE_LABELS[OfferState(answer.outcome)])
-        lines = [answer.name, f"{outcome}: {answer.into_name}" if answer.into_name else outcome, answer.reason]
-        label = _("Skipped answer to an offer that this plan does not have") if answer in skipped else _("Project")
-        yield label, "\n".join(lines).strip()
+def _lateness_facts(read: Reading, cluster: Document, package: ExchangePackage) -> Iterator[Fact]:
+    cut_off = cut_off_day(read.session, cluster, package.sender)
+    if cut_off and package.letter_date > cut_off:
+        yield _("Came after the cut-off"), _("The cut-off was %(date)s.", date=long_date(cut_off))
+    elif takes_only_addenda(cluster):
+        yield _("Came after the cut-off"), _("The cluster has already closed its inputs.")
+
+
+def _call_facts(call: CallEntry, moved: list[DateChange], *, adopts_calendar: bool) -> Iterator[Fact]:
+    old_dates = {change.step: long_date(change.old) for change in moved}
+    for entry in sorted(call.dates, key=lambda entry: entry.step != CUT_OFF_STEP):
+        text = long_date(entry.due)
+        old = old_dates.get(entry.step)
+        if old and (adopts_calendar or entry.step == CUT_OFF_STEP):
+            text = _("Was: %(old)s. Now: %(new)s.", old=old, new=text)
+        elif old:
+            text = _("%(date)s at the cluster. This plan keeps %(own)s.", date=text, own=old)
+        yield translated(CALENDAR_NAMES[entry.step]), text
+    for issue in call.issues:
+        yield _("Development issue"), "\n".join([issue.name, *issue.guidelines])
 
 
 def _edition_facts(edition: EditionEntry) -> Iterator[Fact]:
     content = content_from_file(edition.content.encode())
     if edition.signer:
         yield _("Edition signed by"), _official(edition.signer)
-    yield _("Edition hash"), edition.hash
+    yield _("Edition hash"), paper_code(edition.source_sha256)
+    if not content.every(Project):  # The letter of a plan without projects identifies the whole edition.
+        yield _("Code in the submission letter"), paper_code(edition.hash)
     yield _("Projects"), f"{len(content.every(Project)):,}"
     yield _("Total (baht)"), format_baht(sum(content.money().values()))
 

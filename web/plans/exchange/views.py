@@ -27,11 +27,11 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import background, signed_in
-from web.core.text.exchange_files import incoming_label, outgoing_label
+from web.core.text.exchange_files import incoming_label, outgoing_label, recipient_label
 from web.organization.approvals.forms import send_for_confirmation
 from web.plans.editions.object_descriptions import describe_object
 from web.plans.exchange.forms import ImportForm, IssueForm
-from web.plans.exchange.preview import describe_import
+from web.plans.exchange.preview import describe_import, import_choices
 from web.plans.plan_page.page import may_draft, visible_document
 from workflows.core.calendar import day_of
 from workflows.core.files.kinds import PDF
@@ -46,6 +46,8 @@ from workflows.plans.editions.lifecycle import get_document, includes_planner_gr
 from workflows.plans.models import Document
 from workflows.plans.paper_records.exchange import issuing, queries
 from workflows.plans.paper_records.exchange.errors import NoOfficeKey, PackageTooLarge
+from workflows.plans.paper_records.exchange.importing import received_call
+from workflows.plans.paper_records.exchange.package import ExchangePackage
 from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
 from workflows.plans.paper_records.exchange.unsent import is_outdated, unsent_offers
 from workflows.plans.paper_records.task_letters import waiting_letter_task
@@ -83,6 +85,13 @@ def awaits_file(offer: Offer) -> bool:
         return offer.id in unsent_offers(read.session, offer.document_id, read.now)
 
 
+@blueprint.app_template_global()
+def cluster_call(plan: Document) -> ExchangePackage | None:
+    """Return the last call for offers that a plan has imported."""
+    with current_or_new_reading() as read:
+        return received_call(read.session, plan.id)
+
+
 @blueprint.route("", methods=["GET", "POST"])
 @signed_in
 @describe_route(
@@ -100,14 +109,22 @@ def index(cycle: str, unit: str) -> ResponseReturnValue:
     def issue(uow: UnitOfWork) -> int:
         dispatch = form.dispatches[form.contents]
         return issuing.issue_file(
-            uow, document.plan_key, dispatch, number=form.document_number, dated=form.document_date
+            uow,
+            document.plan_key,
+            dispatch,
+            number=form.document_number,
+            dated=form.document_date,
+            version=form.chosen_version,
         )
 
     if form.submit(issue):
         return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
     with reading() as read:
+        recipients = {option.recipient for option in form.dispatches.values() if not option.edition} - {document.unit}
+        older_partners = [code for code in sorted(recipients) if queries.partner_version(read.session, code) == 1]
         return form.render(
             "plan_exchange/index.html",
+            older_partners=[recipient_label(code) for code in older_partners],
             document=document,
             received=queries.latest_received(read.session, document).values(),
             incoming_label=incoming_label,
@@ -140,13 +157,14 @@ def download_file(cycle: str, unit: str) -> ResponseReturnValue:
 @signed_in
 @describe_route(_l("Record that it was sent"), expect.RUNNING_PLAN_DRAFTERS.not_found)
 def record_sent(cycle: str, unit: str) -> ResponseReturnValue:
-    """Ask to record a file of offers as the province's letter to its cluster."""
+    """Record a file of offers as the province's letter to its cluster."""
     with reading() as read:
         document = _authorised_plan(read, cycle, unit, as_planner=True)
         issued = queries.get_issued(read.session, document, FileSelection().serial)
         command = issuing.build_sent_letter_command(read, composition().files, document, issued)
-    number = transact(lambda uow: submit(uow, command).id)
-    return redirect(url_for("confirmations.show", number=number), code=303)
+    transact(lambda uow: submit(uow, command).id)
+    flash(_("The file is recorded as sent."), "done")
+    return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
 
 
 @blueprint.route("/import", methods=["GET", "POST"])
@@ -159,6 +177,7 @@ def import_file(cycle: str, unit: str) -> ResponseReturnValue:
         document = _authorised_plan(read, cycle, unit, as_planner=True)
     form = ImportForm(document.plan_key)
     preview = None
+    choices = []
     if form.previewed:
         if response := send_for_confirmation(form, form.command):
             return response
@@ -168,8 +187,9 @@ def import_file(cycle: str, unit: str) -> ResponseReturnValue:
             return redirect(url_for("confirmations.show", number=attempt.result), code=303)
         with reading() as read:
             preview = describe_import(read, form.command())
+            choices = import_choices(read, form.command())
         keep_page()
-    return form.render("plan_exchange/import.html", document=document, preview=preview)
+    return form.render("plan_exchange/import.html", document=document, preview=preview, choices=choices)
 
 
 @blueprint.get("/edition")

@@ -40,6 +40,8 @@ from workflows.plans.documents.official_letters.facts import code_on_letters
 from workflows.plans.editions.lifecycle import get_document, get_edition
 from workflows.plans.handover.shown_content import ShownEdition, parse_shown_editions
 from workflows.plans.paper_records.errors import PaperIncomplete
+from workflows.plans.paper_records.exchange.issuing import RecordSentFile
+from workflows.plans.paper_records.exchange.unsent import has_outdated_offers
 from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply, TaskLetter
 from workflows.plans.paper_records.wet_signatures import RecordSignature
@@ -161,11 +163,15 @@ def _last_index(fields: Sequence[Field]) -> int:
 def _describe_task_letter(read: Reading, command: TaskLetter) -> CommandDescription:
     """Describe a recorded letter to the person who must confirm it."""
     task = read.tasks.get(command.task_id)
-    kind = type(command)
+    kind = RecordClusterLetter if isinstance(command, RecordClusterLetter) else type(command)
     answered = task_form(read, task, kind).answered({**task.variables, **command.variables})
     # Add the form's answers as pairs of a label and a text.
     facts = [(_("Task"), format_task_title(read, task, kind)), *told(answered, recorded=True)]
     effect = _("When you confirm, the task is completed from this letter.")
+    if kind is RecordClusterLetter and task.ended_at is None:
+        plan = get_document(read.session, task.business_key or "")
+        if has_outdated_offers(read.session, plan, command.letter.number):
+            facts.insert(0, (_("Sealed PDF file"), _("outdated by later changes, so create a new file")))
     if isinstance(command, RecordSignature):
         facts += edition_facts(read, parse_shown_editions(command.shown))
         effect = _("When you confirm, the task is completed from this letter and the signer is notified.")
@@ -180,4 +186,5 @@ def _describe_task_letter(read: Reading, command: TaskLetter) -> CommandDescript
 
 describes(RecordReply, _l("An agency's reply on paper"), _describe_task_letter)
 describes(RecordClusterLetter, _l("A province's letter to its cluster"), _describe_task_letter)
+describes(RecordSentFile, _l("A province's letter to its cluster"), _describe_task_letter)
 describes(RecordSignature, _l("A signature on paper"), _describe_task_letter)

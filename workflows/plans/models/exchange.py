@@ -21,6 +21,7 @@ class PackageKind(StrEnum):
     OFFERS = "offers"
     ANSWERS = "answers"
     EDITION = "edition"
+    CALL = "call"
 
 
 class IssuedFile(Base):
@@ -32,12 +33,13 @@ class IssuedFile(Base):
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)
     kind: Mapped[Txt]
     recipient: Mapped[Txt]
-    edition: Mapped[int]  # 0 for offers and answers
+    edition: Mapped[int]  # 0 for other kinds
+    version: Mapped[int] = mapped_column(server_default="1")  # the format of the data in the PDF
     letter_number: Mapped[Txt]
     letter_date: Mapped[Day]
     issued_at: Mapped[Moment]
     issued_by: Mapped[Txt]
-    data: Mapped[Txt] = mapped_column(deferred=True)  # the package, without the content of an edition
+    data: Mapped[Txt] = mapped_column(deferred=True)  # the package before any conversion, without an edition's content
     size: Mapped[int]  # 0 until the PDF is printed
     pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
 
@@ -53,7 +55,8 @@ class ReceivedFile(Base):
     paper_id: Mapped[Ref] = mapped_column(ForeignKey("plan_paper_record.id"))
     kind: Mapped[Txt]
     sender: Mapped[Txt]
-    edition: Mapped[int]  # 0 for offers and answers
+    edition: Mapped[int]  # 0 for other kinds
+    version: Mapped[int] = mapped_column(server_default="1")  # the format of the data in the PDF
     issued_at: Mapped[Moment]
     serial: Mapped[int]
     sha256: Mapped[Txt]  # the hash of the embedded data

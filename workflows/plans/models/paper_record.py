@@ -23,7 +23,7 @@ class PaperRecordKind(StrEnum):
     EXTERNAL_DECISION = "external_decision"  # a letter that reports decisions of national bodies
     TO_CLUSTER = "to_cluster"  # what a province sent to its external cluster
     FROM_MEMBER = "from_member"  # what an external member province sent to a cluster
-    FROM_CLUSTER = "from_cluster"  # an external cluster's answers, in a sealed file
+    FROM_CLUSTER = "from_cluster"  # an external cluster's answers or call, in a sealed file
     RECEIVED_EDITION = "received_edition"  # an edition of an external unit, in a sealed file
     AGENCY_REPLY = "agency_reply"
     WET_SIGNATURE = "wet_signature"
@@ -50,7 +50,7 @@ class PaperRecord(Base):
     recorded_by: Mapped[Txt]
     # The position in which the recording user acted.
     capacity: Mapped[Txt]
-    confirmed_by: Mapped[Txt | None]  # None for an agency's reply, which needs no second person
+    confirmed_by: Mapped[Txt | None]  # None for an agency's reply or an emailed file, which need no second person
     entered_at: Mapped[Moment]
 
 

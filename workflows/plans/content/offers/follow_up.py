@@ -24,9 +24,8 @@ from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.assignees import PROPOSAL_FOLLOW_UP
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.plans.content.models import Offer, ProposalEvent, ProposalTask
-from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.errors import OfferChanged
-from workflows.plans.content.offers.events import ANSWER_ACTS, Act, Requested, Scope, Side, new_event
+from workflows.plans.content.offers.events import ANSWER_ACTS, Act, Requested, Scope, Side
 from workflows.plans.content.offers.funding import PlanRequests
 from workflows.plans.content.offers.permissions import acting_side
 from workflows.plans.content.offers.queries import OfferState
@@ -123,17 +122,6 @@ def add_partner_events(uow: UnitOfWork, holder: Document, events: Iterable[Propo
     reconcile(uow, holder)
     _notify_of_import(uow, holder, set(added), states)
     return added
-
-
-def report_from_edition(uow: UnitOfWork, holder: Document, content: Content, *, file: str) -> None:
-    """Infer from a member's received edition what it requests for its proposals."""
-    requests = PlanRequests(content)
-    events = [
-        new_event(proposal.current.row, Side.SENDER, Act.REPORT, at=uow.now, target=requested, file=file)
-        for proposal in load_proposals(uow.session, holder, Offer.province == content.frame.unit)
-        if (requested := requests.requested(proposal, Side.SENDER)) is not proposal.requested_by(Side.SENDER)
-    ]
-    add_partner_events(uow, holder, events)
 
 
 def acknowledge(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str, *, basis: str = "") -> None:

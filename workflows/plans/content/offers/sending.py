@@ -188,12 +188,6 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str = "") ->
         _update_cluster_input(uow, province, cluster)
 
 
-def mark_withdrawn(offer: Offer) -> None:
-    """Set an open offer's state to withdrawn. The caller updates the cluster's inputs."""
-    offer.state = OfferState.WITHDRAWN
-    offer.turn += 1
-
-
 def create_offer(
     uow: UnitOfWork,
     cluster: Document,

@@ -80,10 +80,12 @@ class NothingToIssue(DomainError):
 
 
 class NoEmbeddedData(DomainError):
-    """Expected a file with embedded data, but this sealed document has none. Record it as a paper letter."""
+    """Expected a file with embedded data, but this sealed document has none. Ask for the exchange file."""
 
     code = "exchange_no_embedded_data"
-    user_message = N_("This sealed document has no data to import. Record it as a paper letter.")
+    user_message = N_(
+        "This sealed document has no data to import. Ask the sender for the file from “Send and import files”."
+    )
 
 
 class NoOfficeKey(DomainError):

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.core.letter_numbers import is_blank_letter_number
@@ -20,15 +21,18 @@ from workflows.organization.approvals.commands import ApprovalTarget, Attachment
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import waiting_request_about
 from workflows.organization.approvals.requests import AlreadyRequested
-from workflows.plans.content.offers.queries import input_texts, offers_to
+from workflows.organization.geography import cluster_of
+from workflows.plans.content.offers.events import Act
+from workflows.plans.content.offers.queries import input_texts, offers_sent_by
 from workflows.plans.content.storage.sealing import store_sealed
 from workflows.plans.data_requests.inputs import save_external_input
 from workflows.plans.editions.lifecycle import get_document, planner_group_of
 from workflows.plans.models import ClusterInput, Document, PackageKind, PaperRecord, PaperRecordKind, ReceivedFile
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.exchange import errors
-from workflows.plans.paper_records.exchange.answers import import_answers
-from workflows.plans.paper_records.exchange.offers import import_offers, offer_changes
+from workflows.plans.paper_records.exchange.calls import adopt_dates
+from workflows.plans.paper_records.exchange.changes import FileChanges
+from workflows.plans.paper_records.exchange.entries import shared_proposals
 from workflows.plans.paper_records.exchange.package import ExchangePackage
 from workflows.plans.paper_records.exchange.parsing import read_package
 from workflows.plans.paper_records.exchange.queries import exchange_partners, is_newest_package
@@ -44,6 +48,7 @@ _CLOCK_TOLERANCE: Final = dt.timedelta(hours=1)
 _PAPER_RECORD_KINDS: Final = {
     PackageKind.OFFERS: PaperRecordKind.FROM_MEMBER,
     PackageKind.ANSWERS: PaperRecordKind.FROM_CLUSTER,
+    PackageKind.CALL: PaperRecordKind.FROM_CLUSTER,
     PackageKind.EDITION: PaperRecordKind.RECEIVED_EDITION,
 }
 
@@ -79,7 +84,7 @@ def verify_file(read: UnitOfWork, plan_key: str, pdf: bytes, *, limit: int) -> V
 
 @dataclass(frozen=True)
 class ImportSealedFile(Command):
-    """Import the offers, answers or edition of a `VerifiedFile`."""
+    """Import the offers, answers, call or edition of a `VerifiedFile`."""
 
     kind = "sealed_file"
 
@@ -87,6 +92,12 @@ class ImportSealedFile(Command):
     file: Attachment
     data: str
     fingerprint: str
+    still_offered: tuple[str, ...] = ()  # see `FileChanges`
+    adopts_calendar: bool = False  # whether a call sets all dates, and not only the cut-off
+
+    def changes(self, read: UnitOfWork) -> FileChanges:
+        """Return what the file would add to the record of proposals."""
+        return FileChanges(read.session, get_document(read.session, self.plan_key), self.package, self.still_offered)
 
     @property
     def package(self) -> ExchangePackage:
@@ -106,11 +117,10 @@ class ImportSealedFile(Command):
     @override
     def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
         """Return the offers' current states, so that a change before the confirmation can be detected."""
-        if self.package.kind is PackageKind.EDITION:
+        if self.package.edition or self.package.call:
             return ()
-        offers = (offered.row for offered in offers_to(uow.session, get_document(uow.session, self.plan_key)))
-        units = (self.package.sender, self.package.recipient)
-        return [f"{offer.id}:{offer.state}" for offer in offers if offer.province in units]
+        proposals = shared_proposals(uow.session, get_document(uow.session, self.plan_key), self.package.sender)
+        return [f"{proposal.basis}:{proposal.state}" for proposal in proposals]
 
     @override
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
@@ -141,19 +151,23 @@ class ImportSealedFile(Command):
                 sender=package.sender,
                 edition=package.edition_number,
                 issued_at=package.issuer.time,
+                version=package.version,
                 serial=package.serial,
                 sha256=hashlib.sha256(self.data.encode()).hexdigest(),
                 content_sha256=content_sha256,
             )
         )
-        if package.kind is PackageKind.ANSWERS:
-            import_answers(uow, document, package)
-        elif package.kind is PackageKind.OFFERS:
-            if offers := import_offers(uow, document, package):
-                cluster_input = _record_input(uow, document, paper, task, input_texts(offers))
-                for offer in offers:
-                    # Only a late input, on which the cluster must still decide, is linked to its offers.
-                    offer.input_id = None if cluster_input.state == InputState.RECEIVED else cluster_input.id
+        if package.call:
+            adopt_dates(uow, document, package.call, letter=package.letter_number, whole_calendar=self.adopts_calendar)
+        found = self.changes(uow)
+        offers = found.store(uow)
+        if any(event.act == Act.WITHDRAW for change in found.changes for event in change.events):
+            _remove_from_inputs(uow.session, document, package.sender)
+        if offers:
+            cluster_input = _record_input(uow, document, paper, task, input_texts(offers))
+            for offer in offers:
+                # Only a late input, on which the cluster must still decide, is linked to its offers.
+                offer.input_id = None if cluster_input.state == InputState.RECEIVED else cluster_input.id
         elif task is not None:
             _record_input(uow, document, paper, task, {"projects": f"{package.title} ฉบับที่ {package.edition_number}"})
         uow.session.flush()
@@ -178,9 +192,7 @@ class ImportSealedFile(Command):
         """Return the cluster's task that this file completes."""
         document = get_document(read.session, self.plan_key)
         package = self.package
-        is_input = document.level == PlanLevel.CLUSTER and (
-            package.edition or offer_changes(read.session, document, package).new
-        )
+        is_input = document.level == PlanLevel.CLUSTER and (package.edition or self.changes(read).new_offers)
         return waiting_letter_task(read, document, package.sender) if is_input else None
 
     @property
@@ -207,6 +219,20 @@ class ImportSealedFile(Command):
         )
 
 
+def received_call(session: Session, document_id: int) -> ExchangePackage | None:
+    """Return the last call that a province's plan has imported."""
+    request = session.scalar(
+        select(ApprovalRequest)
+        .join(PaperRecord, PaperRecord.request_id == ApprovalRequest.id)
+        .join(ReceivedFile, ReceivedFile.paper_id == PaperRecord.id)
+        .where(ReceivedFile.document_id == document_id, ReceivedFile.kind == PackageKind.CALL)
+        .order_by(ReceivedFile.id.desc())
+        .limit(1)
+    )
+    command = command_of(request) if request else None
+    return command.package if isinstance(command, ImportSealedFile) else None
+
+
 def import_request_subject(document: Document, kind: PackageKind, sender: str) -> str:
     """Return the subject of the approval requests for one kind of file from one sender."""
     return f"sealed-file:{document.plan_key}:{sender}:{kind}"
@@ -215,14 +241,14 @@ def import_request_subject(document: Document, kind: PackageKind, sender: str) -
 def _ensure_importable(read: UnitOfWork, document: Document, data: bytes) -> None:
     """Check that a package is meant for this plan, comes from a partner, and is newer than earlier imports."""
     package = read_package(data)
-    if package.recipient != document.unit:
+    if package.recipient != (cluster_of(document.unit) if package.call else document.unit):
         raise errors.WrongRecipient(recipient=package.recipient)
     if package.cycle != document.plan_key.partition("/")[0]:
         raise errors.WrongCycle(cycle=package.cycle)
     if package.sender not in exchange_partners(read.session, document, read.now):
         raise errors.WrongSender
-    expected = PackageKind.OFFERS if document.level == PlanLevel.CLUSTER else PackageKind.ANSWERS
-    if package.kind is not PackageKind.EDITION and (package.kind is not expected or document.is_action_plan):
+    expected = {PackageKind.OFFERS} if document.level == PlanLevel.CLUSTER else {PackageKind.ANSWERS, PackageKind.CALL}
+    if package.kind is not PackageKind.EDITION and (package.kind not in expected or document.is_action_plan):
         raise errors.PackageMalformed(part="kind")
     if package.issuer.time > read.now + _CLOCK_TOLERANCE:  # Such a file would block all later files.
         raise errors.IssuedInFuture
@@ -248,3 +274,17 @@ def _record_input(
         with uow.as_system():
             uow.messages.correlate(*message)
     return uow.session.scalars(select(ClusterInput).filter_by(document_id=cluster.id, paper_id=paper.id)).one()
+
+
+def _remove_from_inputs(session: Session, cluster: Document, province: str) -> None:
+    """Remove the names of withdrawn offers from the project lists that the cluster has received.
+
+    Each earlier file of offers has a `ClusterInput` with such a list.
+    """
+    names = {offer.name for offer in offers_sent_by(session, cluster, province)}
+    paper_ids = select(ReceivedFile.paper_id).filter_by(
+        document_id=cluster.id, sender=province, kind=PackageKind.OFFERS
+    )
+    inputs = select(ClusterInput).where(ClusterInput.document_id == cluster.id, ClusterInput.paper_id.in_(paper_ids))
+    for cluster_input in session.scalars(inputs):
+        cluster_input.projects = "\n".join(name for name in cluster_input.projects.split("\n") if name in names)

@@ -25,6 +25,8 @@ from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.access.edition_access import Reader, find_readable_editions
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.rows import read_file
+from workflows.plans.content.offers.events import Act, Side
+from workflows.plans.content.offers.follow_up import reconcile
 from workflows.plans.content.storage.sealing import editions_with_content
 from workflows.plans.documents.official_letters.context import signature_lines
 from workflows.plans.documents.signatures import online_signature
@@ -32,11 +34,18 @@ from workflows.plans.editions.lifecycle import get_document, planner_group_of
 from workflows.plans.models import Document, Edition, IssuedFile, PackageKind, PlanFile
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import PaperIncomplete, PlanMovedOn
-from workflows.plans.paper_records.exchange.answers import answer_entries
+from workflows.plans.paper_records.exchange.calls import call_entry, cut_off_day
+from workflows.plans.paper_records.exchange.entries import (
+    answer_entries,
+    event_entries,
+    offer_entries,
+    own_side,
+    shared_proposals,
+)
 from workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
-from workflows.plans.paper_records.exchange.offers import offer_entries
 from workflows.plans.paper_records.exchange.package import (
     MAX_LETTER_NUMBER_LENGTH,
+    VERSION,
     EditionEntry,
     ExchangePackage,
     Official,
@@ -44,10 +53,11 @@ from workflows.plans.paper_records.exchange.package import (
 )
 from workflows.plans.paper_records.exchange.parsing import decode_package
 from workflows.plans.paper_records.exchange.print_job import ExchangePrinter, PrintOrder
-from workflows.plans.paper_records.exchange.queries import exchange_partners
+from workflows.plans.paper_records.exchange.queries import exchange_partners, partner_version
+from workflows.plans.paper_records.exchange.version_1 import as_version_1
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
 from workflows.plans.seals.register import own_certificate
-from workflows.plans.states import PlanLevel
+from workflows.plans.states import FINAL_STATES, PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -62,15 +72,25 @@ class Dispatch:
     edition: int = 0
 
 
+@dataclass(frozen=True)
+class RecordSentFile(RecordClusterLetter):
+    """Record that a file of offers was emailed. Nothing is retyped, so one planner is enough."""
+
+    kind = "sent_file"
+    needs_second = False
+
+
 def possible_dispatches(session: Session, document: Document, now: dt.datetime) -> list[Dispatch]:
-    """Return the offers, the answers, and for each recipient the newest edition that it could read online."""
+    """Return the offers, the answers, the call, and for each recipient the newest edition that it could read online."""
     partners = exchange_partners(session, document, now)
     offers = select(Offer.province).where(Offer.document_id == document.id).distinct()
     if document.level == PlanLevel.CLUSTER:
         offering_provinces = set(session.scalars(offers))
         dispatches = [Dispatch(PackageKind.ANSWERS, member) for member in partners if member in offering_provinces]
+        if partners and document.state not in FINAL_STATES and cut_off_day(session, document, document.unit):
+            dispatches.append(Dispatch(PackageKind.CALL, document.unit))
     else:
-        has_offered = session.scalar(offers.where(Offer.sent_by.is_not(None))) is not None
+        has_offered = session.scalar(offers.where(Offer.province == document.unit)) is not None
         dispatches = [Dispatch(PackageKind.OFFERS, cluster) for cluster in partners if has_offered]
     reviewers = [] if served_unit_code(session) == NATION or document.is_registered else [NATION]
     for reader, recipients in ((Reader.PARTNER, partners), (Reader.REVIEWER, reviewers)):
@@ -82,10 +102,13 @@ def possible_dispatches(session: Session, document: Document, now: dt.datetime) 
     return dispatches
 
 
-def issue_file(uow: UnitOfWork, plan_key: str, dispatch: Dispatch, *, number: str, dated: dt.date) -> int:
+def issue_file(
+    uow: UnitOfWork, plan_key: str, dispatch: Dispatch, *, number: str, dated: dt.date, version: int | None = None
+) -> int:
     """Store a file's data, queue its PDF and return its serial number.
 
-    `number` and `dated` identify the covering letter.
+    `number` and `dated` identify the covering letter. `version` overrides the version of the format that the recipient
+    is known to read, except for a call, which version 1 lacks.
 
     Raises:
         NotAuthorized: The actor is not a planner of this plan.
@@ -102,7 +125,10 @@ def issue_file(uow: UnitOfWork, plan_key: str, dispatch: Dispatch, *, number: st
     if is_blank_letter_number(number) or len(number) > MAX_LETTER_NUMBER_LENGTH:
         raise PaperIncomplete(field=recording.LETTER_NUMBER_FIELD)
     recording.ensure_date(uow, dated, earliest=None, field=recording.LETTER_DATE_FIELD)
+    reconcile(uow, document)
+    version = version or partner_version(uow.session, dispatch.recipient)
     issued = IssuedFile(
+        version=1 if version == 1 and dispatch.kind is not PackageKind.CALL else VERSION,
         document_id=document.id,
         kind=dispatch.kind,
         recipient=dispatch.recipient,
@@ -130,12 +156,12 @@ def file_name(document: Document, issued: IssuedFile) -> str:
 
 def build_sent_letter_command(
     read: UnitOfWork, files: FileStore, document: Document, issued: IssuedFile
-) -> RecordClusterLetter:
+) -> RecordSentFile:
     """Return the command that records a file of offers as the letter to the cluster, or raise `PlanMovedOn`."""
     task = waiting_letter_task(read, document, issued.recipient)
     if task is None or issued.kind != PackageKind.OFFERS:
         raise PlanMovedOn
-    offers = decode_package(issued.data.encode()).offers
+    offers = decode_package(issued.data.encode()).current_offers
     if not offers:
         raise NothingToIssue
     names = (read_file(offer.content.encode()).items[offer.uid].body.name for offer in offers)
@@ -144,7 +170,7 @@ def build_sent_letter_command(
     incoming.keep()
     scan = Attachment(file_name(document, issued), incoming.stored)
     letter = recording.Letter(issued.letter_number, issued.letter_date, scan)
-    return RecordClusterLetter(task.id, letter, {"projects": "\n".join(names), "summary": "\n".join(notes)})
+    return RecordSentFile(task.id, letter, {"projects": "\n".join(names), "summary": "\n".join(notes)})
 
 
 def _build_package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> ExchangePackage:
@@ -159,17 +185,24 @@ def _build_package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> E
         letter_date=issued.letter_date,
         issuer=_official(uow, uow.actor, uow.now),
     )
+    if package.kind is PackageKind.CALL:
+        return replace(package, call=call_entry(uow.session, document))
+    proposals = [] if issued.recipient == NATION else shared_proposals(uow.session, document, issued.recipient)
+    side = own_side(document)
+    events = event_entries(proposals, side)
     if package.kind is PackageKind.OFFERS:
-        return replace(package, offers=offer_entries(uow.session, document))
+        return replace(package, offers=offer_entries(uow.session, proposals), events=events)
     if package.kind is PackageKind.ANSWERS:
-        if not (answers := answer_entries(uow.session, document, issued.recipient)):
+        package = replace(package, answers=answer_entries(uow.session, proposals), events=events)
+        if issued.version == 1 and not as_version_1(package).answers:
             raise NothingToIssue
-        return replace(package, answers=answers)
+        return package
+    reports = tuple(event for event in events if side is Side.SENDER and event.act is Act.REPORT)
     edition, file = _content_files_by_edition(uow.session, document)[issued.edition]
     signature = online_signature(uow.session, edition)
     signer = _official(uow, Actor(signature.actor, signature.capacity), signature.at) if signature else None
     entry = EditionEntry(number=edition.number, hash=edition.hash, source_sha256=file.sha256, signer=signer)
-    return replace(package, edition=entry)
+    return replace(package, edition=entry, events=reports)
 
 
 def _content_files_by_edition(session: Session, document: Document) -> dict[int, tuple[Edition, PlanFile]]:

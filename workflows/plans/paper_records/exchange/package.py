@@ -7,22 +7,37 @@ A province offers projects for the joint plan of its cluster, the cluster answer
 from __future__ import annotations
 
 import datetime as dt
+import hashlib
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Annotated, Final
+from typing import Annotated, Final, NamedTuple
 
 import orjson
 
 from workflows.plans.content.objects.codec import dump_bytes, to_plain
+from workflows.plans.content.offers.events import POSITION_ACTS, Act, Scope
+from workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
 from workflows.plans.models import PackageKind
 from workflows.plans.paper_records.exchange.errors import PackageTooLarge
 
 FORMAT: Final = "saanphaen-exchange"
-VERSION: Final = 1
+VERSION: Final = 2
+CUT_OFF_STEP: Final = "cluster_inputs"
+MAX_TEXT: Final = 2 * MAX_TEXT_LENGTH  # The placeholders for personal data can lengthen a text.
 MAX_MEGABYTES: Final = 10
 MAX_LETTER_NUMBER_LENGTH: Final = 80
 POSITIVE: Final = range(1, 2**31)
 Positive = Annotated[int, POSITIVE]
+Total = Annotated[int, range(2**63)]
+_CODE_LENGTH: Final = 12
+
+
+class RevisionKey(NamedTuple):
+    """Identifies a revision. `reference` is empty if the cluster copied the project from an edition."""
+
+    reference: str
+    uid: str
+    edition: int
 
 
 class AnswerOutcome(StrEnum):
@@ -36,6 +51,10 @@ class AnswerOutcome(StrEnum):
     KEPT = "kept"
     # Accepted, but later removed from the cluster's plan.
     GONE = "gone"
+    # Version 1 lacks the following outcomes.
+    RETURNED = "returned"
+    REFERRED = "referred"
+    WITHDRAWN = "withdrawn"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -55,7 +74,7 @@ class Official:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OfferEntry:
-    """One offered project."""
+    """One revision of an offered project."""
 
     # Identifies the offer, whereas `uid` identifies the project in the province's plan.
     reference: str
@@ -65,6 +84,11 @@ class OfferEntry:
     # The codes of the provinces that benefit.
     provinces: tuple[str, ...]
     content: str  # a content file, which the embedded JSON holds as an object
+
+    @property
+    def key(self) -> RevisionKey:
+        """The revision that the entry concerns."""
+        return RevisionKey(self.reference, self.uid, self.edition)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -79,7 +103,72 @@ class AnswerEntry:
     reason: str = ""
     # The cluster's project that took in the offer.
     into_uid: str = ""
-    into_name: str = ""
+    into_name: str = ""  # or the funder of a referral
+    satang: Total | None = None
+    answered_on: dt.date | None = None
+    due: dt.date | None = None
+
+    @property
+    def key(self) -> RevisionKey:
+        """The revision that the entry concerns."""
+        return RevisionKey(self.reference, self.uid, self.edition)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class EventEntry:
+    """A `ProposalEvent` of the file's sender. `offer` is the reference of its revision."""
+
+    reference: str
+    offer: str = ""
+    uid: str
+    edition: Positive
+    act: Act
+    at: str  # ISO 8601, with a time zone
+    reason: str = ""
+    due: dt.date | None = None
+    target: str = ""
+    target_name: str = ""
+    scope: Scope = Scope.WHOLE
+    basis: str = ""
+
+    @property
+    def key(self) -> RevisionKey:
+        """The revision that the entry concerns."""
+        return RevisionKey(self.offer, self.uid, self.edition)
+
+    @property
+    def time(self) -> dt.datetime:
+        """The time on the sender's clock, which never orders events."""
+        return dt.datetime.fromisoformat(self.at)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DateEntry:
+    """The date of one step in the cluster's calendar."""
+
+    step: str
+    due: dt.date
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class IssueEntry:
+    """One of the cluster's development issues."""
+
+    name: str
+    guidelines: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class CallEntry:
+    """A cluster's call for offers."""
+
+    dates: tuple[DateEntry, ...]
+    issues: tuple[IssueEntry, ...] = ()
+
+    @property
+    def cut_off(self) -> dt.date:
+        """The last day on which offers are on time."""
+        return next(entry.due for entry in self.dates if entry.step == CUT_OFF_STEP)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -97,10 +186,11 @@ class EditionEntry:
 class ExchangePackage:
     """All the data in one exchange file."""
 
+    version: int = VERSION
     kind: PackageKind
     cycle: str
     sender: str
-    recipient: str
+    recipient: str  # A call names the cluster itself, which stands for all its provinces.
     title: str
     serial: Positive
     letter_number: str
@@ -109,10 +199,29 @@ class ExchangePackage:
     offers: tuple[OfferEntry, ...] = ()
     answers: tuple[AnswerEntry, ...] = ()
     edition: EditionEntry | None = None
+    call: CallEntry | None = None
+    events: tuple[EventEntry, ...] = ()
+
+    @property
+    def withdrawals(self) -> dict[str, EventEntry]:
+        """The withdrawals that are in force, by the project's uid."""
+        positions = {event.uid: event for event in self.events if event.act in POSITION_ACTS}
+        return {uid: event for uid, event in positions.items() if event.act is Act.WITHDRAW}
+
+    @property
+    def current_offers(self) -> tuple[OfferEntry, ...]:
+        """The latest revision of each proposal that is not withdrawn."""
+        withdrawn = self.withdrawals
+        return tuple({offer.uid: offer for offer in self.offers if offer.uid not in withdrawn}.values())
+
+    @property
+    def current_answers(self) -> tuple[AnswerEntry, ...]:
+        """The one current answer to each proposal."""
+        return tuple({answer.uid: answer for answer in self.answers}.values())
 
     @property
     def edition_number(self) -> int:
-        """The number of the package's edition, or 0 for offers and answers."""
+        """The number of the package's edition, or 0 if it has none."""
         return self.edition.number if self.edition else 0
 
 
@@ -122,9 +231,14 @@ def write_package(package: ExchangePackage) -> bytes:
     for entry in (*fields.get("offers", ()), fields.get("edition", {})):
         if "content" in entry:
             entry["content"] = orjson.Fragment(entry["content"])
-    data = dump_bytes({"format": FORMAT, "version": VERSION, **fields})
+    data = dump_bytes({"format": FORMAT, **fields})
     ensure_size(data)
     return data
+
+
+def file_code(data: bytes) -> str:
+    """Return the code by which a person matches a file's first page with the preview of its data."""
+    return hashlib.sha256(data).hexdigest()[:_CODE_LENGTH]
 
 
 def ensure_size(data: bytes) -> None:

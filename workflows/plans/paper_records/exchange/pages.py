@@ -14,22 +14,32 @@ from workflows.core.money import to_fixed_baht
 from workflows.organization.geography import clusters, provinces
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import read_file
+from workflows.plans.content.offers.events import Act, Requested
 from workflows.plans.content.projects.budget_totals import project_budget
 from workflows.plans.documents.form_pages import build_brief_sheet
+from workflows.plans.documents.print_orders import CODE_LENGTH
 from workflows.plans.documents.rendering.fields import FieldSubject
 from workflows.plans.documents.rendering.layout import parse_layout
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit
 from workflows.plans.documents.rendering.wording import ContentFormatter
 from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
 from workflows.plans.models import PackageKind
-from workflows.plans.paper_records.exchange.package import AnswerOutcome, ExchangePackage, Official
+from workflows.plans.paper_records.exchange.package import (
+    AnswerEntry,
+    AnswerOutcome,
+    CallEntry,
+    ExchangePackage,
+    Official,
+)
 from workflows.plans.seals.statement import seal_note
+from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 _STYLE: Final = DocumentStyle(digits=Digits.ARABIC, money=MoneyUnit.BAHT)
 _TITLES: Final = {
     PackageKind.OFFERS: "ข้อเสนอโครงการต่อกลุ่มจังหวัด",
     PackageKind.ANSWERS: "ผลการพิจารณาข้อเสนอโครงการของจังหวัด",
     PackageKind.EDITION: "ใบนำส่งสำเนาแผน",
+    PackageKind.CALL: "หนังสือเชิญเสนอโครงการต่อกลุ่มจังหวัด",
 }
 _OUTCOMES: Final = {
     AnswerOutcome.OPEN: "อยู่ระหว่างพิจารณา",
@@ -38,7 +48,25 @@ _OUTCOMES: Final = {
     AnswerOutcome.DECLINED: "ไม่รับ",
     AnswerOutcome.KEPT: "เก็บไว้พิจารณาในฉบับถัดไป",
     AnswerOutcome.GONE: "นำออกจากแผนกลุ่มจังหวัดแล้ว",
+    AnswerOutcome.RETURNED: "ส่งกลับให้แก้ไข",
+    AnswerOutcome.REFERRED: "ส่งต่อให้แหล่งงบประมาณอื่น",
+    AnswerOutcome.WITHDRAWN: "จังหวัดถอนข้อเสนอแล้ว",
 }
+_REQUESTS: Final[dict[str, str]] = {
+    Requested.OWN: "แผนจังหวัดของบประมาณของจังหวัด",
+    Requested.OTHER: "แผนจังหวัดระบุแหล่งงบประมาณอื่น",
+    Requested.NOTHING: "แผนจังหวัดไม่ของบประมาณของจังหวัด",
+    Requested.ABSENT: "ไม่อยู่ในแผนจังหวัด",
+}
+_STATEMENTS: Final = {
+    Act.WITHDRAW: "ถอนข้อเสนอ",
+    Act.KEEP: "ยืนยันข้อเสนอเดิม",
+    Act.ACKNOWLEDGE: "คงไว้ตามเดิม แม้สองฝ่ายยังไม่ตรงกัน",
+}
+_VERSION_1_NOTE: Final = (
+    "ข้อมูลแนบใช้รูปแบบรุ่นที่ 1 ระบบของผู้รับจึงแสดงการส่งกลับให้แก้ไขว่าอยู่ระหว่างพิจารณาโดยไม่สร้างงาน "
+    "และแสดงการส่งต่อว่าไม่รับ โปรดถือผลการพิจารณาตามตารางนี้"
+)
 _HOW_TO_IMPORT: Final = (
     "ไฟล์นี้มีข้อมูลแนบสำหรับนำเข้าระบบ โดยตัดข้อมูลส่วนบุคคล บันทึกภายใน และตัวเลขที่ยังไม่เผยแพร่ออกแล้ว "
     "โปรดใช้ไฟล์ต้นฉบับ เพราะไฟล์ที่สแกนหรือบันทึกใหม่จะนำเข้าไม่ได้"
@@ -47,16 +75,22 @@ _DETAIL_COLUMNS: Final = (ReportColumn("หัวข้อ", 28), ReportColumn("
 _NUMBER_COLUMN: Final = ReportColumn("ที่", 6)
 
 
-def build_package_report(package: ExchangePackage) -> PrintableReport:
-    """Return the pages of offers or answers, or the covering page of an edition."""
+def build_package_report(package: ExchangePackage, *, version: int, code: str) -> PrintableReport:
+    """Return the pages, or an edition's covering page. `version` and `code` are those of the embedded data."""
     blocks: list[Block] = [
-        ReportTable(_DETAIL_COLUMNS, list(_cover_rows(package))),
+        ReportTable(_DETAIL_COLUMNS, list(_cover_rows(package, code if version > 1 else ""))),
         f"{seal_note(is_sealed=True)} {_HOW_TO_IMPORT}",
     ]
     if package.kind is PackageKind.OFFERS:
         blocks += _offer_blocks(package)
     elif package.kind is PackageKind.ANSWERS:
         blocks += _answer_blocks(package)
+        outcomes = {answer.outcome for answer in package.answers}
+        if version == 1 and outcomes & {AnswerOutcome.RETURNED, AnswerOutcome.REFERRED}:
+            blocks.append(_VERSION_1_NOTE)
+        blocks += _statement_blocks(package)
+    elif package.call:
+        blocks += _call_blocks(package.call)
     return PrintableReport(
         title=_TITLES[package.kind],
         subtitle=package.title,
@@ -66,31 +100,33 @@ def build_package_report(package: ExchangePackage) -> PrintableReport:
     )
 
 
-def _cover_rows(package: ExchangePackage) -> Iterator[list[Value]]:
+def _cover_rows(package: ExchangePackage, code: str) -> Iterator[list[Value]]:
     yield ["จาก", _unit_name(package.sender)]
-    yield ["ถึง", _unit_name(package.recipient)]
+    yield ["ถึง", "ทุกจังหวัดในกลุ่มจังหวัด" if package.call else _unit_name(package.recipient)]
     yield ["ส่งพร้อมหนังสือ", f"ที่ {package.letter_number} ลงวันที่ {_STYLE.day(package.letter_date)}"]
     if package.edition:
         signer = package.edition.signer
         yield ["แผน", f"ฉบับที่ {package.edition.number}"]
         yield ["ผู้ลงนามเสนอแผน", _describe_official(signer) if signer else "ฉบับนี้ไม่มีการลงนามเสนอแผนในระบบ"]
+        yield ["รหัสตรวจสอบเอกสาร", package.edition.source_sha256[:CODE_LENGTH]]
+    elif code:
+        yield ["รหัสไฟล์", code]
     yield ["ผู้ออกไฟล์", _describe_official(package.issuer)]
 
 
 def _offer_blocks(package: ExchangePackage) -> Iterator[Block]:
-    """Yield a summary table and a brief for each offer. An empty list withdraws all unanswered offers."""
+    """Yield a summary table, the withdrawals, and a brief for each current offer."""
     yield Heading("บัญชีโครงการที่เสนอ")
-    if not package.offers:
-        yield "จังหวัดขอถอนข้อเสนอทั้งหมดที่กลุ่มจังหวัดยังไม่ได้พิจารณา"
-        return
+    requests = {event.uid: _REQUESTS[event.target] for event in package.events if event.act is Act.REPORT}
     layout = parse_layout(_STYLE.layout)
     summary: list[list[Value]] = []
     briefs: list[Block] = []
-    for number, offer in enumerate(package.offers, 1):
+    for number, offer in enumerate(package.current_offers, 1):
         content = read_file(offer.content.encode())
         (project,) = content.every(Project)
         served_provinces = " ".join(provinces()[code].name_th for code in offer.provinces)
-        summary.append([number, project.body.name, served_provinces, to_fixed_baht(project_budget(content, offer.uid))])
+        name = f"{project.body.name}\n({requests[offer.uid]})" if offer.uid in requests else project.body.name
+        summary.append([number, name, served_provinces, to_fixed_baht(project_budget(content, offer.uid))])
         wording = ContentFormatter(content, _STYLE, _unit_name(package.sender))
         brief = build_brief_sheet(layout, FieldSubject(wording, project.body.name, str(number), [project], project))
         rows = [[topic.text, detail.text] for topic, detail in brief.tables[0].rows]
@@ -102,19 +138,63 @@ def _offer_blocks(package: ExchangePackage) -> Iterator[Block]:
         ReportColumn("จังหวัดที่ได้รับประโยชน์", 24),
         ReportColumn("งบประมาณ (บาท)", 22),
     ]
-    yield ReportTable(columns, summary)
+    yield ReportTable(columns, summary) if summary else "จังหวัดไม่มีโครงการที่เสนออยู่ในขณะนี้"
+    yield from _statement_blocks(package)
     yield from briefs
 
 
+def describe_outcome(answer: AnswerEntry) -> str:
+    """Return an outcome in Thai, with its project, funder or due date."""
+    detail = f"ภายในวันที่ {_STYLE.day(answer.due)}" if answer.due else answer.into_name
+    return f"{_OUTCOMES[answer.outcome]}\n{detail}".strip()
+
+
 def _answer_blocks(package: ExchangePackage) -> Iterator[Block]:
-    rows: list[list[Value]] = [
-        [number, answer.name, f"{_OUTCOMES[answer.outcome]}\n{answer.into_name}".strip(), answer.reason or None]
-        for number, answer in enumerate(package.answers, 1)
+    accepted_uids = {answer.uid for answer in package.answers if answer.into_uid}
+    rows: list[list[Value]] = []
+    for number, answer in enumerate(package.current_answers, 1):
+        lines = [describe_outcome(answer)]
+        if answer.answered_on:
+            lines.append(f"เมื่อวันที่ {_STYLE.day(answer.answered_on)}")
+        if answer.uid in accepted_uids and not answer.into_uid:
+            lines.append("(ข้อเสนอครั้งก่อนยังอยู่ในแผนกลุ่มจังหวัด)")
+        baht = None if answer.satang is None else to_fixed_baht(answer.satang)
+        rows.append([number, answer.name, baht, "\n".join(lines), answer.reason or None])
+    columns = [
+        _NUMBER_COLUMN,
+        ReportColumn("โครงการ", 26),
+        ReportColumn("วงเงินที่เสนอ (บาท)", 19),
+        ReportColumn("ผลการพิจารณา", 29),
+        ReportColumn("เหตุผล", 20),
     ]
     yield Heading("ผลการพิจารณา")
-    yield ReportTable(
-        [_NUMBER_COLUMN, ReportColumn("โครงการ", 32), ReportColumn("ผลการพิจารณา", 32), ReportColumn("เหตุผล", 30)], rows
-    )
+    yield ReportTable(columns, rows)
+
+
+def _statement_blocks(package: ExchangePackage) -> Iterator[Block]:
+    """Yield the withdrawals, and the reasons for leaving a proposal unchanged that no later act has outdated."""
+    latest = {event.uid: event for event in package.events if event.act is not Act.REPORT} | package.withdrawals
+    names = {answer.uid: answer.name for answer in package.answers}
+    names |= {offer.uid: read_file(offer.content.encode()).items[offer.uid].body.name for offer in package.offers}
+    rows: list[list[Value]] = [
+        [names.get(uid), f"{_STATEMENTS[event.act]}\nเมื่อวันที่ {_STYLE.day(day_of(event.time))}", event.reason or None]
+        for uid, event in latest.items()
+        if event.act in _STATEMENTS
+    ]
+    if rows:
+        yield Heading("เรื่องที่แจ้งเพิ่มเติม")
+        yield ReportTable([ReportColumn("โครงการ", 38), ReportColumn("เรื่อง", 32), ReportColumn("เหตุผล", 30)], rows)
+
+
+def _call_blocks(call: CallEntry) -> Iterator[Block]:
+    yield Heading("กำหนดการ")
+    yield f"โปรดเสนอโครงการภายในวันที่ {_STYLE.day(call.cut_off)}"
+    dates: list[list[Value]] = [[CALENDAR_NAMES[entry.step], _STYLE.day(entry.due)] for entry in call.dates]
+    yield ReportTable([ReportColumn("ขั้นตอน", 65), ReportColumn("กำหนดแล้วเสร็จ", 35)], dates)
+    issues: list[list[Value]] = [[issue.name, "\n".join(issue.guidelines) or None] for issue in call.issues]
+    if issues:
+        yield Heading("ประเด็นการพัฒนาของกลุ่มจังหวัด")
+        yield ReportTable([ReportColumn("ประเด็นการพัฒนา", 45), ReportColumn("แนวทางการพัฒนา", 55)], issues)
 
 
 def _describe_official(official: Official) -> str:

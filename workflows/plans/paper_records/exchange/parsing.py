@@ -24,27 +24,43 @@ from workflows.plans.content.objects.kinds import Body, Indicator, Project, Sect
 from workflows.plans.content.objects.rows import MAX_OBJECTS, SCHEMA, file_of_items, item_from_entry
 from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import YEARS
+from workflows.plans.content.offers.events import ACTS_OF, Act, Disagreement, Requested, Scope, Side
 from workflows.plans.content.offers.sending import MAX_OFFERS
-from workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
 from workflows.plans.models import PackageKind
 from workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooNew
 from workflows.plans.paper_records.exchange.package import (
+    CUT_OFF_STEP,
     FORMAT,
     MAX_LETTER_NUMBER_LENGTH,
+    MAX_TEXT,
     VERSION,
+    CallEntry,
     EditionEntry,
+    EventEntry,
     ExchangePackage,
     OfferEntry,
     Official,
     ensure_size,
 )
 from workflows.plans.paper_records.exchange.reduction import without_local_fields
+from workflows.plans.paper_records.exchange.version_1 import as_version_1
 from workflows.plans.schedule.cycles import plan_key
+from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 _IDENTIFIER: Final = re.compile(r"[A-Za-z0-9_-]{1,64}")
 _SHA256: Final = re.compile(r"[0-9a-f]{64}")
-_MAX_TEXT: Final = 2 * MAX_TEXT_LENGTH  # The placeholders for personal data can lengthen a text.
 _MAX_PLAN_YEARS: Final = 20
+_MAX_EVENTS: Final = 40 * MAX_OFFERS
+_ACTS_BY_KIND: Final[dict[PackageKind, frozenset[Act]]] = {
+    PackageKind.OFFERS: ACTS_OF[Side.SENDER],
+    PackageKind.ANSWERS: ACTS_OF[Side.RECEIVER],
+    PackageKind.EDITION: frozenset({Act.REPORT}),
+    PackageKind.CALL: frozenset(),
+}
+_TARGETS_BY_ACT: Final[dict[Act, frozenset[str]]] = {
+    Act.REPORT: frozenset(Requested),
+    Act.ACKNOWLEDGE: frozenset(Disagreement),
+}
 _packages: Final = Cache[bytes, ExchangePackage](2)
 
 
@@ -65,7 +81,7 @@ def decode_package(data: bytes) -> ExchangePackage:
     with _report_as_malformed("JSON"):
         fields = orjson.loads(data)
         _require(isinstance(fields, dict) and fields.pop("format", None) == FORMAT, "format")
-        _ensure_known_version(fields.pop("version", None), VERSION)
+        _ensure_known_version(fields.get("version"), VERSION)
         for entry in (*fields.get("offers", ()), fields.get("edition") or {}):
             if "content" in entry:
                 entry["content"] = dumps(entry["content"])
@@ -77,7 +93,7 @@ def _validated(package: ExchangePackage) -> ExchangePackage:
     _require(package.sender in units, "sender")
     _require(package.recipient in {*units, NATION}, "recipient")
     _require(_IDENTIFIER.fullmatch(package.cycle), "cycle")
-    _require(0 < len(package.title) <= _MAX_TEXT, "title")
+    _require(0 < len(package.title) <= MAX_TEXT, "title")
     _require(len(package.letter_number) <= MAX_LETTER_NUMBER_LENGTH, "letter_number")
     _require(not is_blank_letter_number(package.letter_number), "letter_number")
     _require(package.letter_date.year in YEARS, "letter_date")
@@ -85,26 +101,64 @@ def _validated(package: ExchangePackage) -> ExchangePackage:
     _require(package.kind is PackageKind.OFFERS or not package.offers, "offers")
     _require(bool(package.answers) == (package.kind is PackageKind.ANSWERS), "answers")
     _require(bool(package.edition) == (package.kind is PackageKind.EDITION), "edition")
-    _require(len({offer.uid for offer in package.offers}) == len(package.offers) <= MAX_OFFERS, "offers")
+    _require(bool(package.call) == (package.kind is PackageKind.CALL), "call")
+    _require(len(package.offers) <= MAX_OFFERS, "offers")
     _require(len({offer.reference for offer in package.offers}) == len(package.offers), "offers.reference")
     _require(len(package.answers) <= MAX_OBJECTS, "answers")
     for answer in package.answers:
-        _require(len(answer.reason) <= _MAX_TEXT, "answers.reason")
+        _require(len(answer.reason) <= MAX_TEXT, "answers.reason")
         _require(not answer.into_uid or _IDENTIFIER.fullmatch(answer.into_uid), "answers.into_uid")
+        _require(all(day.year in YEARS for day in (answer.answered_on, answer.due) if day), "answers.due")
+    if package.version == 1:
+        _require(package.offers == package.current_offers, "offers")
+        _require(as_version_1(package) == package, "version")
+    else:
+        _check_events(package)
+    if package.call:
+        _check_call(package.call)
     offers = tuple(_validated_offer(package, offer) for offer in package.offers)
     edition = _validated_edition(package, package.edition) if package.edition else None
     return replace(package, offers=offers, edition=edition)
 
 
+def _check_events(package: ExchangePackage) -> None:
+    events = package.events
+    _require(len({event.reference for event in events}) == len(events) <= _MAX_EVENTS, "events")
+    _require(not (events and package.edition) or package.sender in provinces(), "events")
+    for event in events:
+        _require(event.act in _ACTS_BY_KIND[package.kind], "events.act")
+        _check_event(event)
+    proposed = {event.key for event in events if event.act in {Act.PROPOSE, Act.REVISE}}
+    _require(proposed == {offer.key for offer in package.offers}, "events.offer")
+
+
+def _check_event(event: EventEntry) -> None:
+    identifiers = event.reference, event.uid, *filter(None, (event.offer, event.target, event.basis))
+    _require(all(map(_IDENTIFIER.fullmatch, identifiers)), "events.reference")
+    _require(event.act not in _TARGETS_BY_ACT or event.target in _TARGETS_BY_ACT[event.act], "events.target")
+    _require(len(event.reason) <= MAX_TEXT, "events.reason")
+    _require(event.scope is not Scope.PAPER, "events.scope")
+    _require(event.due.year in YEARS if event.due else event.act is not Act.RETURN, "events.due")
+    with _report_as_malformed("events.at"):
+        _require(event.time.tzinfo and event.time.year in YEARS, "events.at")
+
+
+def _check_call(call: CallEntry) -> None:
+    steps = {entry.step for entry in call.dates}
+    _require(len(steps) == len(call.dates) and CUT_OFF_STEP in steps and steps <= CALENDAR_NAMES.keys(), "call.dates")
+    _require(all(entry.due.year in YEARS for entry in call.dates), "call.dates")
+    _require(sum(1 + len(issue.guidelines) for issue in call.issues) <= MAX_OBJECTS, "call.issues")
+
+
 def _check_official(official: Official, part: str) -> None:
     with _report_as_malformed(part):
         _require(official.time.tzinfo and official.time.year in YEARS, part)
-    _require(len(official.name + official.capacity) <= _MAX_TEXT, part)
+    _require(len(official.name + official.capacity) <= MAX_TEXT, part)
 
 
 def _validated_offer(package: ExchangePackage, offer: OfferEntry) -> OfferEntry:
     _require(_IDENTIFIER.fullmatch(offer.reference), "offers.reference")
-    _require(0 < len(offer.note.strip()) <= _MAX_TEXT, "offers.note")
+    _require(0 < len(offer.note.strip()) <= MAX_TEXT, "offers.note")
     _require(set(offer.provinces) <= provinces().keys(), "offers.provinces")
     content = _parse_content(package, offer.content)
     _require([item.uid for item in content.parts(None, Body)] == [offer.uid], "offers.uid")

@@ -31,10 +31,11 @@ from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.models import Document, IssuedFile
 from workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
-from workflows.plans.paper_records.exchange.package import ExchangePackage, write_package
+from workflows.plans.paper_records.exchange.package import ExchangePackage, file_code, write_package
 from workflows.plans.paper_records.exchange.pages import build_package_report
 from workflows.plans.paper_records.exchange.parsing import decode_package
 from workflows.plans.paper_records.exchange.reduction import shareable_content_json
+from workflows.plans.paper_records.exchange.version_1 import as_version_1
 from workflows.plans.seals.sealing import OfficeSeal
 from workflows.plans.seals.statement import EmbeddedData, SealStatement
 from workflows.plans.states import FileRole
@@ -76,9 +77,10 @@ class ExchangePrinter(QueueRunner[PrintOrder]):
             if package.edition:
                 manuscript = self._reduced_manuscript(read, issued)
                 package = replace(package, edition=replace(package.edition, content=manuscript.file.decode()))
-        data = EmbeddedData(DATA_NAME, write_package(package), description=package.title)
+            embedded = as_version_1(package) if issued.version == 1 else package
+        data = EmbeddedData(DATA_NAME, write_package(embedded), description=package.title)
         progress.report(1, _PROGRESS_STEPS)
-        report = build_package_report(package)
+        report = build_package_report(package, version=embedded.version, code=file_code(data.body))
         pdf = print_report(report, "pdf")
         progress.report(2, _PROGRESS_STEPS)
         if manuscript is not None:

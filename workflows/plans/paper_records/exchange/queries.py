@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.data_requests.inputs import external_cluster, external_members
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Cycle, Document, IssuedFile, ReceivedFile
+from workflows.plans.models import Cycle, Document, IssuedFile, PackageKind, ReceivedFile
 from workflows.plans.paper_records.exchange.package import POSITIVE, ExchangePackage
 from workflows.plans.states import PlanLevel
 
@@ -25,6 +25,16 @@ def exchange_partners(session: Session, document: Document, now: dt.datetime) ->
         return [member.unit for member in external_members(session, cycle, document)]
     cluster = external_cluster(session, document, now)
     return [cluster] if cluster else []
+
+
+def partner_version(session: Session, partner: str) -> int:
+    """Return the version of the format that a partner is known to read, in any cycle.
+
+    It is the newest version that the partner has sent, or the version of the last file for it if that is newer.
+    """
+    received = select(func.max(ReceivedFile.version)).where(ReceivedFile.sender == partner)
+    issued = select(IssuedFile.version).where(IssuedFile.recipient == partner, IssuedFile.kind != PackageKind.CALL)
+    return max(session.scalar(received) or 1, session.scalar(issued.order_by(IssuedFile.id.desc()).limit(1)) or 1)
 
 
 def issued_files(session: Session, document: Document, *, offset: int, limit: int) -> Sequence[IssuedFile]:

@@ -14,22 +14,30 @@ from sqlalchemy.orm import Session
 from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.content.models import Offer
-from workflows.plans.content.offers.queries import OfferState, offers_sent_by, offers_to
+from workflows.plans.content.offers.events import ANSWER_ACTS, POSITION_ACTS, Side
+from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.models import Document, IssuedFile, PackageKind
-from workflows.plans.paper_records.exchange.answers import answer_entries
-from workflows.plans.paper_records.exchange.offers import offer_reference
-from workflows.plans.paper_records.exchange.package import AnswerOutcome, ExchangePackage
+from workflows.plans.paper_records.exchange.calls import call_entry
+from workflows.plans.paper_records.exchange.entries import own_side, shared_proposals
+from workflows.plans.paper_records.exchange.package import AnswerOutcome
 from workflows.plans.paper_records.exchange.parsing import decode_package
-from workflows.plans.paper_records.exchange.queries import exchange_partners
-from workflows.plans.states import PlanLevel
+from workflows.plans.paper_records.exchange.queries import exchange_partners, partner_version
 
 
 def is_outdated(session: Session, document: Document, issued: IssuedFile) -> bool:
-    """Return whether the offers or answers have changed since a file was issued."""
+    """Return whether the offers, the answers or the call have changed since a file was issued."""
     if issued.kind == PackageKind.EDITION:
         return False
+    if issued.kind == PackageKind.CALL:
+        return decode_package(issued.data.encode()).call != call_entry(session, document)
     return bool(_changed_since(session, document, issued.recipient, issued))
+
+
+def has_outdated_offers(session: Session, province: Document, letter_number: str) -> bool:
+    """Return whether the offers have changed since the last file that was issued for a letter."""
+    files = select(IssuedFile).filter_by(document_id=province.id, kind=PackageKind.OFFERS, letter_number=letter_number)
+    issued = session.scalar(files.order_by(IssuedFile.id.desc()).limit(1))
+    return issued is not None and is_outdated(session, province, issued)
 
 
 @once_per_reading
@@ -48,22 +56,23 @@ def unsent_offers(session: Session, document_id: int, now: dt.datetime) -> set[i
 
 
 def _changed_since(session: Session, document: Document, recipient: str, issued: IssuedFile | None) -> set[int]:
+    """Return the current revisions of the proposals about which a new file would say more than `issued`."""
     package = decode_package(issued.data.encode()) if issued else None
-    if document.level == PlanLevel.CLUSTER:
-        return _changed_answers(session, document, recipient, package)
-    return _changed_offers(session, document, package)
-
-
-def _changed_offers(session: Session, province: Document, package: ExchangePackage | None) -> set[int]:
-    listed_references = {entry.reference for entry in package.offers} if package else set()
-    unanswered = (offer for offer in offers_sent_by(session, province, province.unit) if offer.state == OfferState.OPEN)
-    void_offers = offers_to(session, province, Offer.state.in_([OfferState.WITHDRAWN, OfferState.REPLACED]))
-    added = {offer.id for offer in unanswered if offer_reference(offer) not in listed_references}
-    return added | {offered.row.id for offered in void_offers if offer_reference(offered.row) in listed_references}
-
-
-def _changed_answers(session: Session, cluster: Document, province: str, package: ExchangePackage | None) -> set[int]:
-    answers = set(answer_entries(session, cluster, province)).difference(package.answers if package else ())
-    keys = {(entry.reference, entry.uid, entry.edition) for entry in answers if entry.outcome != AnswerOutcome.OPEN}
-    offers = (offered.row for offered in offers_to(session, cluster, Offer.province == province))
-    return {offer.id for offer in offers if (offer.reference, offer.uid, offer.edition) in keys}
+    version = issued.version if issued else 1
+    side = own_side(document)
+    sent = {entry.reference for entry in package.events} if package else set()
+    removed = (
+        {entry.uid for entry in package.current_answers if entry.outcome is AnswerOutcome.GONE} if package else set()
+    )
+    has_upgraded = issued is not None and version == 1 and partner_version(session, recipient) > 1
+    changed = set()
+    for proposal in shared_proposals(session, document, recipient):
+        events = [event for event in proposal.events_of(side) if has_upgraded or event.reference not in sent]
+        if version == 1 and not has_upgraded:
+            events = [event for event in events if event.act in (*POSITION_ACTS, *ANSWER_ACTS)]
+            if package and package.version == 1:  # An earlier release stored it without events.
+                events = [event for event in events if event.at > package.issuer.time]
+        is_gone = proposal.current.state is OfferState.GONE
+        if events or (side is Side.RECEIVER and is_gone != (proposal.uid in removed)):
+            changed.add(proposal.current.row.id)
+    return changed

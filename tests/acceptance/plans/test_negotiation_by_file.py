@@ -1,0 +1,254 @@
+"""Two installations that lose, repeat and delay files end where one shared installation does."""
+
+from __future__ import annotations
+
+import datetime as dt
+import random
+import shutil
+from contextlib import ExitStack, closing
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import select
+
+from tests.support.plans import seals
+from tests.support.plans.paper_records import ADOPTED, LoneOffice
+from tests.support.speedups.sampling import SEED, rounds
+from workflows.plans.content.models import ProposalTask
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Money
+from workflows.plans.content.offers.answering import OfferReply, possible_outcomes, record_offer_answer
+from workflows.plans.content.offers.events import Side
+from workflows.plans.content.offers.follow_up import acknowledge
+from workflows.plans.content.offers.queries import find_offer_holder, offered_content
+from workflows.plans.content.offers.record import load_proposals
+from workflows.plans.content.offers.sending import offer_projects, withdraw
+from workflows.plans.content.queries import working_copy
+from workflows.plans.content.storage.working_copy import edit_working_copy
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.models import IssuedFile, PackageKind
+from workflows.plans.paper_records.exchange.errors import AlreadyImported, NewerFileImported
+from workflows.plans.paper_records.exchange.importing import ImportSealedFile
+from workflows.plans.paper_records.exchange.issuing import Dispatch, issue_file
+from workflows.plans.paper_records.exchange.package import write_package
+from workflows.plans.paper_records.exchange.parsing import decode_package
+from workflows.plans.paper_records.exchange.version_1 import as_version_1
+
+UNITS = {Side.SENDER: "TH-52", Side.RECEIVER: "NU1"}
+OTHER = {Side.SENDER: Side.RECEIVER, Side.RECEIVER: Side.SENDER}
+MOVES = {
+    Side.SENDER: ["revise", "revise", "withdraw", "unfund", "acknowledge"],
+    Side.RECEIVER: ["taken", "taken", "merged", "returned", "referred", "declined", "remove", "acknowledge"],
+}
+PROJECTS = ["coffee", "road", "weir"]
+
+
+class Planner:
+    """One side's planner, who skips a move that the record does not allow."""
+
+    def __init__(self, office, side, person="planner"):
+        self.office = office
+        self.side = side
+        self.actor = office.actor(person)
+        self.key = f"{office.cycle}/{UNITS[side]}"
+        with office.engine.unit_of_work(self.actor) as uow, edit_working_copy(uow, self.key) as copy:
+            for uid in PROJECTS if side is Side.SENDER else ["joint"]:
+                copy.add(Item(uid=uid, body=Project(name=uid)))
+                copy.add(Item(uid=f"{uid}-work", body=Activity(name="งาน"), parent=uid))
+
+    def proposals(self, read):
+        plan = get_document(read.session, self.key)
+        holder = find_offer_holder(read.session, plan, read.now) if self.side is Side.SENDER else plan
+        return {proposal.uid: proposal for proposal in load_proposals(read.session, holder)}
+
+    def play(self, move, uid, number=1):
+        self.office.clock.advance(seconds=1)
+        with self.office.engine.unit_of_work(self.actor) as uow:
+            if move in {"revise", "unfund"}:
+                money = (Money(year=2028, satang=number * 100),) if move == "revise" else ()
+                with edit_working_copy(uow, self.key) as copy:
+                    copy.change(f"{uid}-work", Activity(name="งาน", money=money))
+                if money:
+                    offer_projects(uow, self.key, [uid], note="ใช้ร่วมกัน")
+            elif proposal := self.proposals(uow).get(uid):
+                self._respond(uow, move, proposal, number)
+
+    def _respond(self, uow, move, proposal, number):
+        row = proposal.current.row
+        reason = f"เหตุผล {number}"
+        if move == "withdraw":
+            withdraw(uow, self.key, row.id, reason)
+        elif move == "acknowledge" and proposal.open_disagreements(self.side):
+            acknowledge(uow, self.key, row.id, reason)
+        elif move == "remove" and proposal.state == "taken":
+            with edit_working_copy(uow, self.key) as copy:
+                copy.remove(proposal.acceptance.target)
+        elif move in possible_outcomes(proposal):
+            due = ADOPTED + dt.timedelta(days=number)
+            reply = OfferReply(outcome=move, reason=reason, turn=row.turn, into="joint", due=due, funder="กรมทางหลวง")
+            record_offer_answer(uow, self.key, row.id, reply)
+
+    def positions(self):
+        with self.office.engine.reading() as read:
+            return {uid: position_of(proposal) for uid, proposal in self.proposals(read).items()}
+
+    def events(self, uid, side):
+        with self.office.engine.reading() as read:
+            proposal = self.proposals(read).get(uid)
+            return [event.reference for event in proposal.events_of(side)] if proposal else []
+
+    def tasks(self):
+        running = {task.instance_id for task in self.office.engine.tasks(element_id="settle_proposals")}
+        with self.office.engine.reading() as read:
+            tasks = read.session.scalars(select(ProposalTask).filter_by(unit=UNITS[self.side]))
+            return {task.kind: task.due for task in tasks if task.run in running}
+
+    def assert_money_counts_once(self):
+        with self.office.engine.reading() as read:
+            accepted = [item for item in self.proposals(read).values() if item.acceptance and not item.is_removed]
+            contents = [offered_content(read.session, item.revision_of(item.acceptance).row) for item in accepted]
+            total = sum(working_copy(read, self.key).money().values())
+        assert total == sum(sum(content.money().values()) for content in contents)
+
+
+def position_of(proposal):
+    disagreements = [proposal.open_disagreements(side) for side in Side]
+    return (
+        proposal.position,
+        proposal.state,
+        proposal.funding,
+        disagreements,
+        proposal.answer and proposal.answer.reason,
+    )
+
+
+class Mail:
+    """Carries the data of files between two installations."""
+
+    def __init__(self, planners):
+        self.planners = planners
+        self.keys = {side: seals.give_key(planners[side].office, UNITS[side]) for side in Side}
+        self.files = {side: [] for side in Side}
+        self.newest = dict.fromkeys(Side, -1)
+        for side in Side:
+            seals.trust(planners[OTHER[side]].office, UNITS[side], self.keys[side])
+
+    def write(self, side, version=2):
+        planner = self.planners[side]
+        dispatch = Dispatch(PackageKind.OFFERS if side is Side.SENDER else PackageKind.ANSWERS, UNITS[OTHER[side]])
+        with planner.office.engine.unit_of_work(planner.actor) as uow:
+            serial = issue_file(uow, planner.key, dispatch, number="ลป 0017/1", dated=ADOPTED, version=version)
+            package = decode_package(uow.session.get(IssuedFile, serial).data.encode())
+        self.files[side].append(write_package(as_version_1(package) if version == 1 else package).decode())
+        return len(self.files[side]) - 1
+
+    def deliver(self, side, index, **choices):
+        """Import a file, check that its preview was right, and return the uids of the proposals that it changed."""
+        planner = self.planners[OTHER[side]]
+        office = planner.office
+        command = ImportSealedFile(planner.key, office.file(), self.files[side][index], self.keys[side].fingerprint)
+        command = replace(command, **choices)
+        before = planner.positions()
+        previewed = {}
+        if index <= self.newest[side]:
+            with pytest.raises((AlreadyImported, NewerFileImported)):
+                office.submit(command)
+        else:
+            with office.engine.reading() as read:
+                previewed = {change.after.uid: position_of(change.after) for change in command.changes(read).changes}
+            office.confirm(office.submit(command))
+            self.newest[side] = index
+        assert planner.positions() == before | previewed
+        return list(previewed)
+
+    def send(self, side, version=2, **choices):
+        return self.deliver(side, self.write(side, version), **choices)
+
+    def misbehave(self, side, chance):
+        """Write a file that may never arrive, and deliver any file of the past."""
+        if chance.random() < 0.4:
+            self.deliver(side, chance.randint(0, self.write(side)))
+
+
+@pytest.fixture
+def install(sqlite_template, tmp_path_factory):
+    with ExitStack() as stack:
+
+        def office(unit, **options):
+            folder = tmp_path_factory.mktemp(unit)
+            url = f"sqlite:///{shutil.copyfile(sqlite_template, folder / 'plans.db')}"
+            return stack.enter_context(closing(LoneOffice(url, folder, unit, **options)))
+
+        yield office
+
+
+@pytest.fixture
+def mail(install):
+    return Mail({side: Planner(install(UNITS[side]), side) for side in Side})
+
+
+@pytest.mark.parametrize("game", range(rounds(1, 12)))
+def test_random_negotiations_end_the_same_on_two_servers_as_on_one(install, mail, game):
+    chance = random.Random(f"{SEED} {game}")
+    office = install("NU1", member="TH-52")
+    shared = {Side.SENDER: Planner(office, Side.SENDER, "member"), Side.RECEIVER: Planner(office, Side.RECEIVER)}
+    separate = mail.planners
+    for uid in PROJECTS:
+        for planners in (shared, separate):
+            planners[Side.SENDER].play("revise", uid)
+    mail.send(Side.SENDER)
+
+    for number in range(2, 30):
+        side, uid = chance.choice(list(Side)), chance.choice(PROJECTS)
+        move = chance.choice(MOVES[side])
+        # One server cannot replay a move that was made in ignorance of the other side's.
+        if separate[side].events(uid, OTHER[side]) != separate[OTHER[side]].events(uid, OTHER[side]):
+            mail.send(OTHER[side])
+        for planners in (shared, separate):
+            planners[side].play(move, uid, number)
+            planners[Side.RECEIVER].assert_money_counts_once()
+        mail.misbehave(side, chance)
+    for side in Side:
+        mail.send(side)
+    for side in Side:
+        assert (separate[side].positions(), separate[side].tasks()) == (shared[side].positions(), shared[side].tasks())
+
+    for number in range(30, 50):  # These moves cross in the mail.
+        side = chance.choice(list(Side))
+        separate[side].play(chance.choice(MOVES[side]), chance.choice(PROJECTS), number)
+        mail.misbehave(side, chance)
+    for side in Side:
+        mail.send(side)
+    assert separate[Side.SENDER].positions() == separate[Side.RECEIVER].positions()
+    separate[Side.RECEIVER].assert_money_counts_once()
+    for index, side in enumerate(Side):
+        disagrees = any(position[3][index] for position in separate[side].positions().values())
+        assert ("disagreement" in separate[side].tasks()) == disagrees
+
+
+def test_version_1_carries_what_it_can_and_version_2_completes_the_record(mail):
+    province, cluster = mail.planners.values()
+    for number, uid in enumerate([*PROJECTS, "coffee"], 1):
+        province.play("revise", uid, number)
+    mail.send(Side.SENDER, 1)
+    for uid, move in zip(PROJECTS, ("returned", "taken", "referred"), strict=True):
+        cluster.play(move, uid)
+    province.play("withdraw", "road")
+
+    assert mail.send(Side.RECEIVER, 1) == ["road", "weir"]
+    assert mail.send(Side.RECEIVER, 1) == []
+    assert [position[:2] for position in province.positions().values()] == [
+        ("revised", "open"),
+        ("withdrawn", "taken"),
+        ("proposed", "declined"),
+    ]
+    assert mail.send(Side.SENDER, 1, still_offered=("road",)) == []
+    assert mail.send(Side.SENDER, 1) == ["road"]
+    assert list(cluster.tasks()) == ["disagreement"]
+
+    for side in Side:
+        mail.send(side)
+    assert province.positions() == cluster.positions()
+    assert "returned" in province.tasks()
+    assert [mail.send(side, 1) for side in Side] == [[], []]

@@ -1,0 +1,139 @@
+"""Words what a sealed file changes in each proposal, as pairs of a label and a text."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from flask_babel import gettext as _
+
+from web.core.text.formatting import long_date
+from web.plans.editions.object_descriptions import describe_provinces
+from web.plans.projects.cluster_offers.labels import ACT_LABELS, ANSWER_LABELS, DISAGREEMENT_LABELS, REQUEST_LABELS
+from workflows.core.money import format_baht
+from workflows.plans.content.objects.rows import read_file
+from workflows.plans.content.offers.events import Act, Side
+from workflows.plans.content.offers.queries import OfferState
+from workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Proposal
+from workflows.plans.content.projects.budget_totals import project_budget
+from workflows.plans.paper_records.exchange.changes import FileChanges, ProposalChange
+from workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome, ExchangePackage
+
+
+def change_facts(package: ExchangePackage, found: FileChanges) -> list[tuple[str, str]]:
+    """Describe only what an import would change, skip or leave to a person."""
+    facts = [fact for change in found.changes if (fact := _change_fact(found, change))]
+    changed_uids = {change.after.uid for change in found.changes}
+    facts += [
+        (_("No longer listed"), _joined([proposal.name, _("It is not recorded as withdrawn.")]))
+        for proposal in found.unlisted
+        if proposal.uid not in changed_uids
+    ]
+    skipped = found.unknown_answers
+    for answer in package.current_answers:
+        if answer in skipped:
+            facts.append((_("Skipped answer to an offer that this plan does not have"), _answer_text(answer)))
+        elif answer.outcome is AnswerOutcome.OPEN and answer.reason:
+            facts.append((_("Not recorded, because the file has version 1"), _joined([answer.name, answer.reason])))
+    if not facts and not package.edition:
+        facts.append((_("Projects"), _("This file changes no proposal.")))
+    return facts
+
+
+def content_facts(package: ExchangePackage) -> Iterator[tuple[str, str]]:
+    """List the positions or answers in a file that is no longer compared with the record."""
+    withdrawals = package.withdrawals
+    for uid, offer in {offer.uid: offer for offer in package.offers}.items():
+        content = read_file(offer.content.encode())
+        name = content.items[uid].body.name
+        if uid in withdrawals:
+            yield _("Withdrawn offer"), _joined([name, withdrawals[uid].reason])
+        else:
+            budget = _baht(project_budget(content, uid))
+            yield _("Project"), _joined([name, budget, describe_provinces(offer.provinces), offer.note])
+    for answer in package.current_answers:
+        yield _("Project"), _answer_text(answer)
+
+
+def _change_fact(found: FileChanges, change: ProposalChange) -> tuple[str, str] | None:
+    side = Side(change.events[0].side)
+    label, lines = _position_change(found, change) if side is Side.SENDER else _answer_change(found, change)
+    lines += _remarks(change, side)
+    return (label or _("Project"), _joined([change.after.name, *lines])) if label or lines else None
+
+
+def _position_change(found: FileChanges, change: ProposalChange) -> tuple[str, list[str]]:
+    before = change.before
+    after = change.after
+    row = after.current.row
+    if after.position is Position.WITHDRAWN:
+        withdrawal = after.last(Side.SENDER, Act.WITHDRAW)
+        if withdrawal is None or withdrawal not in change.events:
+            return "", []
+        if before in found.unlisted:
+            return _("No longer listed"), [_("It is recorded as withdrawn.")]
+        return _("Withdrawn offer"), [withdrawal.reason]
+    if before and before.current.row is row:
+        return "", []
+    new = found.satang(row)
+    old = found.satang(before.current.row) if before else new
+    budget = _baht(new) if old == new else _("From %(old)s to %(new)s baht", old=format_baht(old), new=format_baht(new))
+    label = _("Revised offer") if before else _("New offer")
+    return label, [budget, describe_provinces(row.provinces.split()), row.note]
+
+
+def _answer_change(found: FileChanges, change: ProposalChange) -> tuple[str, list[str]]:
+    after = change.after
+    answer = after.answer
+    old = _answer_label(change.before)
+    new = _answer_label(after)
+    if answer is None or (answer not in change.events and old == new):
+        return "", []
+    row = after.revision_of(answer).row
+    lines = [
+        _("Was: %(old)s. Now: %(new)s.", old=old, new=new) if old and old != new else new,
+        _baht(found.satang(row)),
+    ]
+    if answer in change.events:
+        lines += ["" if answer.target_name == after.name else answer.target_name, answer.reason]
+    if answer.due:
+        lines.append(_("Revise it by %(date)s.", date=long_date(answer.due)))
+    if row is not after.current.row:
+        lines.append(_("This answer concerns an earlier revision."))
+    return _("Changed answer") if old else _("New answer from the cluster"), lines
+
+
+def _answer_label(proposal: Proposal | None) -> str:
+    if proposal is None or proposal.answer is None:
+        return ""
+    is_gone = proposal.is_removed and proposal.answer is proposal.acceptance
+    return str(ANSWER_LABELS[OfferState.GONE if is_gone else STATE_BY_ANSWER[proposal.answer.act]])
+
+
+def _remarks(change: ProposalChange, side: Side) -> Iterator[str]:
+    """Yield the partner's explanations, a change of its funding, and the disagreements that arise or end."""
+    before = change.before
+    for act in (Act.KEEP, Act.ACKNOWLEDGE):
+        if (event := change.after.last(side, act)) and event in change.events:
+            yield f"{ACT_LABELS[act]}: {event.reason}"
+    requested = change.after.requested_by(side)
+    if before and requested and requested is not before.requested_by(side):
+        yield _("At the file's sender: %(fact)s", fact=REQUEST_LABELS[requested])
+    earlier = before.disagreements if before else []
+    for kind, label in DISAGREEMENT_LABELS.items():
+        if kind in change.after.disagreements:
+            if kind not in earlier:
+                yield _("New disagreement: %(kind)s", kind=label)
+        elif kind in earlier:
+            yield _("Disagreement that ends: %(kind)s", kind=label)
+
+
+def _answer_text(answer: AnswerEntry) -> str:
+    return _joined([answer.name, str(ANSWER_LABELS[OfferState(answer.outcome)]), answer.into_name, answer.reason])
+
+
+def _baht(satang: int) -> str:
+    return str(_("%(baht)s baht", baht=format_baht(satang)))
+
+
+def _joined(lines: Iterable[str]) -> str:
+    return "\n".join(filter(None, lines))

@@ -1,0 +1,95 @@
+"""Converts to and from version 1 of the exchange format, which has only current lists and no events."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Final
+
+from workflows.plans.content.models import Offer, ProposalEvent
+from workflows.plans.content.offers.events import POSITION_ACTS, Act, Requested, Scope, Side, new_event
+from workflows.plans.content.offers.record import Proposal
+from workflows.plans.paper_records.exchange.package import MAX_TEXT, AnswerEntry, AnswerOutcome, ExchangePackage
+from workflows.plans.paper_records.exchange.pages import describe_outcome
+
+_SUBSTITUTES: Final = {AnswerOutcome.RETURNED: AnswerOutcome.OPEN, AnswerOutcome.REFERRED: AnswerOutcome.DECLINED}
+_ACTS: Final = {
+    AnswerOutcome.TAKEN: Act.ACCEPT,
+    AnswerOutcome.GONE: Act.ACCEPT,
+    AnswerOutcome.MERGED: Act.MERGE,
+    AnswerOutcome.DECLINED: Act.DECLINE,
+    AnswerOutcome.KEPT: Act.DEFER,
+}
+
+
+def as_version_1(package: ExchangePackage) -> ExchangePackage:
+    """Return what an installation that has not upgraded can import."""
+    answers = tuple(_plain_answer(entry) for entry in package.answers if entry.outcome is not AnswerOutcome.WITHDRAWN)
+    return replace(package, version=1, offers=package.current_offers, answers=answers, events=(), call=None)
+
+
+def _plain_answer(answer: AnswerEntry) -> AnswerEntry:
+    if substitute := _SUBSTITUTES.get(answer.outcome):
+        reason = f"{describe_outcome(answer)}\n{answer.reason}"[:MAX_TEXT]
+        answer = replace(answer, outcome=substitute, reason=reason, into_name="")
+    return replace(answer, satang=None, answered_on=None, due=None)
+
+
+def infer_position(proposal: Proposal, listed: Offer | None, at: dt.datetime) -> list[ProposalEvent]:
+    """Return the events that follow from the revision that a province lists, or from its listing none.
+
+    A withdrawn proposal returns only with a new revision, because older installations list it again once it is
+    answered. They also list an earlier revision again when the latest is withdrawn.
+    """
+    position = proposal.last(Side.SENDER, *POSITION_ACTS)
+    sent_ids = {event.offer_id for event in proposal.events if event.act in POSITION_ACTS}
+    if listed and listed.id not in sent_ids:
+        return [new_event(listed, Side.SENDER, Act.REVISE if position else Act.PROPOSE, at=at)]
+    if position is None or position.act == Act.WITHDRAW or (listed and listed.id == position.offer_id):
+        return []
+    withdrawal = new_event(proposal.revision_of(position).row, Side.SENDER, Act.WITHDRAW, at=at)
+    return [withdrawal, new_event(listed, Side.SENDER, Act.PROPOSE, at=at)] if listed else [withdrawal]
+
+
+def infer_answer(
+    proposal: Proposal, listed: Sequence[tuple[Offer, AnswerEntry]], at: dt.datetime
+) -> list[ProposalEvent]:
+    """Return the events that follow from the outcomes that a cluster lists for a proposal's revisions."""
+    answered = [(row, entry) for row, entry in listed if entry.outcome in _ACTS]
+    if not answered:
+        return []
+    row, entry = answered[-1]
+    accepted = [pair for pair in answered if pair[1].outcome in {AnswerOutcome.TAKEN, AnswerOutcome.MERGED}]
+    is_gone = entry.outcome is AnswerOutcome.GONE
+    answer = _answer_event(row, entry, at)
+    events = []
+    if accepted and answer.act in (Act.DECLINE, Act.DEFER):
+        answer.scope = Scope.REVISION_ONLY if answer.act == Act.DECLINE else Scope.WHOLE
+        acceptance = _answer_event(*accepted[-1], at)
+        if not _is_same_answer(acceptance, proposal.acceptance):
+            events.append(acceptance)
+    is_removal = is_gone and proposal.acceptance is not None and proposal.acceptance.offer_id == row.id
+    if events or not (is_removal or _is_same_answer(answer, proposal.answer)):
+        events.append(answer)
+    requested = Requested.OWN if accepted and not is_gone else Requested.ABSENT
+    known = replace(proposal, events=[*proposal.events, *events]).requested_by(Side.RECEIVER)
+    if known is None or (known is Requested.ABSENT) != (requested is Requested.ABSENT):
+        events.append(new_event(row, Side.RECEIVER, Act.REPORT, at=at, target=requested))
+    return events
+
+
+def _answer_event(row: Offer, entry: AnswerEntry, at: dt.datetime) -> ProposalEvent:
+    act = _ACTS[entry.outcome]
+    return new_event(
+        row, Side.RECEIVER, act, at=at, reason=entry.reason, target=entry.into_uid, target_name=entry.into_name
+    )
+
+
+def _is_same_answer(listed: ProposalEvent, known: ProposalEvent | None) -> bool:
+    if known is None or known.offer_id != listed.offer_id:
+        return False
+    if (known.act, listed.act) == (Act.REFER, Act.DECLINE):
+        return listed.reason.endswith(f"\n{known.reason}")
+    has_same_scope = listed.act != Act.DECLINE or listed.scope == known.scope
+    return has_same_scope and (known.act, known.reason, known.target) == (listed.act, listed.reason, listed.target)
