@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import json
+from typing import Any
+
 import sqlalchemy as sa
 from alembic import op
 
@@ -11,6 +14,8 @@ branch_labels = None
 depends_on = None
 
 TABLES = ("plan_issued_file", "plan_received_file")
+ANSWER_FIELDS = {"reference", "uid", "edition", "name", "outcome", "reason", "into_uid", "into_name"}
+OLDER_OUTCOMES = {"returned": "open", "withdrawn": "open", "referred": "declined"}
 
 
 def upgrade() -> None:
@@ -20,4 +25,21 @@ def upgrade() -> None:
 
 def downgrade() -> None:
     for table in TABLES:
+        op.execute(sa.table(table).delete().where(sa.column("kind") == "call"))
         op.drop_column(table, "version")
+    op.execute("UPDATE approval_request SET kind = 'cluster_letter' WHERE kind = 'sent_file'")
+    connection = op.get_bind()
+    update = sa.text("UPDATE plan_issued_file SET data = :data WHERE id = :id")
+    for serial, data in connection.execute(sa.text("SELECT id, data FROM plan_issued_file")).all():
+        if (package := json.loads(data))["version"] > 1:
+            connection.execute(update, {"id": serial, "data": json.dumps(_as_version_1(package), ensure_ascii=False)})
+
+
+def _as_version_1(package: dict[str, Any]) -> dict[str, Any]:
+    withdrawn = {event.get("offer") for event in package.pop("events", ()) if event["act"] == "withdraw"}
+    latest = {offer["uid"]: offer for offer in package.get("offers", ())}
+    offers = [offer for offer in latest.values() if offer["reference"] not in withdrawn]
+    answers = [{name: answer[name] for name in ANSWER_FIELDS & answer.keys()} for answer in package.get("answers", ())]
+    for answer in answers:
+        answer["outcome"] = OLDER_OUTCOMES.get(answer["outcome"], answer["outcome"])
+    return package | {"version": 1, "offers": offers, "answers": answers}

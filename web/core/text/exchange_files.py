@@ -10,7 +10,7 @@ from workflows.plans.models import PackageKind
 
 
 def contents_label(kind: str, edition: int) -> str:
-    """Return the label for a file's contents: an edition of a plan, a call, offered projects, or the answers to them."""
+    """Return the label for a file's contents: an edition, a call, offered projects, or the answers to them."""
     if kind == PackageKind.EDITION:
         return str(_("Edition %(number)s", number=edition))
     if kind == PackageKind.CALL:

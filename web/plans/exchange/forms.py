@@ -51,7 +51,7 @@ class IssueForm(Form):
         },
         radio=True,
         required=False,
-        hint=_l("Your choice is remembered for this recipient. A call always uses version 2."),
+        hint=_l("Once you choose version 2, later files for this recipient use it too. A call always does."),
     )
 
     def __init__(self, dispatches: Sequence[Dispatch], today: dt.date) -> None:
