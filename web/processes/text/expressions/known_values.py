@@ -32,6 +32,7 @@ from web.processes.text.expressions.editor_values import EditorValue, EditorValu
 from web.processes.text.expressions.service_results import RESULTS
 from web.processes.text.step_order import StepOrder, steps_before, walk_back
 from workflows.core.job_types import PLAN_FACTS, PLAN_FACTS_PROCESSES, PLAN_TOTAL
+from workflows.core.process_ids import SHIPPED
 from workflows.core.typed_values.numbers import BAHT
 from workflows.organization.assignees import (
     ACTION_PLAN,
@@ -47,6 +48,7 @@ from workflows.processes.deploy_rules.outcomes import Stance, stance_of
 from workflows.processes.step_edits import unit_choices
 
 ANY: Final = "any"
+_SUBJECT: Final = "matter"
 _MAX_ELEMENTS: Final = 300
 _MAX_STEPS_WALKED: Final = 100
 """The number of steps to walk back, because the nearest step labels a value. Earlier ones use an index."""
@@ -208,7 +210,10 @@ class KnownValues:
         """The values with which these processes really start."""
         processes = {process.id: process for process in self._process_of.values()}
         values = [value for value in _start_values() if processes.keys() & _PROCESSES_BY_START_VALUE[value.name]]
-        return values + [value for value in map(unit_value, processes.values()) if value.choices]
+        values += [value for value in map(unit_value, processes.values()) if value.choices]
+        if processes.keys().isdisjoint(SHIPPED):
+            values.append(KnownValue(_SUBJECT, _("The subject of the case"), "text"))
+        return values
 
     def _all_outputs(self) -> Iterator[KnownValue]:
         for name, process in self._process_of.items():
@@ -467,7 +472,7 @@ def _mapped_values(value: KnownValue | None, name: str, element: Element) -> Ite
 
 def _to_editor_value(value: KnownValue) -> EditorValue:
     choices: list[PickerOption] = [{"value": code, "label": label} for code, label in value.choices]
-    is_given = value.name not in {UNIT_VARIABLE, *_PROCESSES_BY_START_VALUE}
+    is_given = value.name not in {UNIT_VARIABLE, _SUBJECT, *_PROCESSES_BY_START_VALUE}
     return EditorValue(
         value=value.name,
         label=value.label,
