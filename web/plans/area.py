@@ -42,6 +42,7 @@ from web.plans.paper_records import install_panels as install_paper_records_pane
 from web.plans.projects import install_panels as install_projects_panels
 from web.plans.projects.blueprint import blueprint as projects_blueprint
 from web.plans.projects.blueprint import sealed as sealed_projects_blueprint
+from web.plans.projects.call.task_panel import call_slots
 from web.plans.references import blueprint as references_blueprint
 from web.plans.registration import blueprint as registration_blueprint
 from web.plans.required_files import blueprint as required_files_blueprint
@@ -62,6 +63,7 @@ def _install_plans_panels(panels: Panels) -> None:
     register_texts_for_partners(panels)
     panels.contribute(dossier_slots, order=6, details=["comparison", "remarks"])
     panels.contribute(circular_slots, order=6, details=["documents"])
+    panels.contribute(call_slots, order=10, details=[])
     panels.contribute(notice_slots, order=2, details=["about"])
     panels.contribute(invitation_letter_panel, order=2, details=["documents"])
     panels.contribute(send_invitation_panel, order=2, details=[])

@@ -21,7 +21,7 @@ from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.queries import load_full_and_assigned_content, load_working_copy
 from workflows.plans.content.storage.working_copy import POLICY, get_writable_plan, get_writable_plan_and_share
-from workflows.plans.editions.lifecycle import get_document, latest_edition_status
+from workflows.plans.editions.lifecycle import get_document, latest_edition_status, plan_behind
 from workflows.plans.errors import PlanClosed
 from workflows.plans.models import Document
 from workflows.plans.schedule.cycles import plan_key
@@ -63,7 +63,8 @@ def resolve_plan_access(read: Reading, cycle: str, unit: str) -> tuple[Document,
     document = get_document(read.session, plan_key(cycle, unit))
     if not may_draft(current_user, document) and assigned_parts(read, document, positions=current_user.actor.groups):
         return document, True
-    return require_visible_plan(read, current_user, document), False
+    require_visible_plan(read, current_user, plan_behind(read.session, document))
+    return document, False
 
 
 def plan_to_write(read: Reading, cycle: str, unit: str) -> Document:

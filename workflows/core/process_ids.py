@@ -27,7 +27,7 @@ PROCESSES_BY_AREA: Final[Mapping[ProcessArea, tuple[str, ...]]] = {
         "national-review",
         "external-review",
     ),
-    ProcessArea.PLAN: ("plan-part", "proposal-follow-up", "opinion-answers", "plan-registration"),
+    ProcessArea.PLAN: ("plan-part", "project-call", "proposal-follow-up", "opinion-answers", "plan-registration"),
     ProcessArea.BUDGET: (
         "action-plan",
         "action-cycle",

@@ -37,6 +37,8 @@ ANSWERS_OF_AN_OFFICE: Final = "opinion-answers"
 """The process that begins when the writers of a plan give an office opinions to answer."""
 DATA_UPDATE: Final = "data-update"
 """The process that asks an office for new values of its expired measures."""
+PROJECT_CALL: Final = "project-call"
+"""The process that asks one office to propose projects for a development plan."""
 FOLLOW_UP_YEAR: Final = "follow-up-year"
 """The process that accompanies a budget year."""
 BUDGET_REENTRY: Final = "budget-reentry"
@@ -77,6 +79,7 @@ FEATURE_PROCESSES: Final = frozenset(
         PARTNER_COMMITMENT,
         SUPPORT_OFFER,
         PROGRESS_REPORT,
+        PROJECT_CALL,
         PROJECT_CHANGE,
         WARNING_ACTION,
         VISIT_FOLLOW_UP,

@@ -22,6 +22,9 @@ from workflows.organization.structure.office_listener import OFFICE_LISTENER
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.content.assignments.ended_plans import PartsOfEndedPlans, unassign_parts_on_stop
 from workflows.plans.content.assignments.submit_parts import PART_BINDING
+from workflows.plans.content.call.intake import follow_structure
+from workflows.plans.content.call.invitations import with_call
+from workflows.plans.content.call.process import INVITATION
 from workflows.plans.content.history.undo_import import UndoContentImport
 from workflows.plans.content.history.undo_reference_import import UndoTreeImport
 from workflows.plans.content.linking.offices import apply_merges, link_offices
@@ -34,6 +37,7 @@ from workflows.plans.content.projects.project_index import seal_and_index
 from workflows.plans.content.queries import changed_by
 from workflows.plans.content.storage.removed_offers import MONEY_LISTENER
 from workflows.plans.content.storage.sealing import LIVE_BLOCK_RESOLVER
+from workflows.plans.content.storage.working_copy import STRUCTURE_LISTENER
 from workflows.plans.data_requests.expiry_tasks import ExpiryTasks
 from workflows.plans.data_requests.process import PLAN_REQUESTS, UPDATE_REQUEST
 from workflows.plans.declarations import HandlerTable, PlanningArea
@@ -121,9 +125,10 @@ AREA: Final = PlanningArea(
     inverses=INVERSES,
     planning_listeners=_planning_listeners,
     bindings=(
-        Ordered(10, PLAN_REQUESTS),
+        Ordered(10, with_call(PLAN_REQUESTS)),
         Ordered(20, PART_BINDING),
         Ordered(24, FOLLOW_UP_BINDING),
+        Ordered(155, INVITATION),
         Ordered(160, UPDATE_REQUEST),
     ),
     contracts=(
@@ -158,6 +163,7 @@ AREA: Final = PlanningArea(
         OFFICES_IN_PLANS.provided_by(offices_in_plans),
         OFFICE_LISTENER.provided_by(link_offices),
         DRAFT_LISTENER.provided_by(apply_merges),
+        STRUCTURE_LISTENER.provided_by(follow_structure),
         RELEASE_LISTENER.provided_by(follow_release),
         FILE_WRITERS.provided_by({FileRole.CONTENT: seal_and_index}),
         FILE_REFRESHERS.provided_by({FileRole.CONTENT: refresh_draft}),

@@ -31,7 +31,7 @@ from workflows.plans.models import (
     PlanStep,
     Sending,
 )
-from workflows.plans.states import Presence
+from workflows.plans.states import INTAKE_KIND, Presence
 
 
 class RoundRecord(NamedTuple):
@@ -92,7 +92,10 @@ CYCLE_DUES: Final[Register[int, CycleDue]] = plain_register(
 )
 """Due dates, keyed by the ID of the cycle."""
 UNIT_PLANS: Final[Register[str, UnitPlan]] = mapped_register(
-    select(Document, Cycle).join(Cycle, Cycle.id == Document.cycle_id).order_by(Cycle.fiscal_year, Cycle.id),
+    select(Document, Cycle)
+    .join(Cycle, Cycle.id == Document.cycle_id)
+    .where(Cycle.kind != INTAKE_KIND)
+    .order_by(Cycle.fiscal_year, Cycle.id),
     Document.unit,
     lambda row: UnitPlan(row[0], row[1]),
 )

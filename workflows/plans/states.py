@@ -31,6 +31,27 @@ def is_registered_key(key: str) -> bool:
     return "-REG" in key.partition("/")[0]
 
 
+INTAKE_KIND: Final = "intake"
+"""The kind of the cycle that holds the years of intakes, in which offices draft the projects that they propose."""
+_INTAKE_SUFFIX: Final = "-CALL"
+
+
+def intake_key(key: str) -> str:
+    """Return the key of a plan's intake, such as `FY2571-NEW-CALL/TH-55`, or the same for a cycle code."""
+    cycle, slash, unit = key.partition("/")
+    return f"{cycle}{_INTAKE_SUFFIX}{slash}{unit}"
+
+
+def is_intake_key(key: str) -> bool:
+    """Return whether a cycle code or a plan key belongs to an intake."""
+    return key.partition("/")[0].endswith(_INTAKE_SUFFIX)
+
+
+def plan_key_of_intake(key: str) -> str:
+    """Reverse `intake_key`."""
+    return key.replace(_INTAKE_SUFFIX, "", 1)
+
+
 class CycleState(StrEnum):
     """The lifecycle state of a cycle."""
 
@@ -38,7 +59,7 @@ class CycleState(StrEnum):
     ISSUED = "issued"
     CLOSED = "closed"
     CANCELLED = "cancelled"  # its year can be opened again
-    REGISTERED = "registered"  # a cycle that never ran, and only holds the years of one registered plan
+    REGISTERED = "registered"  # a cycle that never ran, and only holds the years of a registered plan or of intakes
 
 
 class PlanLevel(StrEnum):

@@ -87,6 +87,7 @@ class Route:
     outcomes: Mapping[str, tuple[str, ...]] = field(default_factory=dict)  #: The first outcomes of a step.
     late: tuple[tuple[str, str], ...] = ()  #: The steps, each with its unit, that are done last, in this order.
     joining: tuple[str, ...] = ()  #: The units that join once the plans have begun.
+    has_call: bool = False  #: Whether a province calls for projects before its draft.
     reissues: bool = False  #: Whether a due date changes once the plans have begun.
 
 
@@ -258,7 +259,7 @@ class PlanningCase:
             "work_plan": {"note": COMMENT, "questions": COMMENT},
             "return_data": {"summary": COMMENT, "source": COMMENT},
             "analysis": {"summary": COMMENT},
-            "survey": {"summary": COMMENT, "respondents": 10},
+            "survey": {"summary": COMMENT, "respondents": 10, "calls_for_projects": self.route.has_call},
             "cluster_input": {"summary": COMMENT, "projects": "เส้นทางท่องเที่ยว"},
             "consolidate": {"note": COMMENT},
             "give_opinion": {"opinions": [{"on_what": "ตัวชี้วัด", "text": "ขอให้ใช้ข้อมูลปีล่าสุด"}]},

@@ -297,3 +297,25 @@ def test_the_page_of_a_proposal_asks_about_an_implausible_amount(office):
     amount = next(name for name, value in brief.items() if "money" in name and value[:1].isdigit())
     planner.post(f"/plans/{office.key}/projects/weir", brief | {amount: "2,000,000,000"})
     assert "2,000,000,000" in found(planner.get(page), "string(//*[@data-fresh]//*[@data-amount-question])")
+
+
+def test_a_planner_returns_a_proposal_after_the_call_and_then_declines_it(office):
+    do(office, propose_from_plan, ["weir", "canal", "road"])
+    office.play_to("rank")
+    planner, agency = office.browser("planner"), office.browser("agency")
+    answer = {"uid": "weir", "change": "return", "text": "ลดวงเงิน"}
+    due = {"due:day": "1", "due:month": "1", "due:year": str(office.engine.clock.now().year + 544)}
+    assert [planner.post(url(office), answer | more).status_code for more in ({}, due, due)] == [422, 303, 303]
+    (task,) = office.engine.tasks(process_id="plan-part")
+    assert "ลดวงเงิน" in agency.get(f"/tasks/{task.id}").text
+    assert agency.get(f"/plans/{office.key}/content/weir", follow_redirects=True).request.path.endswith("/weir")
+    assert len(found(agency.get(url(office)), "//*[@data-returned]")) == 1
+    edits = [agency.post(url(office), {"uid": uid, "change": "part_1"}).status_code for uid in ("weir", "canal")]
+    assert edits == [303, 403]
+
+    answer |= {"change": "decline", "text": "ซ้ำซ้อน"}
+    assert [browser.post(url(office), answer).status_code for browser in (agency, planner)] == [403, 303]
+    assert "weir" not in do(office, working_copy).items
+    assert not office.engine.tasks(process_id="plan-part")
+    assert len(found(agency.get(url(office)), "//*[@data-answers]/p")) == 2
+    assert "ซ้ำซ้อน" in agency.get("/notifications").text

@@ -23,6 +23,7 @@ from workflows.organization.name_order import name_order
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.units import unit_names
 from workflows.plans.models import Cycle, Document
+from workflows.plans.states import INTAKE_KIND
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +84,9 @@ class AuditSearchForm(QueryOrAction, FilterForm):
         super().__init__()
         self.change("act", choices=dict(actions))
         if has_plan_filter and (units := _unit_choices(read)):
-            cycles = read.session.execute(select(Cycle.code, Cycle.name).order_by(Cycle.id.desc()))
+            cycles = read.session.execute(
+                select(Cycle.code, Cycle.name).where(Cycle.kind != INTAKE_KIND).order_by(Cycle.id.desc())
+            )
             self.change("unit", choices=units)
             self.change("cycle", choices={cycle.code: cycle.name for cycle in cycles})
         else:

@@ -88,6 +88,8 @@ def describe_plan_part(facts: Mapping[str, object], _unit: str) -> str:
         return str(
             _("%(office)s has returned %(count)s opinion topics unanswered.", office=office, count=unanswered_count)
         )
+    if facts.get("declined"):
+        return str(_("Your office's proposal “%(name)s” was declined.", name=text(facts, "name")))
     if facts.get("round"):
         return str(_("%(office)s has answered the opinions that it was given.", office=office))
     if facts.get("withdrawn"):

@@ -24,7 +24,12 @@ from web.plans.working_copy import load_workspace, load_writable_workspace
 from workflows.plans.content.editing import name_resolution
 from workflows.plans.content.editing.office_registration import missing_offices
 from workflows.plans.content.editing.shared_numbers import match_with_answers
-from workflows.plans.content.objects.unmatched_names import best_guess, count_without_issue, list_unmatched_names
+from workflows.plans.content.objects.unmatched_names import (
+    OFFICE_FIELD,
+    best_guess,
+    count_without_issue,
+    list_unmatched_names,
+)
 
 
 class NameMatches(Action):
@@ -47,7 +52,7 @@ def names(cycle: str, unit: str) -> str:
     """List each unmatched name once, with its possible matches."""
     with reading() as read:
         workspace = load_workspace(read, cycle, unit)
-        field_filter = NameQuery().field or None
+        field_filter = OFFICE_FIELD if workspace.document.is_intake else NameQuery().field or None
         unmatched = [
             typed_name
             for typed_name in list_unmatched_names(workspace.content)

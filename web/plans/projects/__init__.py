@@ -10,6 +10,8 @@ from web.plans.projects import (  # noqa: F401 - Importing registers the routes.
     similar_names,
     views,
 )
+from web.plans.projects.call import intake_routes  # noqa: F401
+from web.plans.projects.call import views as call_views  # noqa: F401
 from web.plans.projects.cluster_offers import views as cluster_offers_views  # noqa: F401 - Registers routes.
 from web.plans.projects.cluster_offers.task_panels import install_panels
 from web.plans.projects.importing import (

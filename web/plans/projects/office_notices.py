@@ -93,7 +93,7 @@ def similar_projects_of_other_offices(
     Only their name and office may be shown.
     """
     similar: defaultdict[str, list[ProjectSummary]] = defaultdict(list)
-    if office is None:
+    if office is None or space.document.is_intake:
         return {}
     # A finding with `other` reports two projects that look like duplicates.
     for pair in (located.finding for located in findings_at(space.whole) if located.finding.other):

@@ -268,6 +268,6 @@ def _project_context(
         "sums": project_totals(space.content, project),
         "where": build_project_map(space.content, project),
         "served": provinces_served(space.content, project.uid),
-        "offers": None if office else project_offers_context(read, space, project.uid),
+        "offers": None if office or space.document.is_intake else project_offers_context(read, space, project.uid),
         "alike": similar_projects_of_other_offices(space, office).get(project.uid, ()),
     }

@@ -55,7 +55,7 @@ def load_project_workspace(
     open_assignments = {
         uid: assignment
         for uid, assignment in assignments.items()
-        if assignment.task and document.state not in FINAL_STATES
+        if assignment.is_open and document.state not in FINAL_STATES
     }
     reads = OfficeShare.of(read.session, space.whole, assignments)
     writes: OfficeShare | None = None

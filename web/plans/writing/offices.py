@@ -127,6 +127,7 @@ def part_slots(read: Reading, task: Task) -> Contribution | None:
             "satang": satang,
             "others": build_finding_views(read, part.plan_content, part.other_findings),
         }
+        context["is_returned"] = part.share.is_only_revising
         # The number of amounts that could not be parsed.
         context["unread"] = sum(unread_amounts(part.plan_content, project_uid) for project_uid in part.share.projects)
         context |= {"comments": part.open_comment_count, "comments_block": part.comments_block}

@@ -25,7 +25,7 @@ from workflows.plans.editions.printed_documents import queue_generated_documents
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.records import EDITIONS, FILES
-from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, PlanLevel
+from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, PlanLevel, plan_key_of_intake
 
 _HAS_CONTENT: Final = (
     select(PlanFile.id).where(PlanFile.document_id == Document.id, PlanFile.role == str(FileRole.CONTENT)).exists()
@@ -93,6 +93,11 @@ def get_document(session: Session, plan_key: str) -> Document:
     if document is None:
         raise PlanNotFound(f"Expected a plan {plan_key!r}, but there is none.", plan=plan_key)
     return document
+
+
+def plan_behind(session: Session, document: Document) -> Document:
+    """Return the plan for which an intake collects projects. A plan is returned as it is."""
+    return get_document(session, plan_key_of_intake(document.plan_key)) if document.is_intake else document
 
 
 def ensure_plan_in_progress(document: Document) -> None:

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from engine import Base
 from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
-from workflows.plans.states import ReviewStage, is_action_key
+from workflows.plans.states import PlanLevel, ReviewStage, is_action_key, is_intake_key
 
 
 class Document(Base):
@@ -46,6 +46,16 @@ class Document(Base):
     def is_action_plan(self) -> bool:
         """Whether this is an annual action plan and not a development plan."""
         return is_action_key(self.plan_key)
+
+    @property
+    def is_intake(self) -> bool:
+        """Whether this is no plan, but the place where projects are drafted before they are proposed for one."""
+        return is_intake_key(self.plan_key)
+
+    @property
+    def can_call_for_projects(self) -> bool:
+        """Whether this is a province's development plan, which can have an intake."""
+        return self.level == PlanLevel.PROVINCE and not (self.is_action_plan or self.is_intake)
 
     @property
     def is_registered(self) -> bool:

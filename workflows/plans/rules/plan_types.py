@@ -15,13 +15,13 @@ from sqlalchemy.orm import Session
 from workflows.core.database.read_cache import shared_row
 from workflows.plans.models import Cycle, Document, Observation
 from workflows.plans.records import UNIT_PLANS, UnitPlan
-from workflows.plans.states import CycleKind
+from workflows.plans.states import INTAKE_KIND, CycleKind
 
 
 def in_family(kind: str) -> ColumnElement[bool]:
     """Return the condition that a `Cycle` belongs to the same family as cycles of a kind."""
     is_annual = Cycle.kind == CycleKind.ACTION_PLAN
-    return is_annual if kind == CycleKind.ACTION_PLAN else ~is_annual
+    return is_annual if kind == CycleKind.ACTION_PLAN else ~is_annual & (Cycle.kind != INTAKE_KIND)
 
 
 def plans_in_family(kind: str) -> ColumnElement[bool]:

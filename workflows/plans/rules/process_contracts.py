@@ -37,6 +37,7 @@ ANNOUNCE: Final = Action("plan.announce", "publish")
 REQUEST_DATA: Final = Action("plan.request_data", "work_plan")
 RETURN_DATA: Final = Action("plan.return_data", "return_data")
 KEEP_RETURN: Final = Action("plan.keep_return", "keep_return")
+COLLECT_PROPOSALS: Final = Action("plan.collect_proposals", "collect_proposals")
 WRITE_INPUT: Final = Action("cluster.write_input", "cluster_input")
 SUBMIT_INPUT: Final = Action("cluster.submit_input", "send_input")
 AWAIT_ADDENDUM: Final = Action("cluster.await_addendum", "addendum_arrives")
@@ -134,7 +135,7 @@ _REQUIREMENTS: Final = (
 
 PROVINCIAL_PLAN: Final = Contract(
     "provincial-plan",
-    (REQUEST_DATA, RETURN_DATA, KEEP_RETURN, WRITE_INPUT, SUBMIT_INPUT, *_ACTIONS),
+    (REQUEST_DATA, RETURN_DATA, KEEP_RETURN, COLLECT_PROPOSALS, WRITE_INPUT, SUBMIT_INPUT, *_ACTIONS),
     (
         *_REQUIREMENTS,
         required_after(KEEP_RETURN, RETURN_DATA, STORES_ANSWERS),

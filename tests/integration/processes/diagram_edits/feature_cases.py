@@ -50,7 +50,8 @@ from workflows.participation.partnerships import commands as agreements
 from workflows.participation.partnerships.models import Offer, Partnership
 from workflows.plans.content import commands as content
 from workflows.plans.content.assignments import assign_parts
-from workflows.plans.content.models import ProposalEvent
+from workflows.plans.content.call.invitations import invite
+from workflows.plans.content.models import ContentAssignment, ProposalEvent
 from workflows.plans.data_requests.grid import load_grid
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.data_requests.queries import request_of_task
@@ -494,6 +495,18 @@ class PartCase(Case):
     def check(self):
         notices = self.office.rows(Notification, Notification.kind == "plan_part")
         assert [notice.person_id for notice in notices] == ["planner"]
+
+
+class CallCase(Case):
+    process_id = "project-call"
+    office_kind = "consultation"
+
+    def start(self):
+        with self.office.work() as uow:
+            invite(uow, PLAN, [AGENCY], due=self.days_ahead(14))
+
+    def check(self):
+        assert [row.position for row in self.office.rows(ContentAssignment)] == [AGENCY]
 
 
 class AnswersCase(PartCase):

@@ -51,6 +51,7 @@ ROUTES = {
     "criteria": replace(_NATION, announced=False, outcomes=_NO_CHANGE, reissues=True),
     "revised": _PROVINCE,
     "new": replace(_PROVINCE, kind=CycleKind.NEW_PLAN),
+    "call": replace(_PROVINCE, has_call=True),
     "returned": replace(_PROVINCE, outcomes=_RETURNS, late=(("record_letter", PROVINCE),)),
     "silent agency": replace(_PROVINCE, late=(("return_data", PROVINCE),)),
     "rejected": replace(_NATION, outcomes=_REJECTIONS),
@@ -103,6 +104,7 @@ OTHER_ROUTES = {
     "provincial-plan": {
         "unchanged": "sign_unchanged keep_unchanged",
         "new": "consult",
+        "call": "collect_proposals",
         "silent agency": "close_collection",
         "returned": _AFTER_RETURN,
         "rejected": _AFTER_REJECTION,

@@ -38,6 +38,7 @@ from workflows.participation.opinions.intake.moderation import admit_opinions
 from workflows.participation.opinions.rounds import get_round
 from workflows.participation.partnerships import commands as agreements
 from workflows.plans.commands import open_cycle
+from workflows.plans.content.call.invitations import invite
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Opinion
 from workflows.plans.rules.steps import usual_calendar
@@ -77,11 +78,16 @@ def name_of(task):
     return f"{task.process_id}-{task.element_id}"
 
 
-def reach_draft(run):
+def reach_draft(run, *, has_call=False):
     """Bring Mae Hong Son, the only province that has not submitted a draft, to that task."""
     run.do(MAE_HONG_SON, "close_collection", comment="ปิดรับตามกำหนด")
     run.do(MAE_HONG_SON, "analysis", summary=SUMMARY)
-    run.do(MAE_HONG_SON, "survey", respondents=412, summary=SUMMARY)
+    run.do(MAE_HONG_SON, "survey", respondents=412, summary=SUMMARY, calls_for_projects=has_call)
+    if has_call:
+        run.do(MAE_HONG_SON, "collect_proposals")
+        with run.engine.unit_of_work(run.actor("province_strategy@TH-52")) as uow:
+            invite(uow, LAMPANG, ["agency@TH-52-AGRI"], due=run.day(14), note=REMARK)
+        run.show("propose_projects")
 
 
 def statutory_path(run):
@@ -104,7 +110,7 @@ def every_task(run):
     for element in ("return_data", "update_data", "write_part", "answer_groups", "give_opinion"):
         run.show(element)
     _returned_proposal(run)
-    reach_draft(run)
+    reach_draft(run, has_call=True)
     run.do(MAE_HONG_SON, "draft")
     run.do(MAE_HONG_SON, "cluster_input", projects="ป้องกันไฟป่าแนวเขตต่อเนื่อง", summary=SUMMARY)
     run.do(CLUSTER, "settle_addendum", "accept", comment="นำเข้าฉบับนี้ได้ทันก่อนประชุม")

@@ -12,8 +12,11 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
+from web.core.forms.date_ranges import limit_years_from_today
 from web.core.inputs import ByKey, Code, Many, Parameter, Query, SearchText
-from web.core.record_forms import Form, Text
+from web.core.record_forms import Day, Form, Text
+from web.core.task_forms.date_limits import TODAY
+from workflows.budget.action_plans.proposals.answers import decline_proposals, return_proposals
 from workflows.budget.action_plans.proposals.editing import (
     MAX_MINISTRY_LENGTH,
     MAX_NOTE_LENGTH,
@@ -58,16 +61,22 @@ class TickedProjectsForm(Form):
 
 
 class BulkChangeForm(TickedProjectsForm):
-    """Applies one change to the ticked proposals, or withdraws them. The action `take_back` asks first."""
+    """Applies one change to the ticked proposals, or answers or withdraws them. The action `take_back` asks first."""
 
     action = Code(name="change")
     shown_ministries = ByKey("was:")  # They reveal a colleague's change.
     text = Text(
-        _l("Ministry or evidence note, if needed"),
+        _l("Ministry, evidence note or reason, if needed"),
         limit=MAX_NOTE_LENGTH,
         required=False,
         one_of=True,
         attributes={"list": "ministries"},
+    )
+    due = Day(
+        _l("Due date, if you return them"),
+        required=False,
+        one_of=True,
+        within={"earliest": TODAY, "latest": limit_years_from_today(2)},
     )
 
     def __init__(self) -> None:
@@ -86,16 +95,24 @@ class BulkChangeForm(TickedProjectsForm):
         needs_text = self.action == "ministry" or self.action.startswith(_EVIDENCE_PREFIX)
         if needs_text and not self.text:
             self.add_error("text", _("Enter the ministry's name or the note."))
-        if not needs_text and self.action not in {*_BULK_CHANGES, "withdraw", "take_back"}:
+        if self.action in {"return", "decline"} and not self.text:
+            self.add_error("text", _("Enter the reason that the office will read."))
+        if self.action == "return" and not self.due:
+            self.add_error("due", _("Enter the date by which the office must revise them."))
+        if not needs_text and self.action not in {*_BULK_CHANGES, "return", "decline", "withdraw", "take_back"}:
             self.add_error("action", _("Choose what to do with the ticked projects."))
 
     def apply(self, uow: UnitOfWork, plan_key: str) -> None:
         """Call the command of the chosen action."""
         if self.action == "withdraw":
             withdraw_proposals(uow, plan_key, self.uids)
-            return
-        shown = {uid: Request(ministry=name) for uid, name in self.shown_ministries.items() if uid in self.uids}
-        edit_requests(uow, plan_key, self.uids, replace(self._edit(), shown_requests=shown))
+        elif self.action == "decline":
+            decline_proposals(uow, plan_key, self.uids, reason=self.text)
+        elif self.action == "return" and self.due:
+            return_proposals(uow, plan_key, self.uids, reason=self.text, due=self.due)
+        else:
+            shown = {uid: Request(ministry=name) for uid, name in self.shown_ministries.items() if uid in self.uids}
+            edit_requests(uow, plan_key, self.uids, replace(self._edit(), shown_requests=shown))
 
     def _edit(self) -> RequestEdit:
         if self.action in _BULK_CHANGES:

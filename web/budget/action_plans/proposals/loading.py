@@ -50,7 +50,7 @@ def pickable_projects(read: Reading, workspace: Workspace, office: AssignedOffic
     """Return the development plan's projects that the user can still pick, their own office's first."""
     source = find_source_edition(read.session, workspace.document)
     share = office.writes if office else None
-    if source is None or not workspace.may_write:
+    if source is None or not workspace.may_write or (share and share.is_only_revising):
         return []
     in_cluster_plan = accepted_by_cluster(read.session, workspace.whole.frame)
     available = (

@@ -41,9 +41,11 @@ from workflows.budget.action_plans.proposals.initial_content import (
 from workflows.budget.action_plans.proposals.submissions import may_withdraw_submission
 from workflows.budget.action_plans.proposals.withdrawal_notes import NOTE_KIND, withdrawal_keys
 from workflows.budget.action_plans.rules.checks import edition_checks
+from workflows.core.database.entry_notes.models import NoteAction
 from workflows.plans.content.annual.requests import request_of, requested_amount
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
 from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.projects.summaries import summary_of
 from workflows.plans.editions.lifecycle import get_document
 
@@ -73,6 +75,10 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
         return _list_page(document_id, form), form.status
     if form.action == "withdraw":
         flash(_("Proposals withdrawn: %(count)s. “Undo my changes” restores them.", count=len(form.uids)), "done")
+    elif form.action == "decline":
+        flash(_("Proposals declined: %(count)s. “Undo my changes” restores them.", count=len(form.uids)), "done")
+    elif form.action == "return":
+        flash(_("Proposals returned to their offices: %(count)s", count=len(form.uids)), "done")
     else:
         flash(_("The projects are saved."), "done")
     query = ProposalsQuery()
@@ -116,6 +122,8 @@ def _list_page(document_id: int, form: BulkChangeForm) -> str:
         withdrawn = withdrawal_keys(
             session, document_id, workspace.whole.items, office.reads.office.unit if office else None
         )
+        notes = [note for notes in shown_notes(NOTE_KIND, withdrawn).values() for note in notes]
+        has_returns = any(note.action == NoteAction.RETURNED for note in notes)
         others_changes = find_changes_by_others(session, document, workspace.whole, office.reads) if office else []
         return render_template(
             "action_plans/proposals/index.html",
@@ -141,7 +149,9 @@ def _list_page(document_id: int, form: BulkChangeForm) -> str:
             source=source,
             source_title=source and get_document(session, source.plan).title,
             has_newer_source=newest_source_edition(session, document) not in (None, source),
-            withdrawals=[note for notes in shown_notes(NOTE_KIND, withdrawn).values() for note in notes],
+            withdrawals=[note for note in notes if note.action == NoteAction.WITHDRAWN],
+            answers=[note for note in notes if note.action != NoteAction.WITHDRAWN],
+            returned=assigned_parts(read, document) if has_returns else {},
             may_withdraw=office
             and not office.open
             and may_withdraw_submission(session, document, present_user().actor.groups),

@@ -91,6 +91,7 @@ FIELDS: Final[Mapping[str, LazyString]] = {
 FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
     "set": _l("Project set"),
     "programme": _l("Programme of work"),
+    "asked_funder": _l("Body that is asked to pay"),
     "guideline": _l("Development guideline"),
     "reason": _l("Rationale"),
     "objectives": _l("Objectives"),

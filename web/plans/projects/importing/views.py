@@ -206,14 +206,15 @@ class ListImporter(PlanImporter, TableImporter):
         space, office = load_project_workspace(read, **self.place)
         share = self.share
         content = share.visible_content(space.whole) if share and not office else space.content
-        unmatched_names = [] if share else list_unmatched_names(content)
+        checks_plan = not (share or space.document.is_intake)
+        unmatched_names = list_unmatched_names(content) if checks_plan else []
         context = {
             "outcome": outcome,
             "states": STATES,
             "describe_row_location": describe_row_location,
             "without_issue": count_without_issue(unmatched_names),
             "names": sum(typed_name.field != Kind.INDICATOR for typed_name in unmatched_names),
-            "finding_kind_count": 0 if share else len(kinds_among(unresolved_findings(content))),
+            "finding_kind_count": len(kinds_among(unresolved_findings(content))) if checks_plan else 0,
             **totals_after_import(content, outcome.get("meant"), outcome["done"].get(ImportOutcomeState.NEW, 0)),
         }
         return ImportPage("projects/list_taken.html", self.context | context)

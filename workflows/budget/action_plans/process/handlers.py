@@ -4,24 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from functools import partial
-from typing import Final
 
 from engine import HandlerContext, TaskHandler
 from workflows.budget.ledger.projects_from_plan import open_from_edition
 from workflows.core.database.handler_context import ActorContext
 from workflows.core.form_values import number, text
 from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import UnitKind, group
+from workflows.organization.roles import group
 from workflows.organization.units import cluster_members_at, units_below
+from workflows.plans.content.ownership.assigned_parts import PROPOSER_ROLES
 from workflows.plans.editions.lifecycle import committee_of, get_document, open_document, planner_group_of, signer_of
 from workflows.plans.models import Document
 from workflows.plans.states import PlanLevel
-
-_PROPOSER_ROLE_BY_UNIT_KIND: Final[Mapping[str, str]] = {
-    UnitKind.AGENCY: "agency",
-    UnitKind.DISTRICT: "district_office",
-    UnitKind.LOCAL: "local_government",
-}
 
 
 def _open_action_plan(context: HandlerContext) -> Mapping[str, object]:
@@ -50,7 +44,7 @@ def _ask_agencies(context: HandlerContext) -> Mapping[str, object]:
     offices = {
         group(role, office.code): {"unit": office.code, "role": role, "name": office.name_th}
         for office in units_below(session, provinces)
-        if (role := _PROPOSER_ROLE_BY_UNIT_KIND.get(office.kind))
+        if (role := PROPOSER_ROLES.get(office.kind))
     }
     staffed = filter_filled_positions(session, offices, context.now)
     return {"agencies": [office for position, office in offices.items() if position in staffed]}

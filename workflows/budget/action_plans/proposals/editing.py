@@ -109,7 +109,7 @@ def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: R
         if copy.share and "administration" in edit.fields:
             raise NotAuthorized("Expected a planner to mark the administration budget.", act="write_content")
         for uid in uids:
-            project = _require_project(copy, uid)
+            project = require_project(copy, uid)
             if uid in edit.shown_requests:
                 _ensure_no_conflict(request_of(project), edit.shown_requests[uid], edit)
             if (request := _apply_edit(request_of(project), edit)) != request_of(project):
@@ -121,13 +121,14 @@ def withdraw_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], re
     document = lock_for_proposals(uow, plan_key)
     with edit_working_copy_or_share(uow, plan_key) as copy:
         for uid in dict.fromkeys(uids):
-            project = _require_project(copy, uid)
+            project = require_project(copy, uid)
             offices = [party.unit for party in project.parties if party.part is Part.LEADS and party.unit]
             note_proposal_withdrawal(uow, document.id, offices, project.name, reason, uid=uid)
             copy.remove(uid)
 
 
-def _require_project(copy: WorkingCopy, uid: str) -> Project:
+def require_project(copy: WorkingCopy, uid: str) -> Project:
+    """Return a proposal, or raise `PlanNotFound`."""
     item = copy.find(uid)
     if item is None or not isinstance(item.body, Project):
         raise PlanNotFound(f"Expected a proposal {uid!r}, but there is none.", uid=uid)

@@ -18,11 +18,16 @@ from workflows.core.database.entry_notes.models import EntryNote
 NOTE_KIND: Final = "proposals"
 
 
+def note_key(document_id: int, offices: Iterable[str], uid: str = "") -> str:
+    """Return the key of a note for these offices. With a `uid`, it is listed only while that proposal is gone."""
+    return f"{document_id}/{','.join(offices)}/{uid}"
+
+
 def note_proposal_withdrawal(
     uow: UnitOfWork, document_id: int, offices: Iterable[str], name: str, reason: str, *, uid: str = ""
 ) -> None:
     """Record the withdrawal of a proposal or, without a `uid`, of an office's submission."""
-    note_withdrawal(uow, NOTE_KIND, f"{document_id}/{','.join(offices)}/{uid}", reason, value=name)
+    note_withdrawal(uow, NOTE_KIND, note_key(document_id, offices, uid), reason, value=name)
 
 
 def withdrawal_keys(session: Session, document_id: int, present_uids: Collection[str], office: str | None) -> list[str]:

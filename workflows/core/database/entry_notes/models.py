@@ -16,6 +16,8 @@ class NoteAction(StrEnum):
 
     WITHDRAWN = "withdrawn"
     CORRECTED = "corrected"
+    RETURNED = "returned"
+    DECLINED = "declined"
 
 
 class EntryNote(Base):

@@ -16,6 +16,8 @@ from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Project
 from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Money, Stage
 
+ASKED_OF: Final = "ขอประสาน"
+"""Begins a source that names the body which a local government asks to pay."""
 _DEFAULT_REQUEST: Final = Request()
 # Local governments, businesses, communities, state enterprises, funds and loans.
 _OUTSIDE_FUNDER: Final = re.compile(
@@ -39,6 +41,12 @@ def funder_of(source: str, level: str) -> Funder:
     """Classify a typed budget source. It is the unit's own budget unless it names only other funders."""
     text = re.sub(r"[\s.\u200b]", "", source).lower()
     own_level, other_level = (_CLUSTER, _PROVINCE) if level == "cluster" else (_PROVINCE, _CLUSTER)
+    if text.startswith(ASKED_OF):  # Many offices have their province in their name.
+        body = text.removeprefix(ASKED_OF).removeprefix("สำนักงาน")
+        if _OUTSIDE_FUNDER.search(body) and not _MINISTRY.match(body):
+            return Funder.OTHER
+        if not (own_level.match(body) or other_level.match(body)):
+            return Funder.MINISTRY
     if own_level.search(text):
         return Funder.OWN
     if _MINISTRY.search(text):

@@ -46,10 +46,10 @@ def assignable_offices(session: Session, unit: str, at: dt.datetime) -> dict[str
     }
 
 
-def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.date, note: str = "") -> None:
+def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.date, note: str = "") -> bool:
     """Assign an object and its descendants to an office, and notify the office that loses them.
 
-    Repeating an identical assignment has no effect.
+    Repeating an identical assignment has no effect, and returns False.
 
     Raises:
         NotAuthorized: The actor is not one of the plan's writers.
@@ -74,7 +74,7 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
         previous = assignments.pop(uid, None)
         task_variables = {"position": position, "due": due.isoformat(), "request": note}
         if previous and previous.task and task_variables.items() <= uow.tasks.get(previous.task.id).variables.items():
-            return
+            return False
         if len(assignments) >= MAX_ASSIGNED:
             raise ContentTooLarge(
                 f"Expected at most {MAX_ASSIGNED} parts assigned to offices, but there would be more."
@@ -88,6 +88,7 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
         PART_BINDING.start(
             uow, assignment, document.unit, subject, {"plan": document.plan_key, "part": uid, **task_variables}
         )
+    return True
 
 
 def withdraw_assignment(

@@ -5,15 +5,17 @@ An office can read its part, and can change it while its task is open.
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
 from engine import Task, TaskFilter
-from workflows.plans.content.models import ContentAssignment
+from workflows.organization.roles import UnitKind, split_group
+from workflows.plans.content.models import ContentAssignment, Offer
 from workflows.plans.content.ownership.contract import CONTRACT, SUBMIT_PART
+from workflows.plans.editions.lifecycle import plan_behind
 from workflows.plans.models import Document, PlanStep
 from workflows.processes.bindings.binding import MAX_TASKS, action_of, stop_instance
 
@@ -23,6 +25,12 @@ if TYPE_CHECKING:
 MAX_ASSIGNED: Final = 200
 PROPOSE: Final = "propose"
 """The step of an action plan in which an office may write the projects that it leads."""
+PROPOSER_ROLES: Final[Mapping[str, str]] = {
+    UnitKind.AGENCY: "agency",
+    UnitKind.DISTRICT: "district_office",
+    UnitKind.LOCAL: "local_government",
+}
+"""The role that proposes projects in each kind of office."""
 _MAX_PROPOSAL_TASKS: Final = 1000
 NO_POSITION: Final = ""
 """The position of a part whose process instance, or whose plan's, was stopped. The worker later withdraws the part."""
@@ -36,12 +44,20 @@ class AssignedPart:
     position: str
     instance_id: str
     task: Task | None  # None once the office has submitted the part
+    needs_task: bool = True
+
+    @property
+    def is_open(self) -> bool:
+        """Whether the office may change the part."""
+        return self.task is not None or not self.needs_task
 
 
 def assigned_parts(
     read: UnitOfWork, document: Document, *, positions: Collection[str] | None = None
 ) -> dict[str, AssignedPart]:
     """Return the assigned parts by uid, optionally only those assigned to the given positions."""
+    if document.is_intake:
+        return _admitted_to_intake(read, document, positions or ())
     query = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MAX_ASSIGNED)
     position_condition = (
         ContentAssignment.position != NO_POSITION if positions is None else ContentAssignment.position.in_(positions)
@@ -49,6 +65,22 @@ def assigned_parts(
     rows = read.session.scalars(query.where(position_condition)).all()
     parts = {row.uid: AssignedPart(row.uid, row.position, row.run, _open_task(read, row)) for row in rows}
     return parts | _asked_for_proposals(read, document, positions) if document.is_action_plan else parts
+
+
+def _admitted_to_intake(read: UnitOfWork, intake: Document, positions: Collection[str]) -> dict[str, AssignedPart]:
+    """Return a placeholder part for each position whose office is invited or has made a proposal.
+
+    Drafting needs no task, because a draft affects nothing until it is sent.
+    """
+    plan = plan_behind(read.session, intake)
+    parts = {}
+    for position in positions:
+        if position.partition("@")[0] in PROPOSER_ROLES.values():
+            invitation = select(ContentAssignment).filter_by(document_id=intake.id, position=position)
+            proposal = select(Offer).filter_by(document_id=plan.id, province=split_group(position)[1])
+            if read.session.scalar(select(invitation.exists() | proposal.exists())):
+                parts[position] = AssignedPart(position, position, "", None, needs_task=False)
+    return parts
 
 
 def _asked_for_proposals(

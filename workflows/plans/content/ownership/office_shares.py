@@ -15,6 +15,7 @@ from workflows.plans.content.objects.kinds import Activity, Body, Project, Proje
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Link, Part, Party
 from workflows.plans.content.ownership.assigned_parts import AssignedPart
+from workflows.plans.states import is_action_key, is_intake_key
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -39,6 +40,8 @@ class OfficeShare:
     # the office's only issue or guideline, to which its new indicators and projects go
     default_parent: Link | None = None
     submitted_uids: frozenset[str] = frozenset()  # the submitted parts, and the projects owned through them
+    is_intake: bool = False  # In an intake, a project belongs only to its `proposing_office`.
+    is_only_revising: bool = False  # All parts are returned proposals of an action plan, and nothing else is owned.
 
     @classmethod
     def of(
@@ -61,6 +64,9 @@ class OfficeShare:
             frozenset(assigned),
             within,
             default_parent=default_parents[0] if len(default_parents) == 1 else None,
+            is_intake=is_intake_key(plan.frame.plan),
+            is_only_revising=is_action_key(plan.frame.plan)
+            and all(uid in plan.items and isinstance(plan.items[uid].body, Project) for uid in assigned),
         )
         if submitted_parts:
             submitted_share = replace(share, subtree_uids=_with_descendants(plan, submitted_parts))
@@ -73,6 +79,10 @@ class OfficeShare:
 
     def owns(self, project: Item[Project]) -> bool:
         """Return whether the office owns a project, which may be stored or only proposed."""
+        if self.is_intake:
+            return proposing_office(project.body) == self.office.unit
+        if self.is_only_revising:
+            return project.uid in self.parts
         if not self.subtree_uids.isdisjoint((project.uid, project.parent)) or self.office.unit in _lead_offices(
             project.body
         ):
@@ -81,7 +91,8 @@ class OfficeShare:
 
     def belongs_to_other_office(self, project: Item[Project]) -> bool:
         """Return whether a project has another lead office and is not owned by this one."""
-        return bool(_lead_offices(project.body)) and not self.owns(project)
+        leads = _lead_offices(project.body)
+        return bool(leads) and self.office.unit not in leads and not self.owns(project)
 
     def with_ownership(self, item: Item[Body], *, is_new: bool = False) -> Body:
         """Return an object's body, changed so that a project belongs to the office.
@@ -97,7 +108,8 @@ class OfficeShare:
         is_unled = is_new and all(party.part is not Part.LEADS for party in body.parties)
         if self.owns(cast("Item[Project]", item)) and not is_unled:
             return body
-        return replace(body, parties=(self.office, *body.parties))
+        others = (party for party in body.parties if (party.unit, party.part) != (self.office.unit, Part.LEADS))
+        return replace(body, parties=(self.office, *others))
 
     def has(self, plan: Content, uid: str) -> bool:
         """Return whether an object or one of its ancestors belongs to the office."""
@@ -118,6 +130,11 @@ class OfficeShare:
             if is_link_target or self.has(plan, item.uid) or (isinstance(item.body, ProjectSet) and item.uid in sets):
                 visible[item.uid] = item if item.parent in visible else replace(item, parent=None)
         return Content(plan.frame, visible.values())
+
+
+def proposing_office(project: Project) -> str:
+    """Return the code of a project's first registered lead office, or an empty string."""
+    return next((party.unit for party in project.parties if party.part is Part.LEADS and party.unit), "")
 
 
 def _with_descendants(plan: Content, uids: Collection[str]) -> frozenset[str]:

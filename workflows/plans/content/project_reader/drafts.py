@@ -17,6 +17,7 @@ from workflows.imports.readers.interpretation.model import Check
 from workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
 from workflows.imports.readers.values.outliers import find_outliers
 from workflows.organization.structure.abbreviations import expand_abbreviations
+from workflows.plans.content.annual.requests import ASKED_OF
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.budgets import RowMoney, sum_row_money
 from workflows.plans.content.project_reader.record_starts import CONTINUED, is_sub_item
@@ -115,7 +116,7 @@ class ProjectDraft:
             else _implied_area(texts.get(headings.NAME, ""), texts.get(headings.OFFICE, ""), areas),
             money=self.money.years,
             total=self.money.total,
-            source=texts.get(headings.SOURCE),
+            source=_source_text(texts),
             more={
                 name: texts[name]
                 for name in (headings.GUIDELINE, headings.POINT, *headings.BRIEF_FIELDS)
@@ -186,6 +187,12 @@ def _money_findings(at: RowLocation, money: RowMoney) -> Iterator[ReaderFinding]
         yield ReaderFinding(
             code=Code.JUMP, at=at, field=f"money.{year}", text=format_whole_baht(money.years[year] or 0)
         )
+
+
+def _source_text(texts: Mapping[str, str]) -> str | None:
+    """Return the source of the money. A body that is asked to pay takes precedence."""
+    funder = texts.get(headings.ASKED_FUNDER)
+    return f"{ASKED_OF} {funder}" if funder else texts.get(headings.SOURCE)
 
 
 def _place_text(texts: Mapping[str, str]) -> str | None:

@@ -33,6 +33,8 @@ INDICATOR = "indicator"
 OFFICE = "unit"
 # the source of funding
 SOURCE = "source"
+# the body that a local government asks to pay, in its form ผ.02/2
+ASKED_FUNDER = "asked_funder"
 VILLAGE = "village"
 MONEY = "money"
 TOTAL = "total"
@@ -45,7 +47,18 @@ BRIEF_FIELDS: Final = ("reason", "objectives", "output", "outcome", "target_grou
 GROUPS: Final = (ISSUE, PROGRAMME, SET)
 """The levels by which projects are grouped, from the largest to the smallest."""
 PARTS_OF_PLACE: Final = {PLACE: "", VILLAGE: "หมู่ที่ ", OF_TAMBON: "ตำบล", OF_DISTRICT: "อำเภอ", OF_PROVINCE: "จังหวัด"}
-TEXTS: Final = (NAME, *GROUPS, INDICATOR, OFFICE, SOURCE, *PARTS_OF_PLACE, GUIDELINE, POINT, *BRIEF_FIELDS)
+TEXTS: Final = (
+    NAME,
+    *GROUPS,
+    INDICATOR,
+    OFFICE,
+    SOURCE,
+    ASKED_FUNDER,
+    *PARTS_OF_PLACE,
+    GUIDELINE,
+    POINT,
+    *BRIEF_FIELDS,
+)
 LABELS: Final = (*TEXTS, ACTIVITY)
 
 _CURRENCY_UNIT: Final = r"(?:หน่วย)?(?:ล้าน|แสน|หมื่น|พัน|1000|million|thousand)*(?:บาท|ลบ|baht|thb)?"
@@ -107,6 +120,10 @@ field_for_heading: Final = field_finder(
         (
             SOURCE,
             r"(?:แหล่ง|ที่มา|แหล่งที่มา)(?:ของ)?(?:งบประมาณ|งปม|งบ|เงิน|ทุน|เงินทุน|เงินงบประมาณ)|แหล่งที่มา|(?:funding|budget)?source",
+        ),
+        (
+            ASKED_FUNDER,
+            r"(?:หน่วย(?:งาน)?|ส่วนราชการ)(?:รับผิดชอบ|หลัก)*(?:(?:ที่|จะ|ต้องการ|ขอ)*(?:จะ|ขอ)(?:รับการ)?|ที่)ประสาน(?:งาน|แผน|โครงการ|งบประมาณ|ขอ|รับ|การ|สนับสนุน)*",
         ),
         (POINT, r"(?:ค่า|จุด)?พิกัด(?:ทาง|ภูมิศาสตร์|ที่ตั้ง|โครงการ|gps|ละติจูด|ลองจิจูด)*|ละติจูดลองจิจูด|coordinates|latlong?"),
         (VILLAGE, r"หมู่(?:ที่|บ้าน)?"),

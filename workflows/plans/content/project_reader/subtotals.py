@@ -24,7 +24,16 @@ from workflows.plans.content.project_reader.record_starts import is_sub_item, ma
 from workflows.plans.content.project_reader.row_kinds import PROJECT_PREFIX, ClassifiedRow, office_or_district
 
 _DETAIL_FIELDS: Final = frozenset(
-    {headings.OFFICE, PLACE, OF_DISTRICT, OF_TAMBON, headings.SOURCE, headings.INDICATOR, *headings.BRIEF_FIELDS}
+    {
+        headings.OFFICE,
+        PLACE,
+        OF_DISTRICT,
+        OF_TAMBON,
+        headings.SOURCE,
+        headings.ASKED_FUNDER,
+        headings.INDICATOR,
+        *headings.BRIEF_FIELDS,
+    }
 )
 
 RecordsByRow = Mapping[int, Sequence[ClassifiedRow]]

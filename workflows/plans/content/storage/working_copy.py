@@ -7,7 +7,7 @@ projects assigned to it. A typed link has only a name, which has not been matche
 from __future__ import annotations
 
 import uuid
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from enum import StrEnum
@@ -18,6 +18,7 @@ from sqlalchemy import insert
 from sqlalchemy.orm import make_transient_to_detached
 
 from engine import Actor, NotAuthorized
+from workflows.core.hooks import Hook
 from workflows.core.lazy_property import lazy_property
 from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory
@@ -56,7 +57,13 @@ from workflows.plans.content.storage.chapter_log import shorten_blocks
 from workflows.plans.content.storage.image_uses import image_hashes_in, record_uses
 from workflows.plans.content.storage.removed_offers import MONEY_LISTENER, OfferRemovalTracker
 from workflows.plans.content.storage.sealing import draft_file, update_draft_content_file
-from workflows.plans.editions.lifecycle import committee_of, ensure_plan_in_progress, get_document, planner_group_of
+from workflows.plans.editions.lifecycle import (
+    committee_of,
+    ensure_plan_in_progress,
+    get_document,
+    plan_behind,
+    planner_group_of,
+)
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import DRAFT_LISTENER, existing_draft, get_or_start_draft
 from workflows.plans.handover.ranked_list_sealing import is_in_meeting
@@ -70,6 +77,8 @@ WRITES_CONTENT_KEY: Final = "writes_content"
 """Marks a session in which a working copy was opened."""
 IMPORT_SUFFIX: Final = " by list"
 """The suffix of a logged action that came from importing an office's project list."""
+STRUCTURE_LISTENER: Final = Hook[Callable[["UnitOfWork", "WorkingCopy"], None]]("structure listener")
+"""Runs after objects to which projects can link were added, renamed, moved or removed."""
 _STRUCTURE_KINDS: Final = (Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.INDICATOR)
 _REMOVAL_REASON: Final = "ส่วนนี้ถูกลบออกจากแผน"
 
@@ -111,7 +120,7 @@ def get_writable_plan(uow: UnitOfWork, plan_key: str, *, lock: bool = False, act
     # While the plan is before its committee, the committee's secretary may edit it too.
     if not (is_in_meeting(uow.session, document) and secretary in POLICY.positions(uow.session, actor, uow.now)):
         POLICY.check_position(uow.session, "write_content", actor, uow.now, position=planner_group_of(document))
-    ensure_plan_in_progress(document)
+    ensure_plan_in_progress(plan_behind(uow.session, document))
     return document
 
 
@@ -130,13 +139,13 @@ def get_writable_plan_and_share(
             uow.session.refresh(document, with_for_update=True)
         positions = POLICY.positions(uow.session, actor or uow.actor, uow.now)
         assigned = assigned_parts(uow, document, positions=positions)
-        if not (open_parts := {uid: part for uid, part in assigned.items() if part.task is not None}):
+        if not (open_parts := {uid: part for uid, part in assigned.items() if part.is_open}):
             if assigned:
                 raise PartHandedIn("Expected a part to write, but all are submitted.", act="write_content") from None
             if recalled_uids(uow.session, document.id, positions):
                 raise PartRecalled(act="write_content") from None
             raise
-    ensure_plan_in_progress(document)
+    ensure_plan_in_progress(plan_behind(uow.session, document))
     rows = load_content_rows(uow.session, document, ContentObject.kind.not_in((Kind.SECTION, Kind.ACTIVITY)))
     plan = Content(load_plan_frame(uow.session, document), map(item_from_row, rows))
     return document, OfficeShare.of(uow.session, plan, open_parts, assigned.keys() - open_parts.keys())
@@ -186,8 +195,11 @@ class WorkingCopy:
         self.offer_removals = OfferRemovalTracker()
         # Callers set this to log their changes as imported rather than as manual edits.
         self.is_import = False
-        # An annual action plan cannot change the goals and issues that it copied from its development plan.
-        self.is_structure_locked = BASIS_UID in self._rows and '"source_plan":' in self._rows[BASIS_UID].body
+        # An action plan or an intake cannot change the goals and issues that it copied from its development plan.
+        self.is_structure_locked = document.is_intake or (
+            BASIS_UID in self._rows and '"source_plan":' in self._rows[BASIS_UID].body
+        )
+        self._has_structure_changed = False
 
     def content(self) -> Content:
         """Return the whole current content."""
@@ -222,6 +234,8 @@ class WorkingCopy:
         if len(self._rows) >= MAX_OBJECTS:
             raise ContentTooLarge(f"Expected at most {MAX_OBJECTS} objects in a plan, but there would be more.")
         if self.share is not None and self._allowed_uids is not None and item.body.kind is Kind.PROJECT:
+            if self.share.is_only_revising:
+                raise NotAuthorized("Expected a returned proposal, but got a new one.", act="write_content")
             item = replace(item, body=self.share.with_ownership(item, is_new=True))
             self._allowed_uids.add(item.uid)
         if (
@@ -328,8 +342,10 @@ class WorkingCopy:
         update_draft_content_file(session, draft, content_bytes, actor=actor, now=now)
         self._cuts.notify_offices(self._uow, self.document.id, self.frame, self._rows)
         self.offer_removals.notify_provinces(self._uow, self.document, self._rows)
-        if self.offer_removals.has_changed_funding and not self.document.is_action_plan:
+        if self.offer_removals.has_changed_funding and not (self.document.is_action_plan or self.document.is_intake):
             MONEY_LISTENER.get()(self._uow, self.document)
+        if self._has_structure_changed:
+            STRUCTURE_LISTENER.get()(self._uow, self)
         if existing is None:
             DRAFT_LISTENER.get()(self._uow, self.document)
 
@@ -405,6 +421,8 @@ class WorkingCopy:
 
     def _ensure_may_detach(self, row: ContentObject) -> None:
         """Let an office move or remove its own project, but not a part that was assigned to it."""
+        if self.share is not None and self.document.is_action_plan and row.uid in self.share.projects:
+            return  # A returned proposal is an assigned part, but its office may still withdraw it.
         if self.share is None or row.uid not in self.share.projects - self.share.parts:
             self._ensure_within_share(row.parent)
 
@@ -444,6 +462,7 @@ class WorkingCopy:
         self, row: ContentObject, action: ChangeAction, *, field: str = "", old: object = None, new: object = None
     ) -> None:
         self._ensure_unlocked(row, action)
+        self._has_structure_changed |= row.kind in _STRUCTURE_KINDS and field in ("", "name")
         if field == "blocks":
             old, new = shorten_blocks(old, new)
         values = {name: None if value is None else dumps(value) for name, value in (("old", old), ("new", new))}

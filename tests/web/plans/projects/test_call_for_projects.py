@@ -1,0 +1,121 @@
+"""Offices and planners draft projects outside a development plan, and send them as proposals."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+
+import pytest
+from sqlalchemy import select
+
+from tests.support.imports.list_files import workbook
+from tests.support.imports.project_lists import agency, take
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import find_elements, texts_at
+from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import LAMPANG
+from tests.support.plans.writing_pages import AGRI, plan
+from workflows.plans.content import commands
+from workflows.plans.content.annual.requests import Funder, funder_of
+from workflows.plans.content.call.drafts import send_drafts
+from workflows.plans.content.call.errors import CallClosed, DraftsUnsent
+from workflows.plans.content.call.invitations import invite
+from workflows.plans.content.models import Offer
+from workflows.plans.content.objects.kinds import Activity, Issue, Project
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Party
+from workflows.plans.content.offers.answering import OfferReply, record_offer_answer
+from workflows.plans.content.queries import working_copy
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.states import intake_key
+
+CALL = f"{LAMPANG}/call"
+INTAKE = f"/plans/{intake_key(PLAN)}"
+OFFICE = "TH-52-AGRI"
+
+
+def import_drafts(browser, *rows):
+    data = {"file": (io.BytesIO(workbook(*rows)), "list.xlsx")}
+    result = take(browser, browser.post(f"{INTAKE}/import", data, content_type="multipart/form-data").location)
+    assert result.status_code == 200
+    return find_elements(browser.get(CALL), "//@data-draft-project")
+
+
+def test_a_proposal_counts_only_once_it_is_accepted_and_keeps_its_issue(drafting):
+    engine, actor = drafting.engine, drafting.holder(AGRI).actor
+    planner, office = drafting.browser(PLANNER), drafting.browser(actor.id)
+    assert office.get(CALL).status_code == 403
+    assert AGRI in find_elements(planner.get(f"{CALL}/invite"), "//input[@checked]/@value")
+    invitation = {"offices": AGRI, "due:day": "20", "due:month": "3", "due:year": "2569"}
+    assert [planner.post(f"{CALL}/invite", invitation).status_code for _attempt in range(2)] == [303, 303]
+    (task,) = engine.tasks(process_id="project-call")
+    assert f'"{CALL}"' in office.get(f"/tasks/{task.id}").text
+    plan(drafting, Item(uid="water", body=Issue(name="น้ำ")))
+
+    (uid,) = import_drafts(office, ("ชื่อโครงการ", "ประเด็นการพัฒนา", "ปี 2571 (บาท)"), ("ฝาย", "น้ำ", 500_000))
+    for page in (f"projects/{uid}", f"projects/{uid}/overview", f"projects/{uid}/remove", "export"):
+        assert [browser.get(f"{INTAKE}/{page}").status_code for browser in (office, planner)] == [200, 200]
+    with pytest.raises(DraftsUnsent):
+        engine.complete(task.id, {}, actor)
+    assert office.post(CALL, {"uid": uid}).status_code == 303
+    assert plan(drafting).money() == {}
+    with engine.unit_of_work() as uow:
+        commands.change(uow, PLAN, "water", Issue(name="แหล่งน้ำ"), revision=1)
+    assert not find_elements(office.get(CALL), "//input[@name='uid']")
+    engine.complete(task.id, {}, actor)
+
+    with engine.unit_of_work() as uow:
+        offer = uow.session.scalars(select(Offer).filter_by(province=OFFICE)).one()
+        record_offer_answer(uow, PLAN, offer.id, OfferReply(outcome="taken", reason="ตรงประเด็น", turn=offer.turn))
+    content = plan(drafting)
+    assert content.money() == {2028: 50_000_000}
+    assert [link.uid for link in content.every(Project)[0].body.links] == ["water"]
+
+
+def test_an_office_sees_only_its_drafts_and_can_only_revise_after_the_call(drafting):
+    engine, actor = drafting.engine, drafting.holder(AGRI).actor
+    planner, office = drafting.browser(PLANNER), drafting.browser(actor.id)
+    with engine.unit_of_work() as uow:
+        invite(uow, PLAN, [AGRI], due=dt.date(2026, 3, 20))
+        leads = (Party(unit="TH-52-ROAD"), Party(unit=OFFICE))
+        foreign = commands.add(uow, intake_key(PLAN), Project(name="ถนนลับ", parties=leads)).item.uid
+    with engine.unit_of_work(actor) as uow:
+        sent, late = (commands.add(uow, intake_key(PLAN), Project(name=name)).item.uid for name in ("ฝาย", "สระ"))
+        send_drafts(uow, PLAN, [sent])
+    assert "ถนนลับ" not in office.get(CALL).text
+    assert office.get(f"{INTAKE}/projects/{foreign}").status_code == 404
+    assert office.get(f"{INTAKE}/names").status_code == 403
+    assert [browser.post(f"{CALL}/close", {}).status_code for browser in (office, planner)] == [403, 303]
+    assert not engine.tasks(process_id="project-call")
+    for uid, error in ((foreign, PlanNotFound), (late, CallClosed)):
+        with pytest.raises(error), engine.unit_of_work(actor) as uow:
+            send_drafts(uow, PLAN, [uid])
+    with engine.unit_of_work(actor) as uow:
+        commands.change(uow, intake_key(PLAN), sent, Project(name="ฝายใหญ่"), revision=1)
+        assert [send_drafts(uow, PLAN, [sent]) for _attempt in range(2)] == [1, 0]
+
+
+def test_a_planner_imports_paper_proposals_into_an_intake_that_is_listed_nowhere(drafting):
+    planner = drafting.browser(PLANNER)
+    pages = ("/plans", "/cycles", "/p/TH-52", LAMPANG)
+    before = [texts_at(planner.get(page), "//main") for page in pages]
+    planner.post(f"{CALL}/intake", {})
+    uids = import_drafts(
+        planner,
+        ("โครงการ", "หน่วยงาน", "ปี 2571 (บาท)", "หน่วยงานที่จะขอประสาน"),
+        ("ฝาย", agency(drafting), 500_000, "สำนักงานโยธาธิการและผังเมืองจังหวัดลำปาง"),
+        ("ถนน", "ชมรม", 700_000, "องค์การบริหารส่วนจังหวัดลำปาง"),
+        ("ตลาด", "ชมรม", 900_000, "จังหวัดลำปาง"),
+    )
+    assert [texts_at(planner.get(page), "//main") for page in pages] == before
+    assert planner.get(INTAKE).location == CALL
+    assert planner.get(f"{INTAKE}/proposals").status_code == 404
+    assert "ชมรม" in planner.get(f"{INTAKE}/names").text
+
+    assert planner.post(CALL, {"uid": uids}).status_code == 422
+    assert planner.post(CALL, {"uid": uids, "default_office": OFFICE}).status_code == 303
+    with drafting.engine.reading() as read:
+        assert read.session.scalars(select(Offer.province)).all() == [OFFICE] * 3
+        activities = working_copy(read, intake_key(PLAN)).every(Activity)
+    funders = [funder_of(activity.body.money[0].source, "province") for activity in activities]
+    assert funders == [Funder.MINISTRY, Funder.OTHER, Funder.OWN]

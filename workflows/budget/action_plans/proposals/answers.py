@@ -1,0 +1,73 @@
+"""Lets a planner return an action plan's proposals to their offices, or decline them."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+
+from engine import UnitOfWork
+from workflows.budget.action_plans.proposals.editing import require_project
+from workflows.budget.action_plans.proposals.initial_content import lock_for_proposals
+from workflows.budget.action_plans.proposals.withdrawal_notes import NOTE_KIND, note_key
+from workflows.core.database.entry_notes.commands import add_note
+from workflows.core.database.entry_notes.models import NoteAction
+from workflows.core.errors import N_, DomainError
+from workflows.organization.roles import split_group
+from workflows.plans.content.assignments.assign_parts import assign, assignable_offices
+from workflows.plans.content.assignments.submit_parts import notify_about_part
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.projects.lead_offices import lead_offices_in
+from workflows.plans.content.storage.working_copy import edit_working_copy
+from workflows.plans.errors import ReasonRequired
+from workflows.plans.models import Document
+
+
+class NobodyToReturnTo(DomainError):
+    """Expected a proposal whose office has staff, but nobody could receive the task; edit it instead."""
+
+    code = "nobody_to_return_to"
+    user_message = N_("A ticked project has no office with staff in the system. Edit it yourself, or decline it.")
+
+
+def return_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, reason: str, due: dt.date) -> None:
+    """Give each proposal's office a task in which it can revise that proposal, even after the call has closed."""
+    document = _lock(uow, plan_key, reason)
+    with edit_working_copy(uow, plan_key) as copy:
+        projects = {uid: require_project(copy, uid) for uid in uids}
+    positions = _positions_by_office(uow, document)
+    for uid, project in projects.items():
+        office = next((office for office in _offices(project) if office in positions), None)
+        if office is None:
+            raise NobodyToReturnTo(uid=uid)
+        if assign(uow, plan_key, uid, position=positions[office], due=due, note=reason):
+            add_note(uow, NOTE_KIND, note_key(document.id, [office]), NoteAction.RETURNED, reason, value=project.name)
+
+
+def decline_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, reason: str) -> None:
+    """Remove proposals from the plan, and tell their offices why. Undo restores them."""
+    document = _lock(uow, plan_key, reason)
+    positions = _positions_by_office(uow, document)
+    with edit_working_copy(uow, plan_key) as copy:
+        for uid in dict.fromkeys(uids):
+            project = require_project(copy, uid)
+            key = note_key(document.id, _offices(project), uid)
+            add_note(uow, NOTE_KIND, key, NoteAction.DECLINED, reason, value=project.name)
+            copy.remove(uid)
+            facts = {"name": project.name, "reason": reason, "declined": uid}
+            for office in positions.keys() & _offices(project):
+                notify_about_part(uow.session, document, positions[office], facts, instance_id=uid, now=uow.now)
+
+
+def _lock(uow: UnitOfWork, plan_key: str, reason: str) -> Document:
+    document = lock_for_proposals(uow, plan_key)
+    if not reason.strip():
+        raise ReasonRequired
+    return document
+
+
+def _offices(project: Project) -> list[str]:
+    return [party.unit for party in lead_offices_in(project) if party.unit]
+
+
+def _positions_by_office(uow: UnitOfWork, document: Document) -> dict[str, str]:
+    return {split_group(position)[1]: position for position in assignable_offices(uow.session, document.unit, uow.now)}

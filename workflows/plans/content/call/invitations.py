@@ -1,0 +1,110 @@
+"""Invites offices to propose projects, and closes the call.
+
+Each invitation has its own process instance, so a call works with any version of the plan's diagram.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Final
+
+from sqlalchemy import select, update
+from sqlalchemy.orm import Session
+
+import engine
+from engine import Task, UnitOfWork
+from workflows.core.database.handler_context import ActorContext
+from workflows.organization.positions.capacities import filter_filled_positions
+from workflows.organization.roles import group
+from workflows.organization.units import units_below
+from workflows.plans.content.call.intake import find_intake, get_calling_plan, open_intake
+from workflows.plans.content.call.process import INVITATION, PROPOSE_PROJECTS
+from workflows.plans.content.errors import ContentRefused
+from workflows.plans.content.models import ContentAssignment
+from workflows.plans.content.ownership.assigned_parts import NO_POSITION, PROPOSER_ROLES
+from workflows.plans.models import Document
+from workflows.plans.rules.process_contracts import COLLECT_PROPOSALS
+from workflows.processes.bindings.binding import ActionEffects, Binding
+
+_CLOSED_REASON: Final = "ปิดรับข้อเสนอโครงการแล้ว"
+_INVITED_AGAIN_REASON: Final = "ผู้จัดทำแผนเชิญให้เสนอโครงการใหม่"
+
+
+def invitable_offices(read: UnitOfWork, plan: Document) -> dict[str, str]:
+    """Return the names of the province's agencies, districts and local governments that have staff, by position."""
+    names = {
+        group(PROPOSER_ROLES[office.kind], office.code): office.name_th
+        for office in units_below(read.session, [plan.unit])
+        if office.kind in PROPOSER_ROLES
+    }
+    staffed = filter_filled_positions(read.session, names, read.now)
+    return {position: name for position, name in names.items() if position in staffed}
+
+
+def invitations_of(session: Session, intake: Document) -> Sequence[ContentAssignment]:
+    """Return the invitations of an open call, including those of the offices that have finished."""
+    query = select(ContentAssignment).filter_by(document_id=intake.id).order_by(ContentAssignment.uid)
+    return session.scalars(query.where(ContentAssignment.position != NO_POSITION)).all()
+
+
+def proposing_task(read: UnitOfWork, intake: Document, position: str) -> Task | None:
+    """Return the open task that lets a position send new proposals."""
+    invitation = read.session.get(ContentAssignment, (intake.id, position))
+    return INVITATION.open_task(read, invitation, PROPOSE_PROJECTS) if invitation else None
+
+
+def invite(uow: UnitOfWork, plan_key: str, positions: Collection[str], *, due: dt.date, note: str = "") -> None:
+    """Give offices the task of proposing projects. An open task is replaced if its date or note differs.
+
+    Raises:
+        NotAuthorized: The actor is not one of the plan's writers.
+        ContentRefused: A position is not in `invitable_offices`.
+    """
+    intake = open_intake(uow, plan_key)
+    if not set(positions) <= invitable_offices(uow, intake).keys():
+        raise ContentRefused(f"Expected staffed offices of {intake.unit}, but got another.", field="offices")
+    for position in dict.fromkeys(positions):
+        variables = {"plan": plan_key, "position": position, "due": due.isoformat(), "request": note}
+        if earlier := uow.session.get(ContentAssignment, (intake.id, position)):
+            task = INVITATION.open_task(uow, earlier, PROPOSE_PROJECTS)
+            if task and variables.items() <= uow.tasks.get(task.id).variables.items():
+                continue
+            _withdraw(uow, earlier, _INVITED_AGAIN_REASON)
+        invitation = ContentAssignment(document_id=intake.id, uid=position, position=position)
+        INVITATION.start(uow, invitation, intake.unit, intake.title, variables)
+
+
+def close_call(uow: UnitOfWork, plan_key: str) -> None:
+    """End the offices' tasks. Drafts and proposals stay, and a writer of the plan can invite offices again."""
+    _close(get_calling_plan(uow, plan_key, lock=True), uow)
+
+
+def with_call(binding: Binding[Document]) -> Binding[Document]:
+    """Extend the binding of provincial plans, so that the call closes with its step or with the plan."""
+    effects = {**binding.effects, COLLECT_PROPOSALS: ActionEffects(completed=_close_with_step)}
+    return replace(binding, effects=effects, ended=_close_with_plan)
+
+
+def _close_with_step(acting: ActorContext, plan: Document, _event: engine.events.TaskCompleted) -> None:
+    engine.before_commit(acting.session, (COLLECT_PROPOSALS, plan.id), partial(_close, plan))
+
+
+def _close_with_plan(acting: ActorContext, plan: Document, _event: engine.events.InstanceEnded) -> None:
+    """Mark the invitations, whose tasks the job `PartsOfEndedPlans` then ends."""
+    if intake := find_intake(acting.session, plan):
+        acting.session.execute(update(ContentAssignment).filter_by(document_id=intake.id).values(position=NO_POSITION))
+
+
+def _close(plan: Document, uow: UnitOfWork) -> None:
+    if intake := find_intake(uow.session, plan):
+        for invitation in invitations_of(uow.session, intake):
+            _withdraw(uow, invitation, _CLOSED_REASON)
+
+
+def _withdraw(uow: UnitOfWork, invitation: ContentAssignment, reason: str) -> None:
+    INVITATION.stop(uow, invitation, reason)
+    uow.session.delete(invitation)
+    uow.session.flush()
