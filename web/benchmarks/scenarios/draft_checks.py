@@ -38,7 +38,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     ):
         with engine.unit_of_work() as uow:
             draft = uow.drafts.create({**files, **bundle("cluster-plan"), **_draft_with_own_rule()})
-        for _round in range(run.full_or_quick(5, 1)):
+        for _round in range(run.full_or_quick(5, 2)):
             files[f"{largest}.bpmn"] += b"\n"
             with engine.reading() as read:
                 started = time.process_time()
@@ -47,7 +47,8 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
                 impact = draft_impact(read, draft.id)
                 impacts.append(time.process_time() - checked)
                 checks.append(checked - started)
-    yield run.row("draft-checks/check", max(checks) * 1000)
+    yield run.row("draft-checks/first-check", checks[0] * 1000)  # It also analyses the shipped diagrams, once.
+    yield run.row("draft-checks/check", max(checks[1:]) * 1000)
     yield run.row("draft-checks/impact", max(impacts) * 1000)
     units = sum(len(group.units) for process in impact.processes for group in process.by_unit)
     yield run.row("draft-checks/units", units, unit="units")
