@@ -12,6 +12,7 @@ from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.offers import CLUSTER, FIRE, LAMPANG, ROAD, PlanDrafters
 from tests.support.plans.proposals import propose_for_office
 from tests.support.product import Product
+from tests.support.speedups.sampling import rounds
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.record import open_disagreements
@@ -69,7 +70,8 @@ def test_a_return_and_each_disagreement_give_tasks_that_end_with_their_cause(pro
     uid = lampang.write(FIRE, "5208", 65)
     first = lampang.offer(uid)
     assert cluster.answer(first, "returned")[0] == 422
-    assert cluster.answer(first, "returned", "ลดวงเงิน", due=str(product.day(7)))[0] == 303
+    returned = {"outcome": "returned", "reason": "ลดวงเงิน", "due": product.day(7).isoformat()}
+    assert cluster.send(f"{cluster.offers}/{first}", returned)[0] == 303
     (task,) = tasks(product)
     assert "ลดวงเงิน" in lampang.browser.get(f"/tasks/{task.id}").text
     lampang.ask_for(uid, 30)
@@ -154,7 +156,7 @@ def test_a_province_answers_offices_together_and_each_sees_only_its_own(product,
 
 def test_the_lists_run_at_most_40_statements(product, cluster, lampang):
     for position in (AGENCY, LOCAL):
-        propose(product, position, [f"โครงการที่ {number}" for number in range(500)])
+        propose(product, position, [f"โครงการที่ {number}" for number in range(rounds(50, 500))])
     ticks = fetch_texts(lampang.browser, PROPOSALS, "//input[@name='uid']/@value")[:41]
     lampang.send(PROPOSALS, {"uid": ticks, "outcome": "referred", "to_cluster": "1", "reason": "ประโยชน์ร่วม"})
     assert len(cluster.reads("//@data-proposal")) == 41

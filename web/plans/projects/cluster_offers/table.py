@@ -59,7 +59,7 @@ def table_context(read: Reading, workspace: Workspace, proposals: Sequence[Propo
     matching = [
         proposal
         for group in GROUP_LABELS
-        for proposal in proposals
+        for proposal in sorted(proposals, key=lambda proposal: proposal.sender)
         if groups[proposal] == group
         and query.show in (None, proposal.current.row.id)
         and query.group in ("", group)
