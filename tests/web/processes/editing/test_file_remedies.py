@@ -101,7 +101,7 @@ AGAINST_THE_LAW = {
     "required_step_gone": _steps(_begun(), "sign").end(),
     "required_step_moved": _steps(_begun(), "sign", "resolve").end(),
     "required_step_unit": _steps(_begun(), "resolve", "sign", groups="governor@TH-51").end(),
-    "required_step_avoided": _steps(_begun().exclusive("if").flow_if("=asks"), "resolve", "sign")
+    "required_step_avoided": _steps(_begun().exclusive("if").flow_if("=matter != null"), "resolve", "sign")
     .end()
     .at("if")
     .otherwise()
