@@ -337,6 +337,8 @@ class Tenancy:
 
     This applies to instances whose root is not isolated.
     """
+    shared_handlers: Collection[str] = ()
+    """The job types that an isolated instance may use despite `handler_refusal`, unless its author is restricted."""
 
 
 @dataclass(frozen=True, slots=True)

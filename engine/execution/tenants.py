@@ -51,7 +51,10 @@ def call_refusal(tx: Transaction, definition_id: int, new_key: str | None) -> st
 def handler_refusal(instance: LockedInstance, job_type: str) -> str:
     """Return the reason why an instance may not use the application's handler of a job type, or an empty string."""
     tenancy = instance.tx.ports.tenancy
-    if tenancy is None or not (instance.isolated_in or tenancy.restricts_author(instance.deployed.definition.author)):
+    if tenancy is None:
+        return ""
+    is_isolated = instance.isolated_in and job_type not in tenancy.shared_handlers
+    if not (is_isolated or tenancy.restricts_author(instance.deployed.definition.author)):
         return ""
     return tenancy.handler_refusal(job_type)
 

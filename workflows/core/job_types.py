@@ -16,7 +16,7 @@ RESERVED_PREFIX: Final = "saanphaen."
 NOTIFY: Final = "saanphaen.notify"
 """Sends the header `text` to the positions in the input `recipients`. It works in every process."""
 PLAN_FACTS: Final = "saanphaen.plan_facts"
-"""Sets the variable `PLAN_TOTAL` to the baht that the plan requests. It works in `PLAN_FACTS_PROCESSES`."""
+"""Sets the variable `PLAN_TOTAL` to the baht that the plan requests, or to null. It works in `PLAN_FACTS_PROCESSES`."""
 PLAN_TOTAL: Final = "plan_total"
 PLAN_FACTS_PROCESSES: Final = PLAN_PROCESSES
 

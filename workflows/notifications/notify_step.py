@@ -15,6 +15,8 @@ def send_notice(context: HandlerContext) -> None:
 
     The handler has no inverse, so the task before it cannot be reopened.
     """
+    if not (text := context.headers.get("text")):  # A computed job type must not turn another step into a notice.
+        raise ValueError("Expected the text of a notice, but the step has none.")
     recipients = context.variables.get("recipients")
     listed = recipients if isinstance(recipients, list | tuple) else [recipients]
     positions = {part.strip() for entry in listed if isinstance(entry, str) for part in entry.split(",")}
@@ -23,7 +25,7 @@ def send_notice(context: HandlerContext) -> None:
         "business_key": context.business_key,
         "as": "concerned",
         "name": context.element_name or "",
-        "text": context.headers.get("text", ""),
+        "text": text,
     }
     key = f"notice:{context.instance_id}:{uuid4().hex}"  # Every pass through the step sends its own notice.
     notices = [

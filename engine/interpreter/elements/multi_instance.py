@@ -18,7 +18,14 @@ from engine.interpreter.contract import ElementLeft, StepFailed
 from engine.interpreter.elements.multi_instance_behavior import events_due, throw_behavior
 from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.elements.repeated_activity import RepeatedActivity
-from engine.interpreter.expressions import EXPRESSION_ERROR, evaluate, evaluate_condition, explain_null, whole_number
+from engine.interpreter.expressions import (
+    EXPRESSION_ERROR,
+    evaluate,
+    evaluate_condition,
+    explain_null,
+    names_in,
+    whole_number,
+)
 from engine.interpreter.instance import Instance
 from engine.interpreter.mappings import result_at_path, write_variables
 from engine.interpreter.spiffworkflow import DONE, ITEMS_PER_PART, READY, STARTED, Many, ScopeSpec, Token
@@ -93,9 +100,20 @@ class MultiInstanceActivity(RepeatedActivity):
             raise StepFailed(
                 self.element.id, "item_limit", f"Expected at most {limit} items of a multi-instance, but got {total}."
             )
+        if total == 0 and self._has_fixed_candidates():
+            raise StepFailed(
+                self.element.id, EXPRESSION_ERROR, "Expected somebody who may do the task, but the list is empty."
+            )
         token.many = Many(total, items=items)
         token.scope = self.scope_of(token)
         self.listen(token)
+
+    def _has_fixed_candidates(self) -> bool:
+        """Return whether a user task takes its candidate groups from a collection that no variable can change."""
+        task = self.element.user_task
+        if task is None or self.settings.cardinality is not None or names_in(self.settings.input_collection):
+            return False
+        return self.settings.input_element in names_in(task.candidate_groups)
 
     @override
     def values_of(self, token: Token) -> Counters:

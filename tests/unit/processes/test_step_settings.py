@@ -9,7 +9,7 @@ from random import Random
 
 import pytest
 
-from engine import DiagramSteps, Ports, ProcessEngine, compile_expression
+from engine import DiagramSteps, Ports, ProcessEngine, compile_expression, validate
 from tests.support.speedups.sampling import SEED, rounds
 from workflows import install
 from workflows.core.job_types import NOTIFY
@@ -249,7 +249,9 @@ def test_a_faulty_list_of_roles_is_refused(errors, roles, groups, rule):
     diagram.repeat(edit.step, replace(loop, input_collection=replace(loop.input_collection, text=roles)))
     diagram.assign(edit.step, "role", groups)
 
-    assert errors({**edit.files, FILE: diagram.written()}) == {rule}
+    files = {**edit.files, FILE: diagram.written()}
+    assert errors(files) == {rule}
+    assert validate(files, rules=install.rules()).deployable
 
 
 def test_a_return_by_one_of_all_approvers_needs_its_flow(errors):

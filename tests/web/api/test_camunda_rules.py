@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from engine import DiagramSteps
 from tests.support.api.api_models import OTHER, OWN, files, post, search, start, upload
 from tests.support.api.client import api
 from tests.support.api.jobs import activate, deploy, own
@@ -58,6 +59,24 @@ def test_a_job_type_is_any_text_or_expression_but_never_a_built_in_one(api):
         api.engine.start("own", {"kind": kind})
     assert len(activate(client, type="io.example:mail:1")) == 3
     assert [incident["code"] for incident in search(client, "incidents")] == ["job_type_reserved"] * 3
+
+
+def test_an_account_runs_a_notify_step_but_cannot_write_one(api):
+    client = api.client()
+    files = bundle(own("told").service_task("work", "mail").end())
+    file = next(name for name in files if name.endswith(".bpmn"))
+    diagram = DiagramSteps(files[file].replace(b'"mail"', b'"saanphaen.notify"'))
+    diagram.set_header("work", "text", "Ready")
+    diagram.map_input("work", "recipients", '="nesdc@TH"')
+    files[file] = diagram.written()
+
+    assert upload(client, files).status_code == 403
+    api.engine.deploy(files)
+    start(client, "told")
+    assert [case["state"] for case in search(client, "process-instances")] == ["COMPLETED"]
+    deploy(client, own().service_task("work", "=kind").end())
+    start(client, "own", variables={"kind": "saanphaen.notify"})
+    assert [incident["code"] for incident in search(client, "incidents")] == ["job_type_reserved"]
 
 
 def test_a_new_handler_cannot_take_a_name_that_offices_may_use(monkeypatch):

@@ -19,6 +19,7 @@ from workflows.organization.authority import OwnRequest, SecondAnswer
 from workflows.organization.custom_cases import NewCase, start_case
 from workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
+from workflows.organization.positions.appointments import appoint
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.official_letters.added_fields import format_answer, require_known_added_fields
 from workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
@@ -42,10 +43,10 @@ DIAGRAM = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id
   <zeebe:assignmentDefinition candidateGroups="{requester}"/></extensionElements></userTask>
 <userTask id="review" name="พิจารณา" {not_by}><extensionElements><zeebe:userTask/>
   <zeebe:formDefinition formId="review"/><zeebe:assignmentDefinition candidateGroups="=role"/>
-  <zeebe:ioMapping><zeebe:output source="=outcome" target="answer"/></zeebe:ioMapping></extensionElements>
+  <zeebe:ioMapping><zeebe:output source="=outcome" target="{answer}"/></zeebe:ioMapping></extensionElements>
   <multiInstanceLoopCharacteristics><extensionElements><zeebe:loopCharacteristics inputCollection='={roles}'
-    inputElement="role" outputCollection="answers" outputElement="=answer"/></extensionElements>
-  <completionCondition>=answer = "return"</completionCondition></multiInstanceLoopCharacteristics></userTask>
+    inputElement="role" outputCollection="answers" outputElement="={answer}"/></extensionElements>
+  <completionCondition>={answer} = "return"</completionCondition></multiInstanceLoopCharacteristics></userTask>
 <exclusiveGateway id="decided" default="approved"/>
 <serviceTask id="tell" name="แจ้งผล"><extensionElements><zeebe:taskDefinition type="saanphaen.notify"/>
   <zeebe:taskHeaders><zeebe:header key="text" value="เบิกจ่ายได้ 100%"/></zeebe:taskHeaders>
@@ -64,9 +65,9 @@ def product(shared_product):
     return shared_product
 
 
-def files(key, requester, roles, not_by="ask"):
+def files(key, requester, roles, not_by="ask", variable="approval_0a1b2c_answer"):
     attribute = f'saanphaen:notBy="{not_by}"' if not_by else ""
-    diagram = DIAGRAM.format(key=key, requester=requester, roles=json.dumps(roles), not_by=attribute)
+    diagram = DIAGRAM.format(key=key, requester=requester, roles=json.dumps(roles), not_by=attribute, answer=variable)
     forms = {"ask": [COMMENT], "review": [OUTCOME, COMMENT]}
     return {f"{key}.bpmn": diagram.encode()} | {
         f"{name}.form": json.dumps({"id": name, "type": "default", "components": fields}).encode()
@@ -87,8 +88,8 @@ def answer(product, task, outcome="approve", *, confirms=False):
     return product.engine.tasks(instance_id=task.instance_id)
 
 
-def request(product, key, requester, roles, not_by="ask"):
-    product.engine.deploy(files(key, requester, roles, not_by))
+def request(product, key, requester, roles, **settings):
+    product.engine.deploy(files(key, requester, roles, **settings))
     with product.engine.unit_of_work(product.holder(requester).actor) as uow:
         case = start_case(uow, NewCase(key, key, "TH-52"))
     return answer(product, product.engine.tasks(instance_id=case.id)[0])
@@ -164,6 +165,38 @@ def test_nobody_answers_twice_in_a_round_and_a_return_starts_a_new_one(product):
         assert second.id not in excluded_users(read.session)
 
 
+def test_both_deputies_answer_where_their_role_is_listed_twice(product):
+    position = "deputy_governor@TH-52"
+    deputy = product.holder(position).actor
+    colleague = Actor("demo-th52-agency", position)
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        appoint(uow.session, colleague.id, position, start=uow.now, actor=SYSTEM, now=uow.now)
+    first, second = request(product, "deputies", PLANNER, [position, position])
+    product.engine.complete(first.id, {"outcome": "approve"}, deputy)
+
+    with pytest.raises(SecondAnswer):
+        product.engine.complete(second.id, {"outcome": "approve"}, deputy)
+    assert lists_with(product, colleague.id, second) == [TaskList.TO_DO]
+    product.engine.complete(second.id, {"outcome": "approve"}, colleague)
+    assert product.engine.instance(second.instance_id).state == "completed"
+
+
+def test_one_person_may_do_every_task_of_a_loop_that_the_office_drew(product):
+    first, second = request(product, "drawn", PLANNER, [HEAD, HEAD], not_by="", variable="answer")
+    answer(product, first)
+
+    assert answer(product, second) == []
+
+
+@pytest.mark.parametrize("roles", [[], ["govenor@TH-52"]])
+def test_a_faulty_list_of_roles_deploys_but_approves_nothing(product, roles):
+    key = f"faulty{len(roles)}"
+    request(product, key, PLANNER, roles)
+
+    with product.engine.reading() as read:
+        assert [case.state for case in read.instances.find(process_id=key)] == ["active"]
+
+
 def test_a_withdrawn_approver_is_notified_and_keeps_the_draft(product):
     first, second = request(product, "withdrawn", PLANNER, [HEAD, GOVERNOR])
     governor = browser(product, GOVERNOR)
@@ -207,7 +240,9 @@ def test_a_letter_prints_an_added_field(product):
         require_known_added_fields(read, style.letters)
         with pytest.raises(NotPrinted) as refused:
             require_known_added_fields(read, "{ช่อง:วงเงน}")
-        assert read_plan_facts(SimpleNamespace(session=read.session, variables={"plan_key": plan})) == {"plan_total": 0}
+        assert read_plan_facts(SimpleNamespace(session=read.session, variables={"plan_key": plan})) == {
+            "plan_total": None
+        }
     assert block.text == "ไม่เกิน ๑,๕๐๐ บาท"
     assert refused.value.word == "{ช่อง:วงเงน}"
 

@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from flask_login import current_user
 
 from web.core.composition import Reading
-from web.processes.tasks.form_drafts.unsent_answers import MAX_COMPLETIONS_READ
 from workflows.core.form_values import mapping, number, text
 from workflows.plans.access.edition_access import (
     AGENCY_DATA_READERS,
@@ -19,6 +18,7 @@ from workflows.plans.access.edition_access import (
 from workflows.plans.content.live.task_answers import SWOT
 from workflows.plans.models import Document
 from workflows.plans.queries import PlanPage
+from workflows.plans.rules.registry_numbers import numbered_completions
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,7 +41,7 @@ def read_analysis_results(read: Reading, document: Document, page: PlanPage) -> 
         reader is Reader.OWN or reader in READERS_BY_STAGE[load_plan_milestones(read.session, document).stage_of_plan()]
     ):
         return None
-    completions = read.history.latest(instance_id, limit=MAX_COMPLETIONS_READ, kinds=("task_completed",))
+    completions = numbered_completions(read, instance_id)
     analysis, survey, consolidation = (
         mapping(next((entry.details.get("variables") for entry in completions if entry.element_id == step), None))
         for step in ("analysis", "survey", "consolidate")

@@ -11,7 +11,8 @@ from workflows.core.form_values import mapping, text
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import latest_valid_decision
-from workflows.plans.queries.rejection_answers import ANSWER_STEP_IDS, answer_to_rejection, recent_task_completions
+from workflows.plans.queries.rejection_answers import ANSWER_STEP_IDS, answer_to_rejection
+from workflows.plans.rules.registry_numbers import numbered_completions
 from workflows.plans.states import NATIONAL_BODIES, DocumentState
 
 
@@ -49,7 +50,7 @@ def read_step_answers(read: Reading, page: PlanPage) -> dict[str, tuple[str, str
     instance_id = page.summary.instance_id
     answers = {}
     # The latest completion wins.
-    for entry in reversed(recent_task_completions(read, instance_id) if instance_id is not None else ()):
+    for entry in reversed(numbered_completions(read, instance_id) if instance_id is not None else ()):
         comment = entry.details.get("comment") or text(mapping(entry.details.get("variables")), "comment")
         outcome_label = labels.outcome_word(entry.details) if entry.element_id in ANSWER_STEP_IDS else ""
         answers[str(entry.details.get("task"))] = (outcome_label, str(comment))

@@ -98,6 +98,7 @@ TENANCY: Final = Tenancy(
     task_refusal=task_refusal,
     handler_refusal=statutory_processes.job_type_refusal,
     guards_assignments=True,
+    shared_handlers=statutory_processes.SHARED_JOB_TYPES,
 )
 
 
@@ -228,6 +229,9 @@ def _check_deployment(caller: Caller, target: CommandTarget) -> None:
         raise NotAuthorized("All units share the deployed processes, so only an account of the unit TH may deploy.")
     process_ids = {process.id for process in target.processes}
     _check_listed(caller.processes, process_ids, "process")
+    for process in target.processes:
+        if refusal := statutory_processes.authoring_refusal(process):
+            raise NotAuthorized(refusal)
     in_use = list(statutory_processes.with_called_processes(target.versions(STATUTORY), target.versions))
     events = statutory_processes.literal_names_in(
         name for process in in_use for name in statutory_processes.event_name_expressions(process)

@@ -15,7 +15,7 @@ from typing import Final
 from lxml import etree
 
 from engine import EventKind, Expression, Process
-from workflows.core.job_types import EXTERNAL_PREFIX, is_built_in, may_become_built_in
+from workflows.core.job_types import EXTERNAL_PREFIX, NOTIFY, is_built_in, may_become_built_in
 from workflows.core.process_ids import SHIPPED
 from workflows.processes.definitions import bundle
 
@@ -25,6 +25,8 @@ _LEADING_TEXT: Final = re.compile(r'\s*"([^"\\]*)"\s*(\+|\Z)')
 _PLAN_KEY: Final = re.compile(r"FY\d+-(NEW|REV|ACT|REG\d+)(/.*)?")
 
 STATUTORY: Final = frozenset(SHIPPED)
+SHARED_JOB_TYPES: Final = frozenset({NOTIFY})
+"""Built-in work that affects no plan. A service account may run a process that uses it, but may not deploy one."""
 DECISION_PREFIX: Final = "saanphaen-"
 # Returns all deployed versions of the given process IDs.
 Versions = Callable[[Collection[str]], Sequence[Process]]
@@ -95,7 +97,7 @@ def process_refusal(process: Process, events: Collection[str], *, isolated: bool
         return f"{subject} is statutory, so only people may start, deploy or change it, on the pages."
     for job_type in (element.work.type for element in process.elements.values() if element.work):
         prefix, is_whole = _fixed_prefix(job_type)
-        if is_whole and (refusal := job_type_refusal(prefix)):
+        if is_whole and prefix not in SHARED_JOB_TYPES and (refusal := job_type_refusal(prefix)):
             return f"{subject} uses work that only Saanphaen does. {refusal}"
         if not (is_whole or isolated) and may_become_built_in(prefix):
             suggestion = f'="{EXTERNAL_PREFIX}" + ({job_type.text})'
@@ -111,6 +113,12 @@ def process_refusal(process: Process, events: Collection[str], *, isolated: bool
         if literal_names_in([call]) & STATUTORY or not (isolated or _fixed_prefix(call)[1]):
             return f"{subject} can call a statutory process ({call.text!r}). Call one of your own by its ID instead."
     return ""
+
+
+def authoring_refusal(process: Process) -> str:
+    """Return why only a person may deploy a process that a service account may run, or an empty string."""
+    job_types = (_fixed_prefix(element.work.type)[0] for element in process.elements.values() if element.work)
+    return next((job_type_refusal(job_type) for job_type in job_types if job_type in SHARED_JOB_TYPES), "")
 
 
 def _fixed_prefix(name: Expression) -> tuple[str, bool]:

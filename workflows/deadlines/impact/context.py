@@ -40,6 +40,7 @@ UNKNOWN: Final = object()
 """The value of an expression that cannot be evaluated in advance."""
 _NOON: Final = dt.time(12)
 _AND: Final = re.compile(r"\s+and\s+(?!time\b)")
+_PARENTHESES: Final = re.compile(r'\([^()"]*\)')
 _BINDS_LOOSER_THAN_AND: Final = re.compile(r"\b(or|if|satisfies|for|function)\b")
 
 
@@ -186,7 +187,8 @@ class ScheduleContext:
     def _is_ruled_out(self, condition: Expression, variables: Variables) -> bool:
         """Return whether a condition joins tests with "and", of which a test of the unit is known to fail."""
         tests = [Expression(text, is_feel=True) for text in _AND.split(condition.text)]
-        if len(tests) == 1 or _BINDS_LOOSER_THAN_AND.search(condition.text) or None in map(_variables_read, tests):
+        outer_text = _PARENTHESES.sub("()", condition.text)
+        if len(tests) == 1 or _BINDS_LOOSER_THAN_AND.search(outer_text) or None in map(_variables_read, tests):
             return False
         unit_tests = (test for test in tests if self._unit_variables.intersection(_variables_read(test) or ()))
         return any(self.evaluate_constant(test, variables) is False for test in unit_tests)

@@ -5,6 +5,7 @@ A round is one pass through a step that all of several roles must answer.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from enum import Enum
 from typing import TYPE_CHECKING, Any, Final
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
 
 NOT_BY: Final = "saanphaen:notBy"
 """The attribute that lists, separated by commas, the user tasks whose performers may not do a step."""
+_DIALOG_ANSWER: Final = re.compile(r"(?:approval|step)_[0-9a-f]{6}_answer")
 
 
 class Exclusion(Enum):
@@ -36,11 +38,14 @@ def excluded_steps(element: Element) -> tuple[str, ...]:
 
 
 def has_rounds(element: Element | None) -> bool:
-    """Return whether a step opens one task for each role of a literal list."""
+    """Return whether a step opens one task for each role, and collects the answers as the step dialog writes it.
+
+    Other loops have no rounds, because an office's diagram may rely on one person doing several of their tasks.
+    """
     loop = element.multi_instance if element is not None and element.user_task is not None else None
-    if loop is None or loop.sequential or loop.input_collection is None:
+    if loop is None or loop.sequential or loop.output_element is None:
         return False
-    return loop.input_element == "role" and loop.input_collection.text.lstrip().startswith("[")
+    return loop.input_element == "role" and bool(_DIALOG_ANSWER.fullmatch(loop.output_element.text.strip()))
 
 
 def has_exclusions(element: Element | None) -> bool:

@@ -18,7 +18,7 @@ from workflows.plans.states import EditionState
 
 
 def read_plan_facts(context: HandlerContext) -> dict[str, object]:
-    """Return the plan's total in baht, which is 0 without projects.
+    """Return the plan's total in baht, or None if no budget is entered, as in a plan of uploaded files.
 
     The submitted edition that the case carries counts, so that a later draft cannot avoid a review. Until there is one,
     the working copy counts. An action plan's total is that of its ranked list.
@@ -29,9 +29,11 @@ def read_plan_facts(context: HandlerContext) -> dict[str, object]:
         satang = ranked_list(get_working_content(session, document)).total
     else:
         edition = find_edition(session, document, number(context.variables, "edition") or 0)
-        file = find_content_file(session, edition) if edition and edition.state != EditionState.DRAFT else None
-        content = (
-            content_from_file(read_content_bytes(session, file)) if file else get_working_content(session, document)
-        )
+        if edition is None or edition.state == EditionState.DRAFT:
+            content = get_working_content(session, document)
+        elif file := find_content_file(session, edition):
+            content = content_from_file(read_content_bytes(session, file))
+        else:
+            return {PLAN_TOTAL: None}
         satang = sum(project_budget(content, project.uid) for project in content.every(Project))
-    return {PLAN_TOTAL: Decimal(satang) / 100}
+    return {PLAN_TOTAL: Decimal(satang) / 100 if satang else None}

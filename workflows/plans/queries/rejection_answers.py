@@ -17,14 +17,10 @@ ANSWER_STEP_IDS: Final = (ANSWER_REJECTION_STEP, ANSWER_POSTPONEMENT_STEP)
 _MAX_AUDIT_ENTRIES: Final = 200  # enough, because few steps follow a rejection
 
 
-def recent_task_completions(read: UnitOfWork, instance_id: str) -> list[HistoryEntry]:
-    """Return the audit entries of an instance's most recently completed tasks, newest first."""
-    return list(read.history.latest(instance_id, limit=_MAX_AUDIT_ENTRIES, kinds=("task_completed",)))
-
-
 def recent_answer_entries(read: UnitOfWork, instance_id: str) -> list[HistoryEntry]:
     """Return the recent audit entries that answer a rejection or postponement, newest first."""
-    return [entry for entry in recent_task_completions(read, instance_id) if entry.element_id in ANSWER_STEP_IDS]
+    completions = read.history.latest(instance_id, limit=_MAX_AUDIT_ENTRIES, kinds=("task_completed",))
+    return [entry for entry in completions if entry.element_id in ANSWER_STEP_IDS]
 
 
 def explanation_since(read: UnitOfWork, instance_id: str, postponed_at: dt.datetime) -> str:

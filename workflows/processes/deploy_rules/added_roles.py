@@ -12,7 +12,7 @@ from engine import Problem
 from workflows.organization.assignees import candidate_groups_of
 from workflows.organization.positions.role_names import renamings_of, role_names
 from workflows.organization.roles import is_custom_role
-from workflows.processes.deploy_rules.validation import UNKNOWN_ROLE
+from workflows.processes.deploy_rules.validation import UNKNOWN_ROLE, step_problem
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -34,9 +34,7 @@ def roles_of(step: Element) -> list[str]:
 def added_roles(session: Session, file: str, process: Process, _in_force: Process | None) -> list[Problem]:
     """Return a problem for each role that only another installation has added (engine.ChangeRule)."""
     return [
-        UNKNOWN_ROLE.problem(
-            element_id=step.id, file=file, line=step.line, role=role, known=", ".join(role_names(session).roles)
-        )
+        step_problem(file, step, UNKNOWN_ROLE, role=role, known=", ".join(role_names(session).roles))
         for step in process.elements.values()
         for role in roles_of(step)
         # An added role exists here if its name has been recorded at least once.

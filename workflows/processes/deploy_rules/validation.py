@@ -22,6 +22,7 @@ from workflows.organization.assignees import (
     candidate_groups_of,
     fixed_to_a_unit,
     has_instances_per_unit,
+    has_task_per_role,
     list_items,
     roles_at_variables,
     unit_kinds_of,
@@ -193,9 +194,26 @@ DOMAIN_RULES: Final = {
     )
 }
 """The rules by code, for pages that show their messages in Thai."""
+_ASSIGNMENT_RULES: Final = (
+    UNKNOWN_ROLE,
+    UNKNOWN_OFFICE,
+    ROLE_MISSING_AT_UNIT,
+    ROLE_WITHOUT_TASKS,
+    TASK_WITHOUT_ASSIGNEE,
+    ANSWER_WITHOUT_ROLE,
+    OTHER_ANSWER_WITHOUT_ROLE,
+)
 NOT_APPROVED: Final = frozenset(
     rule.code
-    for rule in (OUTCOME_WITHOUT_PATH, OUTCOME_NOT_RECORDABLE, ROLES_ALIKE, RESULT_GONE, ROLE_WITHOUT_AUTHORITY)
+    for rule in (
+        OUTCOME_WITHOUT_PATH,
+        OUTCOME_NOT_RECORDABLE,
+        ROLES_ALIKE,
+        RESULT_GONE,
+        ROLE_WITHOUT_AUTHORITY,
+        UNKNOWN_DUE_STEP,
+        *_ASSIGNMENT_RULES,
+    )
 )
 """Warnings that block a proposal, because the diagram would run but not do what it appears to do."""
 
@@ -286,7 +304,7 @@ def known_offices(session: Session, file: str, process: Process, _in_force: Proc
         filter_existing_positions(session, {group for _element, group in literal_groups}) if literal_groups else set()
     )
     return [
-        UNKNOWN_OFFICE.problem(element_id=element.id, file=file, line=element.line, role=role, unit=unit)
+        step_problem(file, element, UNKNOWN_OFFICE, role=role, unit=unit)
         for element, group in literal_groups
         if group not in existing_groups
         for role, unit in [split_group(group)]
@@ -402,7 +420,9 @@ def known_due_steps(definitions: Definitions, resources: Mapping[str, bytes]) ->
             cycle_date = read_cycle_date(text)
             if cycle_date is not None and cycle_date.step not in CALENDAR_NAMES:
                 known = ", ".join(CALENDAR_NAMES)
-                problems.append(_problem(definitions, element, UNKNOWN_DUE_STEP, step=text, known=known))
+                problem = _problem(definitions, element, UNKNOWN_DUE_STEP, step=text, known=known)
+                is_branch = text != written.strip('"')
+                problems.append(replace(problem, severity=Severity.WARNING) if is_branch else problem)
     return problems
 
 
@@ -432,7 +452,7 @@ def _elements(definitions: Definitions) -> Iterator[Element]:
 
 
 def _repeats_for_nobody(task: Element) -> bool:
-    """Return whether a task repeats over an empty list, so that cases pass it without any answer."""
+    """Return whether a task repeats over an empty list, so that nobody can answer it."""
     collection = task.multi_instance.input_collection if task.multi_instance else None
     return collection is not None and list_items(collection.text) == []
 
@@ -474,7 +494,30 @@ def _roles_in(text: str) -> set[str]:
 
 
 def _problem(definitions: Definitions, element: Element, rule: Rule, **facts: str) -> Problem:
-    return rule.problem(element_id=element.id, file=definitions.file, line=element.line, **facts)
+    return step_problem(definitions.file, element, rule, **facts)
+
+
+def step_problem(file: str, element: Element, rule: Rule, **facts: str) -> Problem:
+    """Return a rule's finding at a step.
+
+    A fault in a list of roles is a warning in `NOT_APPROVED`, so that files which an office has deployed before can
+    still be deployed. Such a step waits or opens an incident, and never passes without an answer.
+    """
+    problem = rule.problem(element_id=element.id, file=file, line=element.line, **facts)
+    return (
+        replace(problem, severity=Severity.WARNING)
+        if rule in _ASSIGNMENT_RULES and _has_role_list(element)
+        else problem
+    )
+
+
+def _has_role_list(task: Element) -> bool:
+    """Return whether a task repeats over roles, or has a list of groups that is empty or mixes in bare role codes."""
+    groups = candidate_groups_of(task)
+    if groups is None:
+        return False
+    is_mixed = groups.is_feel and bool(_without_unit(task)) and not _ONLY_STRING_LITERALS.fullmatch(groups.text)
+    return has_task_per_role(task) or _repeats_for_nobody(task) or list_items(_feel(groups)) == [] or is_mixed
 
 
 def answer_findings(groups: str) -> Iterator[tuple[Rule, dict[str, str]]]:

@@ -1,7 +1,7 @@
 """Writes the conditions of a step as one FEEL expression, and reads them back.
 
 The expression is true or false even if an answer is blank. A blank answer is neither more nor less than any value, and
-a blank checkbox is not ticked.
+a blank checkbox is not ticked. An unknown total meets every condition on the total, so that it skips no review.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ _FIRST_BUDDHIST_YEAR: Final = 2400
 _LITERAL: Final = r'(?:date\("[0-9-]{10}"\)|"(?:[^"\\\x00-\x1f]|\\["\\nt])*"|-?[0-9]+(?:\.[0-9]+)?|true)'
 _NAME: Final = rf"(?P<name>{VARIABLE_PATH})"
 _LIST: Final = rf"\[(?P<values>{_LITERAL}(?:, {_LITERAL})*)\]"
+_OR_UNKNOWN_TOTAL: Final = f"({TOTAL} = null or "
 _CLAUSES: Final = (
     re.compile(rf"{_NAME}(?: != null and (?P=name)(?= [<>]))? (?P<sign>[<>!]?=|[<>]) (?P<values>{_LITERAL})"),
     re.compile(rf"{_NAME} (?P<sign>in) {_LIST}"),
@@ -46,7 +47,7 @@ def write_conditions(conditions: Sequence[Condition], subjects: Sequence[Subject
         clause = _write_clause(condition, subject) if subject and row < MAX_CONDITIONS else ""
         if not clause:
             raise StepEditRefused(f"Expected a valid condition, but got {condition}.", field="only_if", row=row)
-        clauses.append(clause)
+        clauses.append(f"{_OR_UNKNOWN_TOTAL}{clause})" if condition.subject == TOTAL else clause)
     return _AND.join(clauses)
 
 
@@ -55,15 +56,17 @@ def read_conditions(text: str) -> tuple[Condition, ...] | None:
     rest = _AND + text.strip().removeprefix("=").lstrip()
     conditions = []
     while rest:
-        match = next(filter(None, [pattern.match(rest, len(_AND)) for pattern in _CLAUSES]), None)
-        if match is None or not rest.startswith(_AND):
+        is_total = rest.startswith(_AND + _OR_UNKNOWN_TOTAL)
+        opening, closing = (_AND + _OR_UNKNOWN_TOTAL, ")") if is_total else (_AND, "")
+        match = next(filter(None, [pattern.match(rest, len(opening)) for pattern in _CLAUSES]), None)
+        if match is None or not rest.startswith(opening + match[0] + closing) or is_total != (match["name"] == TOTAL):
             return None
         if (match["sign"], match["values"]) == ("!=", "true"):
             conditions.append(Condition(match["name"], "in", ("false",)))
         else:
             values = tuple(map(_read_literal, re.findall(_LITERAL, match["values"])))
             conditions.append(Condition(match["name"], _OPERATOR_BY_SIGN.get(match["sign"], match["sign"]), values))
-        rest = rest[match.end() :]
+        rest = rest[match.end() + len(closing) :]
     return tuple(conditions)
 
 

@@ -17,7 +17,8 @@ REVIEW = NewStep(
     approval=True,
     other_roles=("province_office_head",),
     everyone=True,
-    only_if=(Condition(TOTAL, "<", ("100 ล้านบาท",)), Condition(UNIT, "in", (PROVINCE,))),
+    # These plans have no budget, so their total is unknown.
+    only_if=(Condition(TOTAL, ">", ("100 ล้านบาท",)), Condition(UNIT, "in", (PROVINCE,))),
     unit_dues=(UnitDue((PROVINCE,), ""),),
 )
 ELSEWHERE = replace(REVIEW, name="Elsewhere", only_if=(Condition(UNIT, "in", (NEIGHBOUR,)),))

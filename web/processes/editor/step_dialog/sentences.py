@@ -11,7 +11,7 @@ from web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
 from web.processes.text.expressions.condition_form import describe_step_conditions
 from web.processes.text.versions import describe_due_dates
 from web.processes.text.word_lists import all_of, any_of, every_role
-from workflows.processes.step_edits import CORRECTION, NewStep
+from workflows.processes.step_edits import CORRECTION, TOTAL, NewStep
 
 
 def describe_step(step: NewStep, choices: StepChoices, new_role_name: str = "") -> list[str]:
@@ -22,6 +22,8 @@ def describe_step(step: NewStep, choices: StepChoices, new_role_name: str = "") 
     if step.only_if:
         condition = describe_step_conditions(step.only_if, choices.known_values)
         sentences.insert(0, _("This step takes place only if: %(condition)s.", condition=condition))
+    if any(clause.subject == TOTAL for clause in step.only_if):
+        sentences.append(_("If a plan's total is unknown, the condition on the total counts as met."))
     if step.notice is None and (step.due or step.unit_dues):
         sentences.append(_("Due: %(due)s.", due=describe_due_dates(step.due, step.unit_dues)))
     if step.approval:
