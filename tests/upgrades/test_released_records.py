@@ -68,7 +68,9 @@ def test_offers_keep_their_answers_and_exchange_files_import(released, open_offi
     files = [released.sealed_file(file) for file in expected[name]["to_import"]]
     assert records.import_files(office, files) == expected["results"]["imported"][name]
     if name == "cluster":
-        assert records.continue_cluster_plan(office) == expected["results"]["cluster_plan"]
+        before = expected["results"]["cluster_plan"]
+        # The release had no task for the disagreements in this plan.
+        assert records.continue_cluster_plan(office) == before | {"tasks": [*before["tasks"], "settle_proposals"]}
     assert_sound(office)
 
 
