@@ -109,7 +109,7 @@ CHANGES: dict[str, tuple[list[Edit], dict[str, str]]] = {
     "freed by a new step": ([lead("draft", "must_consult", "x", FREES + line("x", "must_consult"))], ANEW),
     "new plans are exempted": ([swap('kind = "new_plan" or ', "")], EXEMPTED),
     "a step less": ([lead("collect", "analysis", "survey"), without("analysis")], {}),
-    "without the survey": ([lead("analysis", "survey", "draft"), without("survey")], {}),
+    "without the survey": ([lead("analysis", "survey", "has_call"), without("survey")], {}),
     "one committee for all": (
         [swap('committee@" + unit', 'committee@TH-52"')],
         {COMMITTEE: "unit", "decide_review": "unit"},

@@ -506,7 +506,8 @@ class CallCase(Case):
             invite(uow, PLAN, [AGENCY], due=self.days_ahead(14))
 
     def check(self):
-        assert [row.position for row in self.office.rows(ContentAssignment)] == [AGENCY]
+        with self.office.engine.reading() as read:
+            assert read.session.scalars(select(ContentAssignment.position)).all() == [AGENCY]
 
 
 class AnswersCase(PartCase):
