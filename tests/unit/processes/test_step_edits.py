@@ -160,6 +160,7 @@ def test_a_return_does_not_repeat_a_hearing_a_message_or_a_split():
     assert SelectedStep(PLAN, FILE, "submitted").return_targets(before=False) == [CORRECTION]
     assert SelectedStep({**PLAN, FILE: split.written()}, FILE, "draft").return_targets(before=True) == [
         "survey",
+        "collect_proposals",
         CORRECTION,
     ]
 

@@ -147,6 +147,8 @@ class SelectedStep:
             step_id for step_id in nearest if step_id in earlier and not self.outcome_branching(elements[step_id])
         ]
         direct = [step_id for step_id in direct if step_id not in self.guards]
+        # A task that runs only under a condition comes after those that every case has passed.
+        direct.sort(key=lambda key: all(_condition(self.process.flows[flow]) for flow in elements[key].incoming))
         recommended = [step_id for step_id in existing_targets if step_id in tasks]
         return list(dict.fromkeys((*recommended, *direct, CORRECTION, *earlier)))
 
