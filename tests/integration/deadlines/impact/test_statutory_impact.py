@@ -206,8 +206,9 @@ def test_the_unit_with_the_worst_result_comes_first(memory_driver):
     assert len(others) < 5, "units with equal choices and calendars share a calculation"
 
 
-def test_an_unknown_amount_counts_only_in_the_unit_that_the_condition_names(memory_driver):
-    impact = impact_of(memory_driver.engine, conditional_review('=unit in ["TH-55"] and amount > 500'))
+@pytest.mark.parametrize("clause", ["amount > 500", "(amount = null or amount > 500)"])
+def test_an_unknown_amount_counts_only_in_the_unit_that_the_condition_names(memory_driver, clause):
+    impact = impact_of(memory_driver.engine, conditional_review(f'=unit in ["TH-55"] and {clause}'))
 
     worst, *others = impact.processes[0].by_unit
     assert (worst.units, worst.comparison.after.days) == (("TH-55",), 6)
