@@ -44,7 +44,7 @@ from workflows.plans.search.content import DRAFTS, PASSAGE, PROJECT, ReadableCon
 from workflows.plans.search.letters import find_letters
 from workflows.plans.search.scope import VisiblePlan, visible_plans
 from workflows.plans.states import DocumentState
-from workflows.plans.tracking.plan_status import pending_steps_by_plan, plan_statuses
+from workflows.plans.tracking.plan_status import first_day_of, pending_steps_by_plan, plan_statuses, status_at
 
 _working_copy: Final = once_per_reading(load_working_copy)
 # The style of the status badge for each plan state: "due" is a warning and "late" an error.
@@ -79,13 +79,15 @@ def _statuses(search: SearchRequest, plan_ids: set[int]) -> dict[int, str]:
     statuses = search.shared(_known_statuses)
     if missing := plan_ids - statuses.keys():
         session = search.read.session
-        documents = session.scalars(select(Document).where(Document.id.in_(missing))).all()
+        rows = session.execute(select(Document, Cycle).join(Cycle).where(Document.id.in_(missing))).all()
+        documents = [document for document, _cycle in rows]
+        first_days = {document.id: first_day_of(document, cycle) for document, cycle in rows}
         drafts = [document for document in documents if document.state == DocumentState.DRAFTING]
         pending = pending_steps_by_plan(session, drafts, search.read.now) if drafts else {}
         for plan_id, standing in plan_statuses(session, documents).items():
             open_stages = {step.stage for step in pending.get(plan_id, ())}
             stage = next((stage for stage in reversed(list(STAGE_NAMES)) if stage in open_stages), "")
-            statuses[plan_id] = plan_status_label(standing, stage)
+            statuses[plan_id] = plan_status_label(status_at(standing, first_days[plan_id], search.read.now), stage)
     return statuses
 
 

@@ -6,7 +6,7 @@ from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import read_table
 from workflows.imports.store import add_import
 from workflows.participation.stakeholders.classification import district_names
-from workflows.participation.stakeholders.imports import ListReader, locked_register
+from workflows.participation.stakeholders.imports import ListReader, locked_registers
 
 HEAD = ["ที่", "ชื่อหน่วยงาน/องค์กร", "อำเภอ", "ผู้ประสานงาน", "เบอร์โทร", "E-mail"]
 NAN_LIST = [
@@ -39,7 +39,7 @@ _NAMES = {
 
 def fill_register(uow, unit, count=200):
     """Add organisations without accounts from six sectors and all districts, and return their entries."""
-    register = locked_register(uow, unit)
+    (register,) = locked_registers(uow, unit)
     districts = list(district_names(unit))
     entries = []
     for number in range(count):

@@ -46,7 +46,7 @@ from web.organization.accounts.security_log import log_security_event
 from web.organization.staffing.forms import staffing_field_error
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
-from workflows.organization.geography import NATION, lead_province_of, provinces
+from workflows.organization.geography import NATION, provinces
 from workflows.organization.models import Person, Unit
 from workflows.organization.positions.appointments import appoint, register_person
 from workflows.organization.positions.start_times import earliest_start_today
@@ -201,7 +201,6 @@ def _unit_page(rejected_form: ColleagueForm | None = None) -> str:
             "first_steps/unit.html",
             unit=unit,
             name=area_name(unit),
-            province=unit if unit in provinces() else lead_province_of(unit),
             form=rejected_form or form,
             local_only_url=site if is_local_only_url(site) else "",
             progress=_setup_progress(read.session, count_invitees(read.session, now=read.now)),

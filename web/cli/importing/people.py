@@ -36,7 +36,8 @@ def command() -> None:
 @command.command("import")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option(
-    "--province", help="The list's province, such as TH-52. Default: the province named by most of its offices."
+    "--province",
+    help="The list's province or cluster, such as TH-52. Default: the province named by most of its offices.",
 )
 @click.option("--dry-run", is_flag=True, help="Show what would change, without saving anything.")
 @click.option(
@@ -45,7 +46,7 @@ def command() -> None:
 @click.option("--planner", multiple=True, metavar="NAME", help="Give this person the office's planning role.")
 @click.option("--leave-out", multiple=True, metavar="NAME", help="Do not import this person.")
 @click.option(
-    "--secretary", metavar="NAME", help="Appoint this person as secretary of the provincial committee, if it has none."
+    "--secretary", metavar="NAME", help="Appoint this person as secretary of the unit's committee, if it has none."
 )
 @choice_options
 @click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
@@ -171,9 +172,9 @@ def _read_staff_file(
     from web.cli.importing.common import read_rows, report_unreadable
     from web.organization.staffing.staff_import.store import StaffReader
     from workflows.imports.readers.formats.format_detection import load_file, open_file
-    from workflows.organization.geography import provinces
+    from workflows.organization.geography import clusters, provinces
 
-    if province is not None and province not in provinces():
+    if province is not None and province not in provinces() and province not in clusters():
         raise click.UsageError(f"Expected the code of a province, such as TH-52, but got {province!r}.")
     with report_unreadable(file):
         reader = StaffReader(province or "", file.name)

@@ -98,11 +98,11 @@ class Slots:
             target.append(Fact(caller().strip(), url, code))
         return ""
 
-    def concern(self, severity: str, code: str, url: str = "", *, caller: Body) -> str:
-        """Add a concern, unless the list already has the same text."""
+    def concern(self, severity: str, code: str, url: str = "", *, first: bool = False, caller: Body) -> str:
+        """Add a concern, unless the list already has the same text. With `first`, it leads those of its severity."""
         text = caller().strip()
         if text and all(concern.text != text for concern in self.concerns):
-            self.concerns.append(Concern(Severity(severity), text, url, code))
+            self.concerns.insert(0 if first else len(self.concerns), Concern(Severity(severity), text, url, code))
         return ""
 
     def action(self, label: str, url: str, code: str, *, main: bool = False, replaces_form: bool = False) -> str:

@@ -7,15 +7,16 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from engine import Task
-from web.core.composition import Reading, current_access
+from web.core.composition import Reading, current_access, directory
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.participation.committees import labels
 from web.participation.committees.resolution_task import resolution_slots
 from web.participation.stakeholders.layout import unit_frame
+from workflows.participation.committees.minutes_signer import chair_of, minutes_signer_position
 from workflows.participation.committees.models import Meeting
-from workflows.participation.committees.permissions import readable_meeting
-from workflows.participation.committees.process import CALL, HOLD, MEETING
+from workflows.participation.committees.permissions import chair_position, readable_meeting
+from workflows.participation.committees.process import CALL, HOLD, MEETING, SIGN
 from workflows.participation.committees.seats import committee_name
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 
@@ -55,12 +56,24 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
         return None
     action = MEETING.action_of(read, task)
     is_own_work = action in (CALL, HOLD) and current_access(ParticipationAccess).may_write(meeting.unit)
+    chair = chair_of(meeting) if action is SIGN else None
     context = {
         "id": meeting.id,
         "day": meeting.day,
         "correction": meeting.correction,
         "is_own_work": is_own_work,
         "is_held": bool(meeting.chair),
+        "chair": chair and (chair.representative or chair.label),
+        "other_signer": chair and _other_signer(read, task, meeting),
     }
     counts = {"total": len(meeting.items), "resolved": sum(bool(item.outcome) for item in meeting.items)}
     return Contribution("committees/slots/meeting.html", {**context, **counts})
+
+
+def _other_signer(read: Reading, task: Task, meeting: Meeting) -> str:
+    """Return the title of who should sign instead, if the head got the task but would no longer get it today."""
+    head = chair_position(meeting.unit)
+    if task.ended_at or head not in task.candidate_groups:
+        return ""
+    position = minutes_signer_position(read, meeting)
+    return "" if position == head else directory().group_titles(read.session, {position})[position]

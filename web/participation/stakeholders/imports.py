@@ -1,4 +1,4 @@
-"""The import of a province's stakeholder list."""
+"""The import of a province's or cluster's stakeholder list."""
 
 from __future__ import annotations
 
@@ -19,6 +19,7 @@ from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.core.text.areas import area_name
 from web.core.text.imports.causes import notices
 from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from web.imports import flow, pages
@@ -28,11 +29,9 @@ from web.participation.stakeholders.layout import writable_frame
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.store import outcome_of
-from workflows.organization.geography import provinces
 from workflows.participation.stakeholders import imports
 from workflows.participation.stakeholders.import_review import REJECTED, STATUSES, StakeholderImportReview
 from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.participation.stakeholders.register import StakeholderRegister
 
 
 class ListChoices(Action):
@@ -44,17 +43,17 @@ class ListChoices(Action):
 
 
 class StakeholderImporter(TableImporter):
-    """The importer of stakeholder lists, for users who may edit a province's register."""
+    """The importer of stakeholder lists, for users who may edit a unit's register."""
 
     kind = ImportKind.STAKEHOLDERS
     title = _l("Import a stakeholder list")
     outdated_message = _l("Nothing was imported. Check the rows below and try again.")
     max_rows = imports.MAX_ROWS
 
-    def __init__(self, province: str) -> None:
-        if province not in provinces() or not current_access(ParticipationAccess).may_write(province):
+    def __init__(self, unit: str) -> None:
+        if not current_access(ParticipationAccess).may_write(unit):
             abort(404)
-        self.scope = self.province = province
+        self.scope = self.province = unit
 
     @classmethod
     @override
@@ -85,6 +84,7 @@ class StakeholderImporter(TableImporter):
             "review": review,
             "choices": ListChoices(),
             "rows": rows,
+            "area_name": area_name,
             "page": offset_page("page", len(rows)),
             "describe_row_location": describe_row_location,
         }
@@ -92,7 +92,7 @@ class StakeholderImporter(TableImporter):
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
-        imports.locked_register(uow, self.scope)
+        imports.locked_registers(uow, self.scope)
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
@@ -127,7 +127,7 @@ class StakeholderImporter(TableImporter):
     def _review(self, read: Reading, stored: StoredImport) -> tuple[StakeholderImportReview, list[ReaderFinding]]:
         """Return the review, and all findings with their fields' labels."""
         file = imports.stored_stakeholder_file(stored)
-        review = StakeholderImportReview(StakeholderRegister(read.session, self.scope), file.lines)
+        review = StakeholderImportReview(self.scope, imports.registers_of(read, self.scope), file.lines)
         findings = dict.fromkeys([*file.findings, *review.findings])
         return review, [
             replace(finding, field=str(labels.FIELDS[finding.field])) if finding.field in labels.FIELDS else finding

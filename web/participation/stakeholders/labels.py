@@ -43,6 +43,7 @@ STATUSES: Final = {
     "ambiguous": _l("Skipped: several entries have this name, so add the district"),
     "closed": _l("Skipped: this office is closed"),
     "own_office": _l("Skipped: the provincial office is the host"),
+    "not_editable": _l("Skipped: only its province can change this entry"),
     "no_sector": _l("To add, sector unknown"),
     "changed": _l("To update"),
     "new": _l("To add"),

@@ -82,7 +82,6 @@ def register(unit: str) -> str:
         entries=matches,
         page=offset_page("page", len(matches)),
         options=labels.options(provinces),
-        is_province=unit in provinces,
         counts=Counter(value for entry in entries for value in (entry.sector, entry.kind, entry.district)),
         filters=RegisterFilter().active("q", "sector", "kind", "district", "removed"),
     )

@@ -44,6 +44,7 @@ from web.plans.plan_page.edition_panel import (
 from web.plans.plan_page.page import sender_positions
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.checks.blocking_rules import check_content_file, filter_blocking, rules_at
+from workflows.plans.content.checks.signer_concerns import is_missing_part
 from workflows.plans.content.diff.file_comparison import compare_content_files
 from workflows.plans.content.diff.substance import is_plan_level
 from workflows.plans.content.errors import SealBroken
@@ -119,7 +120,9 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             else ()
         )
         open_warnings = [
-            finding for finding in findings if finding.is_open and finding.bears_on_decision and finding not in blocked
+            finding
+            for finding in findings
+            if finding.is_open and (finding.bears_on_decision or is_missing_part(finding)) and finding not in blocked
         ]
         remarks = remarks_for_plans(read.session, [document.plan_key])[0].unanswered if is_own_plan(document) else []
         indicators = [indicator.body for indicator in content.every(Indicator) if is_plan_level(content, indicator)]

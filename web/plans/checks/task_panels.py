@@ -51,6 +51,7 @@ from web.plans.checks.display import (
     is_own_plan,
 )
 from web.plans.checks.pinned_remarks import pinning_body
+from web.plans.editions.object_descriptions import name_of
 from web.plans.panels.review_dossiers import contents_seen_before
 from web.plans.working_copy import plan_url_arguments
 from workflows.core.database.read_cache import once_per_reading
@@ -59,7 +60,7 @@ from workflows.plans.access.visibility import seen_plans
 from workflows.plans.content.checks.blocking_rules import check_content_file, comments_block, filter_blocking, rules_at
 from workflows.plans.content.checks.cited_baselines import part_year_indicators
 from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding
-from workflows.plans.content.checks.signer_concerns import concerns_signer
+from workflows.plans.content.checks.signer_concerns import concerns_signer, is_missing_part
 from workflows.plans.content.editing.comments import open_comments
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Project
@@ -292,7 +293,13 @@ def _findings_context(read: Reading, task: Task, document: Document, file: PlanF
     is_signature = task.element_id in {SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP}
     for_planner = [finding for finding in decision_findings if is_signature and not concerns_signer(finding)]
     decision_findings = [finding for finding in decision_findings if not is_signature or concerns_signer(finding)]
+    missing = [finding for finding in findings if is_signature and is_missing_part(finding)]
+    decision_findings = [finding for finding in decision_findings if finding not in missing]
     return {
+        "missing_parts": cause_lines(finding for finding in missing if finding.code in PLAN_LEVEL_GAPS),
+        "empty_chapters": [
+            name_of(content.items[finding.uid]) for finding in missing if finding.code not in PLAN_LEVEL_GAPS
+        ],
         "overview": overview_of(content) if is_signature and not document.is_action_plan else None,
         "for_planner": cause_lines(for_planner),
         # The number of projects, their total budget, and the number of unreadable amounts.

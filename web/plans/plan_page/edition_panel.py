@@ -21,7 +21,6 @@ from workflows.plans.queries import PlanPage
 from workflows.plans.queries.notice_period import MeetingNotice
 from workflows.plans.queries.registers import DecisionView, EditionView, SendingView, latest_valid_decision
 from workflows.plans.queries.rounds import ConsultationView
-from workflows.plans.rules.steps import CORRECT_PLAN_STEP
 from workflows.plans.states import NATIONAL_BODIES, DecisionSubject, Sector, uninvited
 
 _COMMITTEES: Final = frozenset({DecisionBody.PROVINCE_COMMITTEE, DecisionBody.CLUSTER_COMMITTEE})
@@ -48,8 +47,8 @@ class EditionPanel:
     """The sectors that were not consulted, by round. Only the signer of the submission sees them."""
     signature_skip: DecisionView | None
     """The record that the edition's signature was skipped."""
-    correction_request: tuple[str, dt.date] | None
-    """The body that returned the plan, and the deadline for the corrections."""
+    correction_request: tuple[str, dt.date | None] | None
+    """The body that returned the plan, and the deadline if it set one."""
     signed_at: dt.datetime | None
     ended_at: dt.datetime | None
     has_later_decision: bool
@@ -212,8 +211,8 @@ def _latest_committee_skip(decisions: Sequence[DecisionView], number: int) -> De
 
 def _returning_body_and_deadline(
     page: PlanPage, task: Task, decisions: list[DecisionView]
-) -> tuple[str, dt.date] | None:
-    """Return the national body that returned the plan, and the deadline for the corrections.
+) -> tuple[str, dt.date | None] | None:
+    """Return the national body that returned the plan, and the deadline if it set one.
 
     The result is None except for open tasks of the plan's own unit.
     """
@@ -224,11 +223,7 @@ def _returning_body_and_deadline(
     )
     if last_decision is None or last_decision.outcome != DecisionOutcome.RETURN:
         return None
-    due_dates = (
-        step.due for step in page.steps if step.element_id == CORRECT_PLAN_STEP and step.opened_at >= last_decision.at
-    )
-    deadline = next(filter(None, due_dates), last_decision.fix_by)
-    return (last_decision.body, deadline) if deadline else None
+    return last_decision.body, last_decision.fix_by
 
 
 def _unchanged_sending(page: PlanPage, task: Task) -> SendingView | None:

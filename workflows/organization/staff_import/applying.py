@@ -19,7 +19,7 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.core.errors import DomainError
 from workflows.imports.errors import require_answered
-from workflows.organization.geography import NATION, clusters
+from workflows.organization.geography import NATION, clusters, lead_province_of
 from workflows.organization.models import Person, Position, PositionAppointment, RegisterCorrection, Unit, covers
 from workflows.organization.positions.appointments import (
     ProposedAppointment,
@@ -162,7 +162,7 @@ def import_staff_list(
     Args:
         session: The database session.
         staff_list: The list to import.
-        province: The province that the list is about.
+        province: The province or cluster that the list is about.
         choice: The user's answers and unticked lines.
         may_staff: Returns whether the actor may appoint people to a position.
         reason: The reason to record with every end and correction.
@@ -357,11 +357,11 @@ def _appoint(
     appoint_all(session, appointments, actor=actor, now=now)
 
 
-def load_register_snapshot(
-    session: Session, province: str, emails: Collection[str], now: dt.datetime
-) -> RegisterSnapshot:
+def load_register_snapshot(session: Session, scope: str, emails: Collection[str], now: dt.datetime) -> RegisterSnapshot:
     """Load the register's data for a province, the clusters and the nation, and for people with these emails."""
     session.flush()
+    cluster = scope if scope in clusters() else ""
+    province = lead_province_of(cluster) if cluster else scope
     is_in_scope = or_(Unit.parent == province, Unit.code.in_([province, NATION, *clusters()]))
     units = session.execute(
         select(Unit.code, Unit.kind, Unit.name_th, Unit.closed_at, Unit.merged_into).where(
@@ -412,6 +412,7 @@ def load_register_snapshot(
         people=people | matched_by_email,
         terms=[terms[key] for key in sorted(terms)],
         added_roles=added_roles,
+        cluster=cluster,
     )
 
 

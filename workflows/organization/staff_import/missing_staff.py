@@ -81,7 +81,7 @@ def find_missing(
             continue
         if term.id in terms.ended or term.id in terms.disputed_ids:
             continue
-        moved = person.id in listed_ids and office.kind in IN_PROVINCES
+        moved = person.id in listed_ids and office.kind in IN_PROVINCES and not register.cluster
         if moved or term.position in covered_positions:
             missing.append(MissingHolder(term, moved, 2 * listed_counts[term.position] >= holder_counts[term.position]))
     return missing
@@ -95,7 +95,7 @@ def find_leaving(
     A list is complete if the user says so, or if it names at least half of the province's staff.
     """
     listed = {listed_person.person.id for listed_person in people.listed_people if listed_person.person}
-    offices = {office.code for office in register.offices.values() if office.code.startswith(register.province)}
+    offices = {office.code for office in register.offices.values() if office.code.startswith(register.unit)}
     unexpired = [term for term in register.terms if term.is_unexpired(register.now)]
     staff = {term.person for term in unexpired if split_group(term.position)[1] in offices}
     if answers.get(COMPLETE_LIST) != COMPLETE_LIST and 2 * len(staff & listed) < len(staff):

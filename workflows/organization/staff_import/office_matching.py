@@ -27,6 +27,7 @@ from workflows.organization.staff_import.role_matching import (
     is_acting,
     office_of,
     role_for_job_title,
+    role_in_cluster,
     role_of_kind,
     roles_at,
 )
@@ -68,7 +69,23 @@ def match_positions(
     lines: Sequence[StaffLine], register: RegisterSnapshot, answers: Mapping[str, str]
 ) -> PositionMatches:
     """Match each line to a position."""
+    if register.cluster:
+        return _match_in_cluster(lines, register.cluster)
     return _PositionMatcher(lines, register, answers).matches
+
+
+def _match_in_cluster(lines: Sequence[StaffLine], cluster: str) -> PositionMatches:
+    """Match a cluster's list, which fills only the cluster's own positions and creates no offices."""
+    matches = PositionMatches()
+    for number, line in enumerate(lines):
+        title = line.position or ""
+        if is_acting(title):
+            matches.rejected_lines[number] = LineIssue(StaffImportReason.ACTING, "position", title)
+        elif role := role_in_cluster(line.unit or "", title, cluster):
+            matches.position_by_line[number] = group(role, cluster)
+        else:
+            matches.rejected_lines[number] = LineIssue(StaffImportReason.OUTSIDE_CLUSTER, "unit", line.unit or title)
+    return matches
 
 
 class _PositionMatcher:

@@ -248,7 +248,7 @@ def propose(
         | {placeholder: office.name for placeholder, office in position_matches.new_offices.items()},
         known={person.id: person.name for person in register.people.values()},
         posts={term.person: term.position for term in register.terms if term.end is None or term.end > register.now},
-        elsewhere=_other_province(lines, people, register),
+        elsewhere=None if register.cluster else _other_province(lines, people, register),
         skipped=planners.skipped,
         secretary=secretary,
     )

@@ -20,6 +20,7 @@ class StaffImportReason(StrEnum):
     NO_OFFICE = "no_office"
     NOT_YOURS = "not_yours"  # The importer may not appoint people to this position.
     OPEN = "open"  # A question about the line is unanswered.
+    OUTSIDE_CLUSTER = "outside_cluster"  # A cluster's list names somebody who works at another office.
     OVER = "over"  # The appointment has ended, and the list gives no start.
     PERIOD = "period"  # The appointment ends before it begins.
     SHARED_EMAIL = "shared_email"  # Another person in the list has the email address.

@@ -84,7 +84,10 @@ class KnownTerm:
 
 @dataclass(slots=True, eq=False)
 class RegisterSnapshot:
-    """The register's data for a province at a moment, indexed by the values that lists contain."""
+    """The register's data at a moment, indexed by the values that lists contain.
+
+    For a cluster's list, `province` is the lead province, in which the cluster has its office.
+    """
 
     province: str
     now: dt.datetime
@@ -92,11 +95,17 @@ class RegisterSnapshot:
     people: Mapping[str, KnownPerson]
     terms: Sequence[KnownTerm]
     added_roles: Sequence[str] = ()  # the provincial roles that administrators have added
+    cluster: str = ""  # set only for a cluster's list
     offices_by_name_key: Mapping[str, Sequence[str]] = field(init=False)  # codes of offices
     people_by_email: Mapping[str, Sequence[str]] = field(init=False)  # ids of people
     people_by_name: Mapping[NameKey, Sequence[str]] = field(init=False)
     terms_by_person: Mapping[str, Sequence[KnownTerm]] = field(init=False)
     terms_by_position: Mapping[str, Sequence[KnownTerm]] = field(init=False)
+
+    @property
+    def unit(self) -> str:
+        """The province or cluster that the list is about."""
+        return self.cluster or self.province
 
     @property
     def today(self) -> dt.datetime:

@@ -9,6 +9,7 @@ from typing import Final
 
 from workflows.core.thai import canonical
 from workflows.imports.readers.values.position_levels import without_level
+from workflows.organization.geography import lead_province_of
 from workflows.organization.roles import ADMIN, ROLES, UnitKind, split_group
 from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.organization.structure.office_names import STRATEGY, ParsedOffice, office_name_key, read_office, tidy
@@ -52,6 +53,7 @@ _OFFICE_PREFIXES: Final = (
 _PARTNERS: Final = "หอการค้า|สภา|สมาคม|ชมรม|มูลนิธิ|เครือข่าย|เหล่ากาชาด"
 _LEADER_TITLES: Final = "ผู้อำนวยการ|หัวหน้า|ผู้จัดการ|ผู้บังคับการ|ผู้บัญชาการ|อธิการบดี|ผู้พิพากษาหัวหน้า"
 _DEPARTMENT: Final = re.compile("กรม|กระทรวง|สำนักงานปลัด(?:กระทรวง|สำนัก)|สำนักนายก")
+_PART_OF_OFFICE: Final = re.compile("(?:กลุ่ม|ฝ่าย|งาน)(?!.*(?:จังหวัด|สำนักงาน|อำเภอ|เทศบาล|องค์การ))")
 # Each pattern matches the title of a head, and its template gives the name of that head's office.
 _OFFICE_FROM_TITLE: Final = tuple(
     (re.compile(pattern), office)
@@ -120,6 +122,26 @@ def role_for_job_title(office: ParsedOffice, position: str, province: str) -> st
         return "cluster_office"
     names_strategy_group = full_title(position).startswith(_STRATEGY_GROUP) or _STRATEGY_IN_FULL in tidy(position)
     return "province_strategy" if names_strategy_group or STRATEGY in office.subdivision else None
+
+
+def role_in_cluster(unit: str, position: str, cluster: str) -> str | None:
+    """Return the role for a line of a cluster's own list, or None if the person works elsewhere.
+
+    A line without an office, or with only a division, means the cluster's office. The governor of the lead province
+    heads the cluster.
+    """
+    province = lead_province_of(cluster)
+    title = full_title(position)
+    named = [read_office(text, province) for text in (unit, title) if text]
+    named_clusters = {office.key for office in named if office.kind is UnitKind.CLUSTER}
+    if named_clusters - {cluster}:
+        return None
+    if role := _role_from_title(UnitKind.CLUSTER, title, province):
+        return role
+    if title.startswith("ผู้ว่าราชการ"):
+        return None if any(office.other_province for office in named) else "cluster_head"
+    office_name = office_of(unit, position, province)
+    return "cluster_office" if named_clusters or not office_name or _PART_OF_OFFICE.match(office_name) else None
 
 
 def roles_at(kind: UnitKind) -> list[str]:

@@ -1,4 +1,4 @@
-"""Asks who the secretary of the provincial committee is: staff lists name jobs, and rarely this additional duty."""
+"""Asks who the secretary of the unit's committee is: staff lists name jobs, and rarely this additional duty."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from workflows.organization.staff_import.register_snapshot import RegisterSnapsh
 
 SECRETARY: Final = "secretary"
 """The key of the question."""
-SECRETARY_ROLE: Final = "province_committee"
-_LIKELY_ROLES: Final = ("province_office_head", "deputy_governor", "province_strategy")
-"""The roles whose holders are offered first, in this order."""
+_PROVINCE_ROLES: Final = ("province_committee", "province_office_head", "deputy_governor", "province_strategy")
+"""The secretary's role, and then the roles whose holders are offered first."""
+_CLUSTER_ROLES: Final = ("cluster_committee", "cluster_office")
 
 
 def ask_for_secretary(
@@ -26,15 +26,16 @@ def ask_for_secretary(
 
     No line waits for the answer. The appointment belongs to no line, and has the last day of the person's own job.
     """
-    position = group(SECRETARY_ROLE, register.province)
+    position, *likely_positions = _positions(register)
+    chair = group("cluster_head" if register.cluster else "governor", register.unit)
     serving = _current_terms(terms, register, ending)
     if any(term.position == position for term in serving):
         return None, None
-    ranks = {group(role, register.province): rank for rank, role in enumerate(_LIKELY_ROLES)}
+    ranks = {likely: rank for rank, likely in enumerate(likely_positions)}
     offered: dict[str | int, tuple[str, ProposedTerm]] = {}
     for term in sorted(serving, key=lambda term: ranks.get(term.position, len(ranks))):
         person = term.who.person.id if term.who.person else id(term.who)
-        if term.position != group("governor", register.province):  # the governor chairs the committee
+        if term.position != chair:
             offered.setdefault(person, (f"line:{term.lines[0]}" if term.lines else f"person:{person}", term))
     candidates = dict(offered.values())
     options = [*candidates, LEAVE_VACANT]
@@ -58,15 +59,19 @@ def ask_for_secretary(
     )
 
 
+def _positions(register: RegisterSnapshot) -> list[str]:
+    return [group(role, register.unit) for role in (_CLUSTER_ROLES if register.cluster else _PROVINCE_ROLES)]
+
+
 def _current_terms(
     terms: Sequence[ProposedTerm], register: RegisterSnapshot, ending: Collection[int]
 ) -> Sequence[ProposedTerm]:
-    """Return today's terms after the import: the list's terms, and the provincial office's existing ones."""
+    """Return today's terms after the import: the list's terms, and the unit's existing ones."""
     replaced = {existing.id for term in terms for existing in (term.known, term.gives_up) if existing} | {*ending}
     listed = {term.who.person.id: term.who for term in terms if term.who.person}
     all_terms = [*terms]
-    for role in (SECRETARY_ROLE, *_LIKELY_ROLES):
-        for existing in register.terms_by_position.get(group(role, register.province), ()):
+    for position in _positions(register):
+        for existing in register.terms_by_position.get(position, ()):
             if existing.id not in replaced:
                 person = register.people[existing.person]
                 holder = listed.get(person.id) or ListedPerson(

@@ -28,8 +28,9 @@ from workflows.participation.committees.errors import (
     InvalidSeats,
     WrongStage,
 )
+from workflows.participation.committees.minutes_signer import minutes_signer_position
 from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, MeetingStage
-from workflows.participation.committees.permissions import minutes_signer_position, secretary_position, writable_meeting
+from workflows.participation.committees.permissions import secretary_position, writable_meeting
 from workflows.participation.committees.process import CALL, HOLD, MEETING, check_notice, lock_meeting_at_step
 from workflows.participation.committees.quorum_and_votes import Presence
 from workflows.participation.committees.seats import MAX_LINE_LENGTH, committee_name, copy_seats, refresh_holders
@@ -81,7 +82,7 @@ def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) ->
     _apply_schedule(uow, meeting, schedule)
     variables = {
         "organisers": [secretary_position(unit), planner_of(unit)],
-        "signer": minutes_signer_position(uow, unit),
+        "signer": minutes_signer_position(uow, meeting),
         "outcome": "",  # diagrams of earlier releases read it before the signature
         "is_correction": False,
         "due": _due_days(uow, meeting),
@@ -138,7 +139,7 @@ def close(uow: UnitOfWork, meeting_id: int, ends: dt.time | None = None) -> None
 
 def _complete_step(uow: UnitOfWork, meeting_id: int, action: Action) -> None:
     meeting = lock_meeting_at_step(uow, meeting_id, action)
-    MEETING.complete(uow, meeting, action, {"signer": minutes_signer_position(uow, meeting.unit)})
+    MEETING.complete(uow, meeting, action, {"signer": minutes_signer_position(uow, meeting)})
 
 
 def _due_days(uow: UnitOfWork, meeting: Meeting) -> dict[str, str]:

@@ -11,10 +11,7 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork
 from workflows.core.database.ids import is_valid_id
 from workflows.organization.geography import clusters
-from workflows.organization.positions.capacities import holders_of
 from workflows.organization.roles import group, split_group
-from workflows.organization.safeguards.last_administrator import can_sign_in
-from workflows.organization.structure.installation_scope import planner_of
 from workflows.participation.committees.errors import MeetingNotFound, WrongStage
 from workflows.participation.committees.models import AgendaItem, Committee, Meeting, MeetingStage, Pack
 from workflows.participation.stakeholders.permissions import ParticipationAccess, access_of
@@ -28,20 +25,6 @@ def secretary_position(unit: str) -> str:
 def chair_position(unit: str) -> str:
     """Return the position that chairs a committee."""
     return group("cluster_head" if unit in clusters() else "governor", unit)
-
-
-def minutes_signer_position(read: UnitOfWork, unit: str) -> str:
-    """Return the position that signs the minutes.
-
-    It is the first of the chair, the secretary and the planners that has a holder who can sign in.
-    """
-    session = read.session
-    chair = [] if session.get_one(Committee, unit).rules.secretary_signs else [chair_position(unit)]
-    positions = (*chair, secretary_position(unit), planner_of(unit))
-    for position in positions:
-        if can_sign_in(session, [holder.actor.id for holder in holders_of(session, position, read.now)]):
-            return position
-    return positions[0]
 
 
 def readable_pack(session: Session, meeting: Meeting, access: ParticipationAccess) -> Pack | None:

@@ -1,6 +1,6 @@
 """Finds the tables and columns of an office's stakeholder list, and reads its organisations.
 
-Heading rows in a table can give the sector or the district.
+Heading rows in a table can give the sector, the district or the province.
 """
 
 from __future__ import annotations
@@ -27,6 +27,7 @@ from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, column_to_letters, format_cell_value
 from workflows.imports.readers.tables import FieldOf, SheetTable, find_tables, table_below
+from workflows.imports.readers.values.areas import is_province
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.imports.readers.values.name_titles import split_title
 from workflows.participation.readers.opinions.vocabulary import SECTORS
@@ -43,6 +44,7 @@ _HEADINGS: Final = {
     "sector": "ภาค(?:ส่วน)?|(?:ประเภท|กลุ่ม)ภาคส่วน|sector",
     "kind": f"ประเภท(?:{_ORGANISATION_WORD}|กลุ่ม)*|กลุ่ม(?:เป้าหมาย)?|ด้าน|kind(?:oforganisation)?|type",
     "district": "(?:เขต|พื้นที่)?อำเภอ(?:เขต|ที่ตั้ง)?|พื้นที่|district",
+    "province": "จังหวัด(?:ที่ตั้ง)?|province",
     "address": "ที่อยู่|(?:สถาน)?ที่ตั้ง|address",
     "contact": "(?:ชื่อ)?(?:ผู้ประสาน(?:งาน)?|ผู้ติดต่อ|ผู้แทน|ผู้บริหาร|ประธาน)|ชื่อ(?:นาม)?สกุล(?:ผู้.*)?|contact(?:person)?",
     "phone": r"(?:เบอร์|หมายเลข|โทร(?!สาร|คม)|มือถือ|ช่องทาง(?:การ)?ติดต่อ|(?:tele)?phone|tel$)(?!โทรสาร|บัตร|ประจำตัว)\D*",
@@ -76,6 +78,7 @@ class StakeholderLine:
     contact: str
     phone: str
     email: str
+    province: str = ""
 
 
 def read_stakeholders(content: bytes | OpenedFile, choices: Choices | None = None) -> Reading[StakeholderLine]:
@@ -144,6 +147,10 @@ def _names_sector(text: str) -> bool:
     return bool(SECTORS.exact_match(text) or (_GROUP.match(text) and SECTORS.best_match(text)))
 
 
+def _names_province(text: str) -> bool:
+    return is_province(text.removeprefix("จังหวัด").removeprefix("จ.").strip())
+
+
 class _TableRows:
     """A reader for one table, which applies its group and district headings to the rows below them."""
 
@@ -169,7 +176,8 @@ class _TableRows:
         self._is_numbered = 2 * sum(map(self._has_number, self._cells)) >= len(self._cells)
 
     def lines(self) -> Iterator[StakeholderLine]:
-        titles = map(_strip_numbering, [*reversed(self._table.title_texts), self._table.sheet.name or ""])
+        titles = list(map(_strip_numbering, [*reversed(self._table.title_texts), self._table.sheet.name or ""]))
+        province = next(filter(_names_province, titles), "")
         group = next(filter(_names_sector, titles), "")
         district = next(
             filter(
@@ -186,7 +194,10 @@ class _TableRows:
             role = self._interpreter.chosen_role(cells.at) or self._classify_row(cells, texts, name)
             if role is RowRole.DATA and name:
                 data_row_numbers.append(cells.at.row)
-                yield self._read_line(cells, name, group, district)
+                yield self._read_line(cells, name, group, district, province)
+            elif role is RowRole.HEADING and _names_province(text := _strip_numbering(" ".join(texts))):
+                province = text
+                district = ""
             elif role is RowRole.HEADING and _DISTRICT.match(text := _strip_numbering(" ".join(texts))):
                 district = text.removeprefix("เขต")
                 is_district_outer = is_district_outer or not group
@@ -211,7 +222,7 @@ class _TableRows:
             return RowRole.DATA
         text = _strip_numbering(texts[0])
         stands_out = not self._has_number(cells) and (self._is_numbered or not name)
-        if _names_sector(text) or (stands_out and _DISTRICT.match(text)):
+        if _names_sector(text) or (stands_out and (_DISTRICT.match(text) or _names_province(text))):
             return RowRole.HEADING
         if stands_out and not name and min(cells.texts) <= self._table.columns[0].at:
             self._findings.append(unused_row(cells.at, texts, Code.HEADING_GUESSED))
@@ -236,7 +247,7 @@ class _TableRows:
             next(filter(None, (self._rows.text(cells, index, field) for index in self._columns[field])), "")
         )
 
-    def _read_line(self, cells: RowCells, name: str, group: str, district: str) -> StakeholderLine:
+    def _read_line(self, cells: RowCells, name: str, group: str, district: str, province: str) -> StakeholderLine:
         phone_cells = self._phone_cells[cells.at.row]
         for value in phone_cells:
             if (
@@ -262,6 +273,7 @@ class _TableRows:
             district=self._text(cells, "district") or district,
             phone=", ".join(phone for value in phone_cells for phone in _find_phones(value)),
             kind=kind,
+            province=self._text(cells, "province") or province,
             email=", ".join(addresses) or email,
             **{field: self._text(cells, field) for field in ("sector", "address", "contact")},
         )

@@ -10,10 +10,11 @@ import hashlib
 import re
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.organization.geography import provinces
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.office_names import office_name_key, read_office
 from workflows.organization.structure.similar_offices import similar_offices, without_head_title
@@ -24,8 +25,8 @@ from workflows.participation.stakeholders.errors import InvalidStakeholder
 from workflows.participation.stakeholders.queries import Stakeholder
 from workflows.participation.stakeholders.register import StakeholderRegister, validate
 
-# "own_office" is a row that names the provincial office itself.
-REJECTED: Final = ("invalid", "ambiguous", "closed", "own_office")
+# "own_office" is a row that names the provincial office itself. "not_editable" would change a province's entry.
+REJECTED: Final = ("invalid", "ambiguous", "closed", "own_office", "not_editable")
 STATUSES: Final = (*REJECTED, "no_sector", "changed", "new", "repeated", "same")
 
 
@@ -38,15 +39,94 @@ class ReviewedRow:
     status: str
     values: dict[str, str]
     entry: Stakeholder | None = None
+    province: str = ""
 
 
 class StakeholderImportReview:
-    """The outcome of each row. An empty cell never erases a value, and only the first of repeated rows counts."""
+    """The outcome of each row of a unit's list. A cluster's rows are divided among its provinces' registers.
 
-    def __init__(self, register: StakeholderRegister, lines: Sequence[StakeholderLine]) -> None:
+    `aliases` holds an office's code and a name's key for each near match that the user has just confirmed.
+    """
+
+    def __init__(
+        self,
+        unit: str,
+        registers: Sequence[StakeholderRegister],
+        lines: Sequence[StakeholderLine],
+        aliases: Sequence[tuple[str, str]] = (),
+    ) -> None:
+        self.register_by_row = [_register_for(line, registers) for line in lines]
+        self.findings: list[ReaderFinding] = []
+        rows: dict[int, ReviewedRow] = {}
+        for register in registers:
+            indexes = [index for index, chosen in enumerate(self.register_by_row) if chosen is register]
+            review = _ProvinceReview(unit, register, [lines[index] for index in indexes], aliases)
+            rows.update(zip(indexes, review.rows, strict=True))
+            self.findings += review.findings
+        self.rows = [rows[index] for index in sorted(rows)]
+        self.counts = Counter(row.status for row in self.rows)
+        self.fingerprint = hashlib.sha256(repr(self.rows).encode()).hexdigest()
+
+    def near_matches(self) -> dict[int, dict[str, str]]:
+        """Return, by the index of each new row, the codes and names of the open offices that it may mean."""
+        offices = {
+            register.province: {
+                code: office.name_th for code, office in register.offices.items() if not office.closed_at
+            }
+            for register in set(self.register_by_row)
+        }
+        return {
+            index: {code: offices[row.province][code] for code in codes}
+            for index, row in enumerate(self.rows)
+            if row.entry is None and row.status in {"new", "no_sector"}
+            if (codes := similar_offices(row.name, offices[row.province], row.province))
+        }
+
+    def confirmed_aliases(self, same_as: Mapping[int, str]) -> list[tuple[str, str]]:
+        """Return the office's code and the name's key for each near match that a person chose."""
+        return [
+            (same_as[index], office_name_key(self.rows[index].name, self.rows[index].province))
+            for index, offices in self.near_matches().items()
+            if same_as.get(index) in offices
+        ]
+
+
+def _register_for(line: StakeholderLine, registers: Sequence[StakeholderRegister]) -> StakeholderRegister:
+    """Return the register that a row's strongest clues point to. Without any, it is the first: the lead province's."""
+    if len(registers) == 1:
+        return registers[0]
+
+    def clues(register: StakeholderRegister) -> tuple[bool, ...]:
+        province = register.province
+        name = provinces()[province].name_th
+        texts = f"{line.name[:301]} {line.district} {line.address}"
+        return (
+            name in line.province,
+            bool(re.search(rf"(?:จังหวัด|จ\.) ?{name}", texts)),
+            bool(classification.district_named(line.district, province) or classification.district_in(texts, province)),
+            name in texts,
+            name in line.group,
+            bool(register.matches(line.name[:301])),
+        )
+
+    return max(registers, key=clues)
+
+
+class _ProvinceReview:
+    """The rows of one province. An empty cell never erases a value, and only the first of repeated rows counts."""
+
+    def __init__(
+        self,
+        unit: str,
+        register: StakeholderRegister,
+        lines: Sequence[StakeholderLine],
+        aliases: Sequence[tuple[str, str]],
+    ) -> None:
+        self._unit = unit
         self._register = register
         self._province = register.province
         self._aliases = register.aliases()
+        self._aliases.update((key, register.offices[code]) for code, key in aliases if code in register.offices)
         self.findings: list[ReaderFinding] = []
         self._seen: set[str] = set()
         parsed_rows = [(line, self._resolve_name(line.name), self._read_values(line)) for line in lines]
@@ -59,27 +139,7 @@ class StakeholderImportReview:
                     values["district"] = next(iter(districts))
                 else:
                     districts[district] = None
-        self.rows = [self._review_row(*parsed_row) for parsed_row in parsed_rows]
-        self.counts = Counter(row.status for row in self.rows)
-        self.fingerprint = hashlib.sha256(repr(self.rows).encode()).hexdigest()
-
-    def near_matches(self) -> dict[int, dict[str, str]]:
-        """Return, by the index of each new row, the codes and names of the open offices that it may mean."""
-        offices = {code: office.name_th for code, office in self._register.offices.items() if not office.closed_at}
-        return {
-            index: {code: offices[code] for code in codes}
-            for index, row in enumerate(self.rows)
-            if row.entry is None and row.status in {"new", "no_sector"}
-            if (codes := similar_offices(row.name, offices, self._province))
-        }
-
-    def confirmed_aliases(self, same_as: Mapping[int, str]) -> list[tuple[str, str]]:
-        """Return the office's code and the name's key for each near match that a person chose."""
-        return [
-            (same_as[index], office_name_key(self.rows[index].name, self._province))
-            for index, offices in self.near_matches().items()
-            if same_as.get(index) in offices
-        ]
+        self.rows = [replace(self._review_row(*parsed_row), province=self._province) for parsed_row in parsed_rows]
 
     def _resolve_name(self, raw_name: str) -> str:
         # Keep one character more than the limit, so that a long name is still rejected.
@@ -149,7 +209,7 @@ class StakeholderImportReview:
             ]
         if len(offices) > 1 or (offices and offices[0].closed_at):
             return ReviewedRow(line.at, name, "closed" if offices[0].closed_at else "ambiguous", {})
-        if not offices and read_office(name, self._province).kind is UnitKind.PROVINCE:
+        if not offices and self._unit == self._province and read_office(name, self._province).kind is UnitKind.PROVINCE:
             return ReviewedRow(line.at, name, "own_office", {})
         identity = offices[0].code if offices else f"{key}/{district}"
         if identity in self._seen:
@@ -159,6 +219,8 @@ class StakeholderImportReview:
         values = values | {"sector": self._choose_sector(line, name, entry.sector if entry else "")}
         if entry:
             values = {field: value for field, value in values.items() if value != getattr(entry, field)}
+            if (values or not entry.sector) and not entry.is_editable_by(self._unit):
+                return ReviewedRow(line.at, entry.name, "not_editable", {})
             status = "changed" if values else "same"
             return ReviewedRow(
                 line.at, entry.name, status if entry.sector or "sector" in values else "no_sector", values, entry

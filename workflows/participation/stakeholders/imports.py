@@ -1,6 +1,6 @@
-"""Imports a province's list of stakeholder organisations in one transaction.
+"""Imports a province's or cluster's list of stakeholder organisations in one transaction.
 
-A `StoredImport` holds the parsed upload between its preview and its confirmation. Its `scope` is the province's code.
+A `StoredImport` holds the parsed upload between its preview and its confirmation. Its `scope` is the unit's code.
 """
 
 from __future__ import annotations
@@ -25,6 +25,7 @@ from workflows.participation.readers.stakeholders import StakeholderLine, mask_e
 from workflows.participation.stakeholders.commands import entry_version
 from workflows.participation.stakeholders.import_review import REJECTED, StakeholderImportReview
 from workflows.participation.stakeholders.permissions import access_of
+from workflows.participation.stakeholders.queries import provinces_of
 from workflows.participation.stakeholders.register import StakeholderRegister, validate
 
 MAX_ROWS: Final = 1_000
@@ -76,10 +77,15 @@ def stored_stakeholder_file(stored: StoredImport) -> ListFile:
     return build(parse(stored.content), ListFile)
 
 
-def locked_register(uow: UnitOfWork, province: str) -> StakeholderRegister:
-    """Check that the actor may edit a province's register, and lock it."""
-    access_of(uow).require_write(province)
-    return StakeholderRegister(uow.session, province, lock=True)
+def locked_registers(uow: UnitOfWork, unit: str) -> list[StakeholderRegister]:
+    """Check that the actor may edit a unit's register, and lock the register of each of its provinces."""
+    access_of(uow).require_write(unit)
+    return registers_of(uow, unit, lock=True)
+
+
+def registers_of(read: UnitOfWork, unit: str, *, lock: bool = False) -> list[StakeholderRegister]:
+    """Return a province's register, or those of a cluster's provinces with the lead province first."""
+    return [StakeholderRegister(read.session, code, lock=lock) for code in provinces_of(read.session, unit, read.now)]
 
 
 def apply_list(
@@ -89,21 +95,25 @@ def apply_list(
 
     `same_as` holds the office that the user chose for a row with near matches, by the index of the row.
     """
-    register = locked_register(uow, stored.scope)
+    registers = locked_registers(uow, stored.scope)
     require_ready(stored)
     file = stored_stakeholder_file(stored)
-    review = StakeholderImportReview(register, file.lines)
+    review = StakeholderImportReview(stored.scope, registers, file.lines)
     if review.fingerprint != shown:
         raise PreviewOutdated(target=True)
-    aliases = review.confirmed_aliases(same_as) if same_as else []
-    for code, key in aliases:
-        register.set_alias(uow.session, code, key, is_confirmed=True)
-    if aliases:
-        review = StakeholderImportReview(register, file.lines)
+    confirmed = review.confirmed_aliases(same_as) if same_as else []
+    if confirmed:
+        review = StakeholderImportReview(stored.scope, registers, file.lines, confirmed)
+    aliases = []
+    for code, key in confirmed:
+        register = next(register for register in registers if code in register.offices)
+        if register.entry(register.offices[code]).is_editable_by(stored.scope):
+            register.set_alias(uow.session, code, key, is_confirmed=True)
+            aliases.append((code, key))
     if review.counts["no_sector"]:
-        validate({"sector": default_sector}, stored.scope)
+        validate({"sector": default_sector}, registers[0].province)
     written = []
-    for row in review.rows:
+    for row, register in zip(review.rows, review.register_by_row, strict=True):
         if values := row.values | ({"sector": default_sector} if row.status == "no_sector" else {}):
             if row.entry:
                 office = register.offices[row.entry.code]
@@ -123,4 +133,5 @@ def apply_list(
         item_keys=[*(entry.code for entry in written), *(row.entry.code for row in review.rows if row.entry)],
     )
     stored.undo = dump(ListRecord(written, aliases))
-    announce_offices(uow, stored.scope)
+    for register in registers:
+        announce_offices(uow, register.province)

@@ -1,7 +1,7 @@
 """Undoes the import of a stakeholder list, unless its entries have been edited or used since.
 
 The undo record lists each written entry with its earlier values in `before`, which is empty for an added office.
-`stored.scope` is the province's code.
+`stored.scope` is the code of the province or cluster.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from workflows.organization.staffing.undo_dependencies import used_offices
 from workflows.organization.structure.office_listener import announce_offices
 from workflows.organization.structure.undone_imports import is_undone_term
 from workflows.participation.stakeholders.commands import entry_version
-from workflows.participation.stakeholders.imports import ListRecord, locked_register
+from workflows.participation.stakeholders.imports import ListRecord, locked_registers
 from workflows.participation.stakeholders.models import Profile
 from workflows.participation.stakeholders.queries import stakeholders_by_code
 from workflows.plans.models import Consultation, Document, Invitation
@@ -40,7 +40,7 @@ class UndoStakeholderImport(UndoImport):
 
     @override
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        locked_register(uow, stored.scope)
+        locked_registers(uow, stored.scope)
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
@@ -50,10 +50,10 @@ class UndoStakeholderImport(UndoImport):
         present = stakeholders_by_code(uow.session, [entry.code for entry in written])
         added = {entry.code for entry in written if not entry.before}
         uses = [(Use.EDITED, entry.code) for entry in written if entry_version(present[entry.code]) != entry.version]
-        uses += [
-            *used_offices(uow, stored.scope, added),
-            *((Use.TAKES_PART, code) for code in _offices_in_use(uow, stored, added)),
-        ]
+        for province in sorted({present[code].province for code in added}):
+            offices = {code for code in added if present[code].province == province}
+            uses += used_offices(uow, province, offices)
+            uses += ((Use.TAKES_PART, code) for code in _offices_in_use(uow, stored, province, offices))
         return [Dependency(use, present[code].name) for use, code in uses]
 
     @override
@@ -76,11 +76,13 @@ class UndoStakeholderImport(UndoImport):
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        register = locked_register(uow, stored.scope)
+        registers = locked_registers(uow, stored.scope)
+        register_by_office = {code: register for register in registers for code in register.offices}
         written = load_undo_record(stored, ListRecord).entries
         for code, key in load_undo_record(stored, ListRecord).aliases:
-            register.set_alias(uow.session, code, key, is_confirmed=False)
+            register_by_office[code].set_alias(uow.session, code, key, is_confirmed=False)
         for entry in written:
+            register = register_by_office[entry.code]
             office = register.offices[entry.code]
             if entry.before:
                 register.write(uow, office, entry.before, reason=UNDO_REASON)
@@ -98,10 +100,11 @@ class UndoStakeholderImport(UndoImport):
         uow.session.execute(
             delete(Profile).where(Profile.unit.in_([entry.code for entry in written if not entry.before]))
         )
-        announce_offices(uow, stored.scope)
+        for register in registers:
+            announce_offices(uow, register.province)
 
 
-def _offices_in_use(uow: UnitOfWork, stored: StoredImport, codes: set[str]) -> Iterator[str]:
+def _offices_in_use(uow: UnitOfWork, stored: StoredImport, province: str, codes: set[str]) -> Iterator[str]:
     """Yield the offices that have staff, were invited since the import, or appear in another feature's records."""
     session = uow.session
     positions = select(Position.unit).where(Position.unit.in_(codes))
@@ -111,7 +114,7 @@ def _offices_in_use(uow: UnitOfWork, stored: StoredImport, codes: set[str]) -> I
         select(Invitation.name)
         .join(Consultation)
         .join(Document)
-        .where(Document.unit.in_([stored.scope, cluster_of(stored.scope)]), Invitation.invited_at >= stored.applied_at)
+        .where(Document.unit.in_([province, cluster_of(province)]), Invitation.invited_at >= stored.applied_at)
     )
     yield from session.scalars(
         select(Unit.code).where(Unit.code.in_(codes), Unit.name_th.in_(invited) | Unit.owes_data)

@@ -13,9 +13,7 @@ from dataclasses import dataclass, replace
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
 from workflows.core.database.read_cache import shared_row
-from workflows.core.fiscal_years import fiscal_year_start
 from workflows.core.lazy_property import lazy_property
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.editions.required_files import SIGNING_STEP_IDS
@@ -59,9 +57,10 @@ from workflows.plans.tracking.plan_status import (
     RESOLVED,
     SETBACK_STATUSES,
     SKIPPED_REVIEW_STATUSES,
-    UPCOMING,
     Pending,
+    first_day_of,
     plan_statuses,
+    status_at,
 )
 from workflows.plans.tracking.progress import WorkingDays
 
@@ -85,8 +84,7 @@ class PlanSummary:
 
     def standing_at(self, now: dt.datetime) -> str:
         """Return the status to show. An announced plan is not in force before its period starts."""
-        is_upcoming = self.standing == DocumentState.ANNOUNCED and day_of(now) < self.starts_on
-        return UPCOMING if is_upcoming else self.standing
+        return status_at(self.standing, self.starts_on, now)
 
     @property
     def awaits_circular(self) -> bool:
@@ -337,5 +335,5 @@ def build_plan_summary(document: Document, cycle: Cycle, unit: CycleUnit, status
         state=document.state,
         instance_id=str(document.process_instance_id) if document.process_instance_id is not None else None,
         standing=status,
-        starts_on=fiscal_year_start(cycle.fiscal_year if document.is_action_plan else cycle.plan_from),
+        starts_on=first_day_of(document, cycle),
     )

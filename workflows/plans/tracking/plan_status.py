@@ -28,10 +28,20 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, aliased
 
-from workflows.core.calendar import late_from, urgency_sort_key, was_overdue_on_arrival
+from workflows.core.calendar import day_of, late_from, urgency_sort_key, was_overdue_on_arrival
+from workflows.core.fiscal_years import fiscal_year_start
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.edition_status import last_outcomes
-from workflows.plans.models import IS_CURRENT_DECISION, Consultation, CycleDue, CycleUnit, Decision, Document, PlanStep
+from workflows.plans.models import (
+    IS_CURRENT_DECISION,
+    Consultation,
+    Cycle,
+    CycleDue,
+    CycleUnit,
+    Decision,
+    Document,
+    PlanStep,
+)
 from workflows.plans.records import CYCLE_DUES
 from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.rules.steps import ANSWER_REJECTION_STEP, display_stage_of
@@ -351,3 +361,13 @@ def _last_review_activity(session: Session, documents: Sequence[Document]) -> di
     objected = select(PlanStep.document_id, PlanStep.done_at).where(PlanStep.document_id.in_(ids), _OBJECTION)
     moves = union_all(decided, objected).subquery()
     return {row.document_id: row.at for row in session.execute(select(moves).order_by(moves.c.at))}
+
+
+def first_day_of(document: Document, cycle: Cycle) -> dt.date:
+    """Return the first day of a plan's period."""
+    return fiscal_year_start(cycle.fiscal_year if document.is_action_plan else cycle.plan_from)
+
+
+def status_at(status: str, first_day: dt.date, now: dt.datetime) -> str:
+    """Return the status to show. An announced plan is not in force before its period starts."""
+    return UPCOMING if status == DocumentState.ANNOUNCED and day_of(now) < first_day else status

@@ -157,6 +157,7 @@ COLUMNS_BY_KIND: Final[Mapping[str, Labels]] = {
         "name": _l("Organisation"),
         "kind": _l("Kind of organisation"),
         "district": _l("District"),
+        "province": _l("Province"),
         "address": _l("Postal address"),
         "contact": _l("Contact person"),
         "phone": _l("Phone"),

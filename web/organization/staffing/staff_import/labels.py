@@ -43,6 +43,9 @@ REASON_MESSAGES: Final[Mapping[StaffImportReason, LazyString]] = {
     StaffImportReason.NO_OFFICE: _l("The row names no office."),
     StaffImportReason.NOT_YOURS: _l("You do not have permission to fill this position. Ask an administrator."),
     StaffImportReason.OPEN: _l("A question about it was not answered."),
+    StaffImportReason.OUTSIDE_CLUSTER: _l(
+        "This person does not work at the cluster's office. Import them with the list of their own unit."
+    ),
     StaffImportReason.OVER: _l("This term has ended. Add its start date if you want to record it."),
     StaffImportReason.PERIOD: _l("The last day is before the first."),
     StaffImportReason.KNOWN_EMAIL: _l(

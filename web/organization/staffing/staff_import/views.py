@@ -65,7 +65,7 @@ from workflows.imports.store import ParsedFile, find_import, outcome_of
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
-from workflows.organization.geography import provinces
+from workflows.organization.geography import clusters, provinces
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.staff_import.applying import ListChanged, preview_staff_import
 from workflows.organization.staff_import.people_matching import written_name
@@ -108,7 +108,7 @@ class ImportReasonForm(Form):
 
 
 class StaffImporter(TableImporter):
-    """Imports staff, for those who may appoint people in the province."""
+    """Imports staff, for those who may appoint people in the province or cluster."""
 
     kind = ImportKind.STAFF
     title = _l("Import people")
@@ -117,7 +117,7 @@ class StaffImporter(TableImporter):
     def __init__(self, read: Reading, province: str) -> None:
         if not staffs_province(read, province):
             abort(403)
-        if province not in provinces():
+        if province not in provinces() and province not in clusters():
             abort(404)
         self.scope = self.province = province
 
@@ -341,7 +341,8 @@ def _stored_import(uow: UnitOfWork, stored_form: StoredForm) -> ImportStaffList:
 
 
 def _province_choices() -> list[tuple[str, str]]:
-    return [option for option in served_area_choices() if option[0] in provinces()]
+    areas = served_area_choices(clusters_too=True)
+    return [(code, name) for code, name in areas if code in provinces() or code in clusters()]
 
 
 def _importer(province: str) -> StaffImporter:

@@ -1,6 +1,6 @@
 """Selects the projects to search for duplicates, reads the results and compares pairs of projects.
 
-Provinces offer projects for the joint plan of their cluster, and a background job looks for similar ones. A sealed
+Provinces offer projects for the joint plan of their cluster, and a search looks for similar ones. A sealed
 project belongs to a submitted, read-only edition. An offer is in `VOID_OFFER_STATES` if it was withdrawn or replaced,
 and `TAKEN` if the cluster has copied it into its plan.
 """
@@ -18,6 +18,7 @@ from sqlalchemy import ColumnElement, select
 from web.core.composition import Reading
 from web.core.permissions.visibility import sight
 from web.core.text.areas import area_name
+from web.core.text.exchange_files import incoming_label
 from web.core.text.years import year_label
 from web.plans.editions.object_descriptions import describe_object, describe_provinces, name_of
 from web.plans.projects.search import sealed_project_url
@@ -36,6 +37,7 @@ from workflows.plans.content.offers.queries import (
     offered_content,
     offers_to,
 )
+from workflows.plans.content.offers.received_editions import received_projects
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.projects.project_search import SearchSource, get_search_scope
 from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
@@ -47,17 +49,18 @@ from workflows.plans.content.similarity.duplicate_search import (
     get_search_progress,
 )
 from workflows.plans.data_requests.inputs import find_cluster
-from workflows.plans.models import Document
+from workflows.plans.models import Document, ReceivedFile
 from workflows.plans.states import PlanLevel
 
 
 @dataclass(frozen=True, slots=True)
 class DuplicateCandidate:
-    """A project to compare with, from this plan's working copy, an offer or a sealed edition."""
+    """A project to compare with, from this plan's working copy, an offer, or a sealed or received edition."""
 
     project: ProjectSummary | SealedProject
     offered: OfferWithState | None = None
     source: SearchSource | None = None
+    received: ReceivedFile | None = None
 
     @property
     def uid(self) -> str:
@@ -70,6 +73,8 @@ class DuplicateCandidate:
         origin = self.source.document.title if self.source is not None else _("Project of this plan")
         if self.offered is not None:
             origin = _("Offer of the province %(name)s", name=area_name(self.offered.row.province))
+        if self.received is not None:
+            origin = incoming_label(self.received.kind, self.received.edition, self.received.sender)
         return str(_("%(where)s, funded by a ministry", where=origin) if self.project.ministries else origin)
 
     def project_url(self, workspace: Workspace) -> str:
@@ -78,6 +83,8 @@ class DuplicateCandidate:
             return url_for("projects.show_offer", offer_id=self.offered.row.id, **workspace.place)
         if self.source is not None and isinstance(self.project, SealedProject):
             return sealed_project_url(self.project, self.source)
+        if self.received is not None:
+            return url_for("plan_exchange.edition", sender=self.received.sender, to=self.uid, **workspace.place)
         return url_for("projects.overview", uid=self.uid, **workspace.place)
 
 
@@ -103,7 +110,7 @@ class Duplicates:
     ) -> Duplicates:
         """Return the duplicates of a cluster's offers.
 
-        The candidates are the cluster's projects, the offers and the provinces' sealed projects.
+        The candidates are the cluster's projects, the offers and the provinces' sealed or received projects.
         """
         offered = [
             DuplicateCandidate(offered_projects[offer.row.sha256], offer)
@@ -122,12 +129,18 @@ class Duplicates:
         sealed = (
             candidate for candidate in _sealed_candidates(read, province_sources) if candidate.uid not in offered_uids
         )
+        received = (
+            DuplicateCandidate(project, received=file)
+            for file, projects in received_projects(read.session, workspace.document).items()
+            for project in projects
+            if project.uid not in offered_uids
+        )
         return cls._read_results(
             read,
             workspace,
             workspace.document.unit,
             [candidate.project for candidate in offered],
-            [*cluster_projects, *uncopied, *sealed],
+            [*cluster_projects, *uncopied, *sealed, *received],
         )
 
     @classmethod
@@ -170,7 +183,11 @@ class Duplicates:
             candidate_uids.discard(projects[0].uid)
         if not projects or not candidate_uids:
             return cls(SearchProgress.READY, search_query, {}, {})  # There is no pair to compare.
-        progress = get_search_progress(read.session, search_query.document_id, search_query.sha256)
+        progress = (
+            SearchProgress.READY
+            if search_query.is_small
+            else get_search_progress(read.session, search_query.document_id, search_query.sha256)
+        )
         return cls(
             progress,
             search_query,
@@ -218,7 +235,7 @@ def compare_offer_with_candidate(
         candidate_facts = _detailed_facts(
             offered_content(read.session, candidate.offered.row), candidate.uid, candidate.offered.row
         )
-    elif candidate.source is None:
+    elif candidate.source is None and candidate.received is None:
         candidate_facts = _detailed_facts(workspace.content, candidate.uid)
     else:
         candidate_facts = _summary_facts(candidate.project)

@@ -38,9 +38,15 @@ from workflows.plans.content.offers.queries import (
     offers_sent_by,
     offers_to,
 )
+from workflows.plans.content.offers.record import open_disagreements
 from workflows.plans.data_requests.inputs import find_cluster, takes_only_addenda
 from workflows.plans.editions.lifecycle import find_document, get_document
-from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP, SendingStep
+from workflows.plans.editions.required_files import (
+    ANNOUNCE_STEP,
+    SIGN_INVITATION_STEP,
+    SIGN_SUBMISSION_STEP,
+    SendingStep,
+)
 from workflows.plans.models import Document, Edition
 from workflows.plans.queries.registers import InputView
 from workflows.plans.states import InputState, PlanLevel
@@ -48,6 +54,7 @@ from workflows.plans.states import InputState, PlanLevel
 # The text of a line, its offer, and the number of an edition sealed before the offer was answered (or 0).
 InputProjectLine = tuple[str, OfferWithState | None, int]
 _CLUSTER_INPUT_STEP: Final = ("provincial-plan", "cluster_input")
+_FINAL_STEPS: Final = frozenset({SIGN_SUBMISSION_STEP, "sign_unchanged", ANNOUNCE_STEP})
 _SETTLE_ADDENDUM_STEP: Final = "settle_addendum"
 
 
@@ -57,6 +64,19 @@ def install_panels(panels: Panels) -> None:
     panels.contribute(offering_slots, order=2, details=[])
     panels.contribute(waiting_slots, order=5, details=[])
     panels.contribute(follow_up_slots, order=2, details=[])
+    panels.contribute(disagreement_slots, order=1, details=[])
+
+
+def disagreement_slots(read: Reading, task: Task) -> Contribution | None:
+    """Warn whoever signs or announces a plan of its open disagreements, one kind at a time."""
+    plan = _plan_of_open_task(read, task) if task.element_id in _FINAL_STEPS else None
+    if plan is None or not is_own_plan(plan):
+        return None
+    links_by_kind: dict[str, list[tuple[str, str]]] = {}
+    for disagreement in open_disagreements(read.session, plan):
+        links = links_by_kind.setdefault(str(DISAGREEMENT_LABELS[disagreement.kind]), [])
+        links.append((disagreement.proposal.name, proposal_url(disagreement.proposal, disagreement.side)))
+    return Contribution("projects/slots/disagreements.html", {"kinds": links_by_kind}) if links_by_kind else None
 
 
 def follow_up_slots(read: Reading, task: Task) -> Contribution | None:

@@ -15,3 +15,8 @@ def concerns_signer(finding: ContentFinding) -> bool:
     """Return whether a finding puts the plan's money or targets in doubt. Similar names alone do not."""
     is_about_money = finding.bears_on_total or finding.field.startswith("money")
     return finding.code in _GAPS_AFFECTING_TARGETS or (is_about_money and finding.code is not Gap.ALIKE)
+
+
+def is_missing_part(finding: ContentFinding) -> bool:
+    """Return whether an open finding leaves a gap in the plan book, for which a recipient would return it."""
+    return finding.is_reported and (finding.code is Gap.EMPTY_CHAPTER or finding.code in PLAN_LEVEL_GAPS)

@@ -7,6 +7,7 @@ Names are compared by their character trigrams, after bitmaps of the hashed trig
 from __future__ import annotations
 
 import heapq
+import re
 from bisect import bisect_left
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
@@ -31,6 +32,16 @@ _MAX_CANDIDATES: Final = 12
 _MAX_PLACES: Final = 6
 _MIN_SIMILARITY: Final = 0.55
 """The share of character trigrams that two descriptions of work must have in common."""
+_MIN_SUBJECT_SIMILARITY: Final = 0.5
+"""The same share for their subjects, which are the descriptions without stock phrases."""
+_MIN_SUBJECT_TRIGRAMS: Final = 2
+# Phrases that suit any project, such as "with participation", "promote", "raise the capacity" and "along the border".
+_STOCK_PHRASES: Final = re.compile(
+    "(?:โดย|แบบ|อย่าง)(?:การ)?(?:มีส่วนร่วม|บูรณาการ|ยั่งยืน|ครบวงจร)"
+    "|(?:การ)?(?:แก้(?:ไข)?ปัญหา|ส่งเสริม|สนับสนุน|พัฒนา|ยกระดับ|ขับเคลื่อน|เสริมสร้าง|บูรณาการ|บริหารจัดการ)"
+    "|(?:การ)?(?:เพิ่ม)?(?:ประสิทธิภาพ|ศักยภาพ|ขีดความสามารถ)"
+    "|(?:ตาม)?(?:แนว)?(?:เขต)?รอยต่อ|(?:ใน)?พื้นที่|(?:กลุ่ม)?จังหวัด|กิจกรรม(?:หลัก)?|โครงการ"
+)
 
 
 class Proximity(IntEnum):
@@ -68,8 +79,8 @@ class LocatedProject:
 
     @cached_property
     def trigrams(self) -> set[bytes]:
-        """The trigrams of the project's name, without its village and road section."""
-        return _name_trigrams(self.name)
+        """The trigrams of the project's name, without its village, road section and stock phrases."""
+        return _subject_trigrams(self.name)
 
     @cached_property
     def identity(self) -> ProjectIdentity:
@@ -105,7 +116,9 @@ def likely_duplicates(
         candidates = [
             (project_districts.isdisjoint(districts[index]), -count / (size + sizes[index]), index)
             for index, count in enumerate(shared_counts)
-            if count and 2 * count >= _MIN_SIMILARITY * (size + sizes[index]) and others[index].uid != project.uid
+            if count
+            and 2 * count >= _MIN_SUBJECT_SIMILARITY * (size + sizes[index])
+            and others[index].uid != project.uid
         ]
         duplicates: list[tuple[int, Proximity]] = []
         for _is_far, _score, index in heapq.nsmallest(_MAX_CANDIDATES, candidates):
@@ -172,13 +185,19 @@ def _name_trigrams(name: str) -> set[bytes]:
     return extract_trigrams(work_description(name))
 
 
+@lru_cache(maxsize=512)
+def _subject_trigrams(name: str) -> set[bytes]:
+    trigrams = extract_trigrams(_STOCK_PHRASES.sub("", work_description(name)))
+    return trigrams if len(trigrams) >= _MIN_SUBJECT_TRIGRAMS else _name_trigrams(name)
+
+
 @lru_cache(maxsize=8192)
 def _name_bitmap(name: str) -> int:
     return trigram_bitmap(_name_trigrams(name))
 
 
-def _are_alike(trigrams: set[bytes], other_trigrams: set[bytes]) -> bool:
-    return 2 * len(trigrams & other_trigrams) >= _MIN_SIMILARITY * (len(trigrams) + len(other_trigrams))
+def _are_alike(trigrams: set[bytes], other_trigrams: set[bytes], share: float = _MIN_SIMILARITY) -> bool:
+    return 2 * len(trigrams & other_trigrams) >= share * (len(trigrams) + len(other_trigrams))
 
 
 def _districts(project: LocatedProject) -> set[str]:
@@ -187,7 +206,7 @@ def _districts(project: LocatedProject) -> set[str]:
 
 def _classify_proximity(project: LocatedProject, other: LocatedProject) -> Proximity | None:
     """Return how close two projects are, or None if their bitmaps are similar but their trigrams are not."""
-    if not _are_alike(project.trigrams, other.trigrams):
+    if not _are_alike(project.trigrams, other.trigrams, _MIN_SUBJECT_SIMILARITY):
         return None
     if not any(classify_by_location(site, other_site) for site in project.sites for other_site in other.sites):
         return Proximity.ELSEWHERE

@@ -1,4 +1,4 @@
-"""Searches for likely duplicates in a background job.
+"""Searches for likely duplicates: at once among few projects, and otherwise in a background job.
 
 A request contains all the compared data, and its hash identifies the result. The job's row stores the request in the
 column `payload` and the result in `found`, both as JSON.
@@ -10,7 +10,7 @@ import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
-from functools import partial
+from functools import lru_cache, partial
 from typing import TYPE_CHECKING, Final
 
 import orjson
@@ -26,6 +26,10 @@ from workflows.plans.models import Document
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+MAX_PROJECTS_AT_ONCE: Final = 20
+_MAX_CANDIDATES_AT_ONCE: Final = 400
+_RULES_VERSION: Final = b"2"
+"""Part of each search's hash. Change it with the rules of the comparison, so that stored results are replaced."""
 _OLD_RESULTS_KEPT: Final = 3
 """Several results are kept for a plan because its readers may see different editions of other plans."""
 
@@ -46,6 +50,7 @@ class DuplicateQuery:
     document_id: int
     payload: str
     sha256: str
+    is_small: bool = False  # whether a page can run the search itself
 
     @classmethod
     def of(
@@ -60,7 +65,8 @@ class DuplicateQuery:
             for side in (projects, others)
         ]
         payload = orjson.dumps(sides)
-        return cls(document_id, payload.decode(), hashlib.sha256(payload).hexdigest())
+        is_small = len(projects) <= MAX_PROJECTS_AT_ONCE and len(others) <= _MAX_CANDIDATES_AT_ONCE
+        return cls(document_id, payload.decode(), hashlib.sha256(_RULES_VERSION + payload).hexdigest(), is_small)
 
 
 def get_search_progress(session: Session, document_id: int, sha256: str) -> SearchProgress:
@@ -78,15 +84,19 @@ def get_search_progress(session: Session, document_id: int, sha256: str) -> Sear
 def get_duplicates(session: Session, query: DuplicateQuery) -> Mapping[str, Sequence[tuple[str, Proximity]]]:
     """Return the uids of each project's likely duplicates, with their proximity.
 
-    Until this search has finished, the result of the plan's last search is returned.
+    A small search is run at once. Until a larger one has finished, the result of the plan's last search is returned.
     """
-    statement = select(DuplicateSearch.found).filter_by(document_id=query.document_id)
-    order = (DuplicateSearch.sha256 != query.sha256, DuplicateSearch.changed_at.desc())
-    result_json = session.scalar(statement.where(DuplicateSearch.found.is_not(None)).order_by(*order).limit(1))
+    result_json = _run_small_search(query.payload) if query.is_small else _stored_result(session, query)
     return {
         uid: [(other_uid, Proximity(proximity)) for other_uid, proximity in duplicates]
         for uid, duplicates in orjson.loads(result_json or "{}").items()
     }
+
+
+def _stored_result(session: Session, query: DuplicateQuery) -> str | None:
+    statement = select(DuplicateSearch.found).filter_by(document_id=query.document_id)
+    order = (DuplicateSearch.sha256 != query.sha256, DuplicateSearch.changed_at.desc())
+    return session.scalar(statement.where(DuplicateSearch.found.is_not(None)).order_by(*order).limit(1))
 
 
 def request_search(uow: UnitOfWork, query: DuplicateQuery) -> None:
@@ -151,3 +161,6 @@ def _run_search(payload: str) -> str:
         for project, duplicates in zip(projects, likely_duplicates(projects, others), strict=True)
     }
     return orjson.dumps(duplicates_by_uid).decode()
+
+
+_run_small_search: Final = lru_cache(maxsize=32)(_run_search)
