@@ -319,6 +319,24 @@ def test_offers_and_an_edition_leak_nothing_and_the_cluster_copies_from_the_newe
     assert texts(cluster.page("/exchange"), "//*[@data-received]//a") == ["Edition 2, from Lampang"]
 
 
+def test_a_received_edition_is_searched_for_duplicates(install):
+    cluster, nan = install("NU2"), install("TH-55")
+    connect(cluster, nan)
+    offered = nan.do(add, Project(name="ป้องกันไฟป่าแนวเขตรอยต่อจังหวัด")).item.uid
+    other = nan.do(add, Project(name="ป้องกันและแก้ไขปัญหาไฟป่า")).item.uid
+    nan.submit("/offers", "/offers", uid=offered, note="ไฟข้ามจังหวัด")
+    nan.office.start_after("consultation")
+    cluster.receive(nan.issue("offers:NU2:0"))
+    assert texts(cluster.page("/offers/1"), "//*[@data-duplicate]") == []
+
+    cluster.receive(nan.issue("edition:NU2:1"))
+
+    (link,) = texts(cluster.page("/offers/1"), "//*[@data-duplicate]//@href")
+    page = cluster.planner.get(link)
+    assert texts(page, "//*[@id='projects']/details[@open]/@id") == [f"object-{other}"]
+    assert cluster.planner.get(texts(page, "//*[@data-book]/@href")[0]).data.startswith(b"%PDF")
+
+
 def test_a_signed_action_plan_travels_without_its_evidence(install):
     cluster, nan = install("NU2", ActionOffice), install("TH-55", ActionOffice)
     connect(cluster, nan)
@@ -339,7 +357,12 @@ def test_a_signed_action_plan_travels_without_its_evidence(install):
     assert "PRIVATE" not in f"{data_in(pdf)} {printed(pdf)}"
     assert_printed(pdf, NAMES["governor"], project.name)
     assert NAMES["governor"] in cluster.receive(pdf)
-    assert project.name in texts(cluster.page("/exchange/edition?sender=TH-55"), "//*[@data-project]")[0]
+    edition = "/exchange/edition?sender=TH-55"
+    page = cluster.page(edition)
+    assert project.name in texts(page, "//*[@id='projects']/details")[0]
+    assert len(texts(page, "//*[@data-issue-money or @id='by_year' or @data-book]")) == 3
+    for words, count in ((project.name, 1), ("ไม่มีโครงการนี้", 0)):
+        assert len(texts(cluster.page(f"{edition}&q={words}"), "//*[@id='projects']/details")) == count
 
     nan.order("edition:TH:1")
     seals.seal_of(nan.office).key_file.unlink()

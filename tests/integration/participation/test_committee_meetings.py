@@ -17,6 +17,8 @@ from workflows.budget.evaluation.models import Evaluation
 from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.project_changes.models import ChangeDecision
 from workflows.core.calendar import day_of
+from workflows.organization.models import PositionAppointment
+from workflows.organization.positions.appointments import end_appointment
 from workflows.participation.committees import agenda, errors, meetings
 from workflows.participation.committees.models import Meeting
 from workflows.participation.committees.process import MEETING
@@ -171,3 +173,31 @@ def test_the_secretary_signs_when_the_governor_has_no_account(office):
     assert day_of(office.task("sign_minutes").due_at) == ADOPTED + dt.timedelta(days=7)
     sitting.sign(by="secretary")
     assert sitting.meeting.signed_by == "secretary"
+
+
+def test_a_successor_is_told_who_chaired_and_can_leave_the_minutes_to_the_secretary(office):
+    sitting = MeetingInSession(office)
+    sitting.do(meetings.reschedule, replace(TODAY, starts=dt.time(10)))
+    sitting.do(meetings.close)
+    office.clock.advance(dt.timedelta(days=2))
+    (term,) = office.rows(PositionAppointment, PositionAppointment.person_id == "governor")
+    with office.engine.unit_of_work() as uow:
+        end_appointment(uow.session, term.id, end=uow.now, reason="ย้าย", actor=uow.actor, now=uow.now)
+    office.employ("successor", term.position)
+
+    page = office.browser("successor").get(f"/tasks/{office.task('sign_minutes').id}").text
+
+    assert "data-chaired" in page
+    assert "data-other-signer" in page
+    sitting.sign("return", by="successor", comment="ไม่ได้เป็นประธาน")
+    sitting.do(meetings.close)
+    sitting.sign(by="secretary")
+
+
+def test_a_deputy_governor_who_chaired_signs(office):
+    sitting = MeetingInSession(office)
+    office.employ("deputy", f"deputy_governor@{office.unit}")
+    sitting.do(record_attendance, Attendance([2, 3, 4], {1: "deputy"}))
+    sitting.do(meetings.close)
+    sitting.sign(by="deputy")
+    assert sitting.meeting.signed_by == "deputy"

@@ -6,7 +6,7 @@ Amounts are in satang, the hundredth of a baht.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 from typing import Final, Generic, TypeVar
@@ -101,11 +101,13 @@ class ContentPage:
     doubtful_total_count: int  # findings that make the sums doubtful
 
 
-def build_content_page(content: Content, all_findings: Sequence[ContentFinding]) -> ContentPage:
-    """Build the content page for the current request's query parameters."""
+def build_content_page(
+    content: Content, all_findings: Sequence[ContentFinding], only: Collection[str] | None = None
+) -> ContentPage:
+    """Build the content page for the current request's query parameters. `only` limits its lists to these uids."""
     lists: list[tuple[LazyString, PagedList[ObjectDescription]]] = []
     for name, (title, kinds) in _LISTS.items():
-        if entries := _entries(content, kinds):
+        if entries := [entry for entry in _entries(content, kinds) if only is None or entry.uid in only]:
             paged = _paginate(name, entries)
             lists.append((title, PagedList(paged.page, [describe_object(content, entry) for entry in paged.lines])))
     findings = sorted(all_findings, key=lambda finding: _GAP_ORDER.index(finding.code))

@@ -29,19 +29,15 @@ from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import background, signed_in
 from web.core.text.exchange_files import incoming_label, outgoing_label, recipient_label
 from web.organization.approvals.forms import send_for_confirmation
-from web.plans.editions.object_descriptions import describe_object
 from web.plans.exchange.forms import ImportForm, IssueForm
 from web.plans.exchange.preview import describe_import, import_choices
-from web.plans.plan_page.page import may_draft, visible_document
+from web.plans.exchange.received_edition import render_received_edition
+from web.plans.plan_page.page import visible_document
 from workflows.core.calendar import day_of
 from workflows.core.files.kinds import PDF
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.approvals.requests import rehearse, submit
 from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.offers.queries import cluster_project_uids, offers_to
-from workflows.plans.content.offers.received_editions import received_edition
-from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.editions.lifecycle import get_document, includes_planner_group
 from workflows.plans.models import Document
 from workflows.plans.paper_records.exchange import issuing, queries
@@ -196,30 +192,9 @@ def import_file(cycle: str, unit: str) -> ResponseReturnValue:
 @signed_in
 @describe_route(_l("Latest imported files"), expect.RUNNING_PLAN_STAFF_AND_OVERSEERS.not_found)
 def edition(cycle: str, unit: str) -> str:
-    """List the projects of the newest edition that another unit has sent."""
+    """Show the newest edition that another unit has sent."""
     with reading() as read:
-        document = _authorised_plan(read, cycle, unit)
-        file, content = received_edition(read.session, document, FileSelection().sender)
-        projects = content.every(Project)
-        page = offset_page("page", len(projects))
-        may_copy = (
-            document.level == PlanLevel.CLUSTER and not document.is_action_plan and may_draft(current_user, document)
-        )
-        copies = (
-            cluster_project_uids(get_working_content(read.session, document), offers_to(read.session, document))
-            if may_copy
-            else {}
-        )
-        return render_template(
-            "plan_exchange/edition.html",
-            heading=incoming_label(file.kind, file.edition, file.sender),
-            file=file,
-            source=content.frame.plan,
-            projects=[describe_object(content, project) for project in page.slice(projects)],
-            page=page,
-            may_copy=may_copy,
-            copies=copies,
-        )
+        return render_received_edition(read, _authorised_plan(read, cycle, unit), FileSelection().sender)
 
 
 def _rehearse(form: ImportForm) -> int | None:

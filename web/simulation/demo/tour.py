@@ -67,7 +67,7 @@ def _planning_stops(read: Reading) -> Iterator[Stop]:
     )
     yield Stop(
         _("Consolidate a cluster's projects"),
-        _("Open the cluster's task, answer the offers of three provinces, then finish the task."),
+        _("Accept, merge and return the provinces' offers, then look into a disagreement."),
         CLUSTER_PLANNER,
         url_for("tasks.inbox"),
     )

@@ -218,15 +218,18 @@ class _ProvinceReview:
         entry = self._register.entry(offices[0]) if offices else None
         values = values | {"sector": self._choose_sector(line, name, entry.sector if entry else "")}
         if entry:
-            values = {field: value for field, value in values.items() if value != getattr(entry, field)}
-            if (values or not entry.sector) and not entry.is_editable_by(self._unit):
-                return ReviewedRow(line.at, entry.name, "not_editable", {})
-            status = "changed" if values else "same"
-            return ReviewedRow(
-                line.at, entry.name, status if entry.sector or "sector" in values else "no_sector", values, entry
-            )
+            return self._review_existing(line, entry, values)
         if district:
             values["district"] = district
         if district and not district_in_name and (namesakes or len(self._districts[key]) > 1):
             name = self._register.with_district(name, district)
         return ReviewedRow(line.at, name, "new" if values["sector"] else "no_sector", values)
+
+    def _review_existing(self, line: StakeholderLine, entry: Stakeholder, values: dict[str, str]) -> ReviewedRow:
+        values = {field: value for field, value in values.items() if value != getattr(entry, field)}
+        if (values or not entry.sector) and not entry.is_editable_by(self._unit):
+            return ReviewedRow(line.at, entry.name, "not_editable", {})
+        status = "changed" if values else "same"
+        return ReviewedRow(
+            line.at, entry.name, status if entry.sector or "sector" in values else "no_sector", values, entry
+        )

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
+
 from tests.support.plans.printing import SEALED
 from tests.unit.plans.content.plans import FRAME, plan
 from workflows.plans.content.checks.findings import Gap, list_open_findings
@@ -48,3 +50,16 @@ def test_a_clusters_project_serves_what_it_names_and_where_it_lies_and_its_forms
     assert [Gap.ONE_PROVINCE in {one.code for one in list_open_findings(it)} for it in (alone, shared)] == [True, False]
     assert (naming(shared), naming(plan())) == (["จังหวัดที่ได้รับประโยชน์: จ.ลำพูน จ.ลำปาง"] * 2, [])
     assert provinces_in(["NU1", "5206"]) == ["TH-50", "TH-51", "TH-52", "TH-58"]
+
+
+@pytest.mark.parametrize(
+    ("name", "other", "is_alike"),
+    [
+        ("โครงการป้องกัน แก้ไขปัญหาไฟป่าและหมอกควัน โดยการมีส่วนร่วม", "ป้องกันไฟป่าและหมอกควันแนวเขตรอยต่อจังหวัด", True),
+        ("ส่งเสริมการผลิตกาแฟคุณภาพอย่างยั่งยืน", "ยกระดับกาแฟคุณภาพแบบครบวงจร", True),
+        ("ส่งเสริมและพัฒนาศักยภาพผู้สูงอายุ", "ส่งเสริมและพัฒนาศักยภาพการท่องเที่ยว", False),
+        ("พัฒนาศักยภาพจังหวัด", "โครงการพัฒนาศักยภาพจังหวัด", True),
+    ],
+)
+def test_stock_phrases_neither_hide_nor_make_a_duplicate(name, other, is_alike):
+    assert any(likely_duplicates([sited("a", name)], [sited("b", other)])) == is_alike

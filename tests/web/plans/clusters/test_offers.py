@@ -75,11 +75,7 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     assert len(lampang.reads("//*[@data-offers]//*[@data-changed]")) == 1
     assert cluster.inputs() == [("ลำพูน", OFFERING, [f"{FIRE} บ้านก้อ"]), ("ลำปาง", OFFERING, [FIRE, ROAD])]
     assert "จังหวัดลำปางเสนอโครงการ 2 โครงการ" in cluster.told()
-    assert (cluster.reads(f"{SEEKING} | //*[@data-alike]"), cluster.reads(SEEKING, first)) == (["waiting"], ["waiting"])
-    assert (DuplicateSearchRunner(cluster.product.engine).run_due_searches(), cluster.reads(SEEKING)) == (
-        1,
-        ["ready"],
-    ), "one for both pages"
+    assert (cluster.reads(SEEKING), cluster.reads(SEEKING, first)) == (["ready"], ["ready"]), "few offers need no job"
     assert ("ยังไม่เปิดเผย" in cluster.reads("//main")[0], len(cluster.reads("//*[@data-alike]"))) == (False, 2)
     assert lamphun.browser.get(f"{lamphun.offers}/{first}").status_code == 404
     assert lampang.send(f"{lampang.offers}/{first}", {"outcome": "taken", "reason": "รับเอง"})[0] == 404
@@ -420,6 +416,7 @@ def test_a_job_finds_a_provinces_duplicates_among_ministries_projects_and_again_
     sides: tuple[PlanDrafters, PlanDrafters, PlanDrafters], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     cluster, lampang, lamphun = sides
+    monkeypatch.setattr(duplicate_search, "MAX_PROJECTS_AT_ONCE", 0)
     seeker, fire = DuplicateSearchRunner(lampang.product.engine), lampang.write(FIRE, "5208", 1_000_000, "งบจังหวัด")
     lampang.write(f"{FIRE} ระยะที่ 2", "5208", 3_000_000, "งบประมาณกรมป่าไม้")
     theirs = lamphun.write(FIRE, "5104", 9_000, "งบกระทรวง/กรม")
@@ -440,6 +437,6 @@ def test_a_job_finds_a_provinces_duplicates_among_ministries_projects_and_again_
     assert lampang.browser.post(f"{lampang.offers}/duplicates", {}).location == lampang.offers
     assert (lampang.reads(SEEKING), lampang.reads(pair)[3::4]) == (["ready"], ["5,000", "3,000,000"])
     lampang.offer(fire)
-    lamphun.offer(theirs)
+    assert cluster.reads(SEEKING, lamphun.offer(theirs)) == ["waiting"]
     assert (cluster.reads(SEEKING), seeker.run_due_searches()) == (["waiting"], 1)
     assert ["ลำพูน (ใช้งบกระทรวง/กรม)" in one for one in cluster.reads("//*[@data-alike]")] == [False, True]

@@ -141,17 +141,29 @@
   },
 ))
 
-#let sheets(some, level: 1) = for sheet in some {
-  show heading: none
-  set page(flipped: true, margin: (x: 12mm, top: 18mm, bottom: 26mm)) if sheet.wide
-  pagebreak(weak: true)
-  heading(level: level, outlined: false, bookmarked: true, sheet.name)
+#let sheet-body(sheet, share) = {
   align(right, strong(sheet.form))
   align(center, text(size * 1.125, strong(sheet.title.join("\n"))))
   v(2mm)
   for ((label, _), said) in sheet.lines.zip(sheet.words) { par(hanging-indent: 7mm, strong(label + ": ") + kept(said)) }
-  for one in sheet.tables { block(above: 4mm, tabled(one, wide: sheet.wide, inset: if sheet.wide { 3pt } else { 6pt })) }
+  for one in sheet.tables { block(above: 4mm, tabled((..one, scale: one.scale * share), wide: sheet.wide, inset: if sheet.wide { 3pt } else { 6pt })) }
   for note in sheet.words.slice(sheet.lines.len()) { block(above: 4mm, kept(note)) }
+}
+
+// Sets a sheet's tables in smaller type if that keeps its last few lines from taking a page of their own.
+#let fitted(sheet) = context {
+  let pages(share) = measure(sheet-body(sheet, share), width: 170mm).height / 252mm
+  let length = pages(1)
+  let share = if 1 < length and length < 1.35 { (0.92, 0.85).find(share => pages(share) <= 1) }
+  sheet-body(sheet, if share == none { 1 } else { share })
+}
+
+#let sheets(some, level: 1, fits: false) = for sheet in some {
+  show heading: none
+  set page(flipped: true, margin: (x: 12mm, top: 18mm, bottom: 26mm)) if sheet.wide
+  pagebreak(weak: true)
+  heading(level: level, outlined: false, bookmarked: true, sheet.name)
+  if fits and not sheet.wide { fitted(sheet) } else { sheet-body(sheet, 1) }
 }
 
 #sheets(forms.sheets)
@@ -250,7 +262,7 @@
   passages(book.passages)
   for one in book.appendices {
     page(v(88mm) + heading(kept(one.title)))
-    sheets(one.sheets, level: 2)
+    sheets(one.sheets, level: 2, fits: one.sheets.len() <= 200) // Measuring takes time and memory.
   }
 }
 

@@ -19,7 +19,7 @@ from workflows.core.numbers import format_number
 from workflows.core.richtext.digits import text_in_digits
 from workflows.core.thai import MONTHS
 
-BUILTIN_FORMS_VERSION: Final = "2571.12"
+BUILTIN_FORMS_VERSION: Final = "2571.13"
 """The built-in version. It must change whenever the layouts, `forms.typ` or the forms' wording change."""
 BUNDLED_FONT: Final = "Sarabun"
 _TO_THAI_DIGITS: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")

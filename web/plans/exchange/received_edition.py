@@ -1,0 +1,57 @@
+"""Shows an edition from another installation with the overview and lists of an ordinary edition."""
+
+from __future__ import annotations
+
+from flask import render_template
+from flask_login import current_user
+
+from engine import sought_words
+from web.core.composition import Reading
+from web.core.inputs import Code, Query
+from web.core.text.exchange_files import incoming_label
+from web.plans.editions.page import build_content_page
+from web.plans.plan_page.page import may_draft
+from workflows.plans.content.offers.queries import cluster_project_uids, offers_to
+from workflows.plans.content.offers.received_editions import received_edition
+from workflows.plans.content.overview import overview_of
+from workflows.plans.content.projects.summaries import summary_of
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.models import Document
+from workflows.plans.states import PlanLevel
+
+
+class ReceivedEditionQuery(Query):
+    """The words to search for among the projects, or the one project to show."""
+
+    text = Code(name="q")
+    project_uid = Code(name="to")
+
+
+def render_received_edition(read: Reading, document: Document, sender: str) -> str:
+    """Render the newest edition that a unit has sent to a plan."""
+    file, content = received_edition(read.session, document, sender)
+    query = ReceivedEditionQuery()
+    projects = content.map_projects(summary_of)
+    matches = None
+    if query.project_uid in projects:
+        matches = {query.project_uid}
+    elif words := sought_words(query.text):
+        matches = {uid for uid, project in projects.items() if all(word in project.search_text for word in words)}
+    may_copy = document.level == PlanLevel.CLUSTER and not document.is_action_plan and may_draft(current_user, document)
+    copies = (
+        cluster_project_uids(get_working_content(read.session, document), offers_to(read.session, document))
+        if may_copy
+        else {}
+    )
+    return render_template(
+        "plan_exchange/edition.html",
+        heading=incoming_label(file.kind, file.edition, file.sender),
+        file=file,
+        source=content.frame.plan,
+        overview=overview_of(content),
+        page=build_content_page(content, (), matches),
+        query=query,
+        is_filtered=matches is not None,
+        copyable=projects if may_copy else (),
+        copies=copies,
+    )
