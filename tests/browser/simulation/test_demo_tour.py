@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import datetime as dt
+
 import pytest
 from playwright.sync_api import expect
 
@@ -28,29 +30,41 @@ def read_a_draft(page):
 
 
 def send_answer(page, reason):
-    page.get_by_label("Reason (shown to the province)").fill(reason)
+    page.get_by_label("Reason (shown to the sender)").fill(reason)
     click(page, "Send the answer to the province")
 
 
-def open_consolidation(page):
-    page.goto(page.get_by_role("link", name="Consolidate the projects").first.evaluate("link => link.href"))
+def open_task(page, name):
+    page.goto(page.get_by_role("link", name=name).first.evaluate("link => link.href"))
 
 
 def consolidate(page, engine):
     click(page, "Consolidate a cluster's projects")
-    open_consolidation(page)
+    open_task(page, "Consolidate the projects")
     click(page, "Offers waiting for an answer: 6", "link")
+    assert page.locator("[data-alike]").count(), "the marks do not wait for a worker"
     click(page, "Railway tourism", "link")
-    page.get_by_label("Accept as a cluster project").check()
+    page.get_by_label("Accept it into the plan").check()
     send_answer(page, "It links three provinces.")
     click(page, "Community firebreaks", "link")
     page.select_option("#into", page.locator("#into option", has_text="Wildfire prevention").get_attribute("value"))
-    expect(page.get_by_label("Merge it into a project of the cluster")).to_be_checked()
+    expect(page.get_by_label("Merge it into a project of the plan")).to_be_checked()
     send_answer(page, "One firebreak should cross the borders.")
-    expect(page.locator("[data-waiting]")).to_have_text("Offers waiting for an answer: 4")
+    click(page, "Dredging the Ping River", "link")
+    page.get_by_label("Return it for revision").check()
+    due = engine.clock.now() + dt.timedelta(days=14)
+    page.locator("[name*=due][name$=day]").fill(str(due.day))
+    page.locator("[name*=due][name$=month]").select_option(str(due.month))
+    page.locator("[name*=due][name$=year]").fill(str(due.year + 543))
+    send_answer(page, "Agree on one project with Lamphun.")
+    expect(page.locator("[data-waiting]")).to_have_text("Offers waiting for an answer: 3")
     assert not has_thai(page.locator("main").inner_text())
     click(page, "My work", "link")
-    open_consolidation(page)
+    open_task(page, "Settle proposals")
+    expect(page.locator("[data-proposal]").first).to_contain_text("Both plans request the same money")
+    assert not has_thai(page.locator("main").inner_text())
+    click(page, "My work", "link")
+    open_task(page, "Consolidate the projects")
     page.get_by_label("Note on the consolidation").fill("One offer was accepted and one was merged.")
     submit_task(page, page.get_by_role("button", name="Finish consolidating"))
     expect(page.locator("#messages .notice-done")).to_be_visible()

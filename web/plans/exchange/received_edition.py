@@ -17,6 +17,7 @@ from workflows.plans.content.overview import overview_of
 from workflows.plans.content.projects.summaries import summary_of
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.models import Document
+from workflows.plans.paper_records.exchange.queries import received_pdf
 from workflows.plans.states import PlanLevel
 
 
@@ -47,6 +48,7 @@ def render_received_edition(read: Reading, document: Document, sender: str) -> s
         "plan_exchange/edition.html",
         heading=incoming_label(file.kind, file.edition, file.sender),
         file=file,
+        book=received_pdf(read.session, file),
         source=content.frame.plan,
         overview=overview_of(content),
         page=build_content_page(content, (), matches),

@@ -55,7 +55,7 @@ def test_the_announcement_shows_disagreements_and_the_plan_is_not_in_force_befor
     planner = office.browser("planner")
     assert texts(planner.get(f"/tasks/{office.task('announce').id}"), "//*[@data-open-disagreements]")
 
-    office.do("planner", "announce", ANN)
+    office.announce()
 
     planner.post("/preferences/language", {"language": "en"})
     assert "not yet in force" in planner.get("/search?q=แผนพัฒนาจังหวัดน่าน").text

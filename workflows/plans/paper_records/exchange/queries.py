@@ -8,9 +8,10 @@ from collections.abc import Sequence
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
+from workflows.organization.approvals.models import ApprovalFile
 from workflows.plans.data_requests.inputs import external_cluster, external_members
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Cycle, Document, IssuedFile, PackageKind, ReceivedFile
+from workflows.plans.models import Cycle, Document, IssuedFile, PackageKind, PaperRecord, ReceivedFile
 from workflows.plans.paper_records.exchange.package import POSITIVE, ExchangePackage
 from workflows.plans.states import PlanLevel
 
@@ -68,6 +69,12 @@ def latest_received(session: Session, document: Document) -> dict[tuple[str, str
     latest = latest.group_by(ReceivedFile.kind, ReceivedFile.sender)
     files = session.scalars(select(ReceivedFile).where(ReceivedFile.id.in_(latest)).order_by(ReceivedFile.id.desc()))
     return {(file.kind, file.sender): file for file in files}
+
+
+def received_pdf(session: Session, file: ReceivedFile) -> ApprovalFile | None:
+    """Return the sealed PDF of an import."""
+    request_id = session.get_one(PaperRecord, file.paper_id).request_id
+    return session.scalar(select(ApprovalFile).filter_by(request_id=request_id, media_type="application/pdf").limit(1))
 
 
 def is_newest_package(session: Session, document: Document, package: ExchangePackage) -> bool:
