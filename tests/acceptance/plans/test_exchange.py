@@ -322,8 +322,8 @@ def test_offers_and_an_edition_leak_nothing_and_the_cluster_copies_from_the_newe
 def test_a_received_edition_is_searched_for_duplicates(install):
     cluster, nan = install("NU2"), install("TH-55")
     connect(cluster, nan)
-    offered = nan.do(add, Project(name="ป้องกันไฟป่าแนวเขตรอยต่อจังหวัด")).item.uid
-    other = nan.do(add, Project(name="ป้องกันและแก้ไขปัญหาไฟป่า")).item.uid
+    offered = nan.do(add, Project(name="ป้องกันไฟป่าแนวเขตรอยต่อจังหวัด"))
+    other = nan.do(add, Project(name="ป้องกันและแก้ไขปัญหาไฟป่า"))
     nan.submit("/offers", "/offers", uid=offered, note="ไฟข้ามจังหวัด")
     nan.office.start_after("consultation")
     cluster.receive(nan.issue("offers:NU2:0"))

@@ -179,7 +179,7 @@ def test_a_successor_is_told_who_chaired_and_can_leave_the_minutes_to_the_secret
     sitting = MeetingInSession(office)
     sitting.do(meetings.reschedule, replace(TODAY, starts=dt.time(10)))
     sitting.do(meetings.close)
-    office.clock.advance(dt.timedelta(days=2))
+    office.clock.advance(days=2)
     (term,) = office.rows(PositionAppointment, PositionAppointment.person_id == "governor")
     with office.engine.unit_of_work() as uow:
         end_appointment(uow.session, term.id, end=uow.now, reason="ย้าย", actor=uow.actor, now=uow.now)
