@@ -61,7 +61,7 @@ class Installation:
         (link,) = texts(self.page(path), "//a[contains(@href, '/take-back/')]/@href")
         assert texts(self.planner.get(link), "//*[@data-consequences]")
         assert self.planner.post(link, {"reason": "เสนอผิดโครงการ"}).status_code == 303
-        assert "เสนอผิดโครงการ" in texts(self.page(path), "//*[@data-withdrawal]")[0]
+        assert "เสนอผิดโครงการ" in texts(self.page(path), "//*[@data-history]")[0]
 
     def do(self, command, *arguments, **options):
         with self.office.engine.unit_of_work(self.office.actor("planner")) as uow:
