@@ -155,7 +155,7 @@ def _answer_blocks(package: ExchangePackage) -> Iterator[Block]:
     for number, answer in enumerate(package.current_answers, 1):
         lines = [describe_outcome(answer)]
         if answer.answered_on:
-            lines.append(f"เมื่อวันที่ {_STYLE.day(answer.answered_on)}")
+            lines.append(f"พิจารณาเมื่อ {_STYLE.day(answer.answered_on)}")
         if answer.uid in accepted_uids and not answer.into_uid:
             lines.append("(ข้อเสนอครั้งก่อนยังอยู่ในแผนกลุ่มจังหวัด)")
         baht = None if answer.satang is None else to_fixed_baht(answer.satang)
