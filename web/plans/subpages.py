@@ -116,7 +116,7 @@ SUBPAGES: Final = (
         Subpage("projects.index", "add new edit เพิ่มโครงการ", template="projects/index.html"),
         Subpage("projects.list_form", "imports upload projects Excel นำเข้าโครงการ", template="projects/list_form.html"),
         Subpage("projects.text_form", "imports upload", template="projects/text_form.html"),
-        Subpage("projects.offers", "cluster offers ข้อเสนอโครงการกลุ่มจังหวัด", template="projects/offers_sent.html"),
+        Subpage("projects.offers", "cluster offers ข้อเสนอโครงการกลุ่มจังหวัด", title=_l("Offers to the cluster")),
         Subpage("projects.proposals", "answer return decline พิจารณาข้อเสนอ", title=_l("Proposals from offices")),
         Subpage("needs.index", "problems ปัญหาความต้องการ", template="plans/agency_needs.html"),
         Subpage(

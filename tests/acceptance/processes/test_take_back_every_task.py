@@ -87,7 +87,10 @@ def usual_answers(run, task):
             report = {"answer": CHANGED, "milestone": "half", "expected_end": run.day(20).isoformat()}
             rows = projects_for_request(read.session, request, run.day())
             return {"progress": {str(row.project.id): report for row in rows if row.waiting}}
-    return {"comment": REMARK, "summary": REMARK, "result": REMARK, "opinions": [OPINION], "gives_back": True}
+    return dict.fromkeys(("comment", "summary", "result", "reason"), REMARK) | {
+        "opinions": [OPINION],
+        "gives_back": True,
+    }
 
 
 class Trials:

@@ -17,12 +17,12 @@ from web.core.composition import Reading, current_or_new_reading
 from web.core.permissions.visibility import sight
 from web.plans.projects.blueprint import blueprint
 from web.plans.working_copy import Workspace, load_workspace, plan_url_arguments, resolve_plan_access
-from workflows.plans.content.models import ContentAssignment
+from workflows.plans.content.models import ContentAssignment, Offer
 from workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
 from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
 from workflows.plans.models import Document
-from workflows.plans.states import FINAL_STATES
+from workflows.plans.states import FINAL_STATES, is_intake_key
 
 _MAX_PLANS: Final = 5
 
@@ -94,8 +94,8 @@ def require_writable_plan_share(
 
 
 @blueprint.app_template_global()
-def projects_at_hand() -> list[tuple[str | None, str]]:
-    """Return the titles and URLs of the working copies in which the user's office has assigned parts.
+def projects_at_hand() -> list[tuple[str | None, str, bool]]:
+    """Return the plans in which the user's office has parts or proposals: the title, a URL, and whether to proposals.
 
     The last entry has no title and links to the search of submitted plans.
     """
@@ -105,8 +105,17 @@ def projects_at_hand() -> list[tuple[str | None, str]]:
     assigned_plan_ids = select(ContentAssignment.document_id).where(
         ContentAssignment.position.in_(current_user.actor.groups)
     )
-    query = select(Document.title, Document.plan_key).where(Document.id.in_(assigned_plan_ids))
+    has_parts = Document.id.in_(assigned_plan_ids)
+    has_proposed = (Document.unit == sight().home) & select(Offer.id).where(
+        Offer.document_id == Document.id, Offer.province == sight().seat
+    ).exists()
+    query = select(Document.title, Document.plan_key, has_parts, has_proposed).where(has_parts | has_proposed)
     with current_or_new_reading() as read:
         plans = read.session.execute(query.order_by(Document.id.desc()).limit(_MAX_PLANS)).all()
-    drafts = [(title, url_for("projects.index", **plan_url_arguments(key))) for title, key in plans]
-    return [*drafts, (None, url_for("project_search.index"))]
+    links = []
+    for title, key, is_writer, is_sender in plans:
+        if is_writer and not is_intake_key(key):
+            links.append((title, url_for("projects.index", **plan_url_arguments(key)), False))
+        if is_sender:
+            links.append((title, url_for("projects.proposals", **plan_url_arguments(key)), True))
+    return [*links, (None, url_for("project_search.index"), False)]

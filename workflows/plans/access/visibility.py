@@ -74,6 +74,8 @@ class Sight:
 
 def sees_document(session: Session, sight: Sight, document: Document) -> bool:
     """Return whether a plan is visible. Its own unit and the nation always see it, without a query."""
+    if document.is_intake:
+        return False  # It is no plan, and only the pages of the call open it.
     is_own = sight.is_national or sight.home == document.unit
     if is_own or not is_reading(session):
         return is_own or sees_plan(session, sight, document.cycle_id, document.unit)

@@ -16,6 +16,7 @@ from tests.support.speedups.sampling import rounds
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.record import open_disagreements
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document
 
@@ -130,6 +131,7 @@ def test_a_province_answers_offices_together_and_each_sees_only_its_own(product,
     (market,) = propose(product, LOCAL, ["โครงการตลาด"])
     agency = product.browser(product.holder(AGENCY).actor.id)
     assert fetch_texts(agency, PROPOSALS, "//@data-proposal") == [str(fire), str(road)]
+    assert PROPOSALS in fetch_texts(agency, "/tasks", "//*[@data-own-projects]/a/@href")
     assert agency.get(f"{lampang.offers}/{market}").status_code == 404
 
     answer = {"outcome": "taken", "reason": "สอดคล้องกับแผน"}
@@ -163,3 +165,28 @@ def test_the_lists_run_at_most_40_statements(product, cluster, lampang):
     with traced_statements() as statements:
         for side, url in ((lampang, PROPOSALS), (lampang, lampang.offers), (cluster, cluster.offers)):
             assert 0 < Visitor(product.app, statements, side.actor.id).cost(url).statements <= 40, url
+
+
+def test_a_carried_disagreement_follows_the_next_cycles_plan(product, cluster, lampang):
+    def set_state(key, state):
+        with product.engine.unit_of_work() as uow:
+            uow.session.execute(update(Document).filter_by(plan_key=key).values(state=state))
+        product.engine.run_due()
+
+    lampang.write(ROAD, "5208", 5)
+    uid = lampang.write(FIRE, "5208", 65)
+    cluster.answer(lampang.offer(uid), "taken")
+    items = lampang.content().items.values()
+    set_state(LAMPANG, "announced")
+    cycle = product.open_cycle(["TH-52"], fiscal_year=2572, first_year=2571)
+    later = PlanDrafters(product, f"{cycle}/TH-52", "province_strategy")
+    later.write("โครงการใหม่", "5208", 5)
+    assert disagreements(later) == ["funded_twice"]
+    with product.engine.unit_of_work() as uow, edit_working_copy(uow, later.key) as copy:
+        for item in items:
+            copy.add(item)
+    assert disagreements(later) == ["funded_twice"]
+    remove(later, uid)
+    assert (disagreements(later), tasks(product)) == ([], [])
+    set_state(later.key, "cancelled")
+    assert roles_with_tasks(product) == BOTH

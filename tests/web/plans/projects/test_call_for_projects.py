@@ -59,6 +59,9 @@ def test_a_proposal_counts_only_once_it_is_accepted_and_keeps_its_issue(drafting
         engine.complete(task.id, {}, actor)
     assert office.post(CALL, {"uid": uid}).status_code == 303
     assert plan(drafting).money() == {}
+    for issue, count in (("water", 1), ("none", 0)):
+        assert len(find_elements(planner.get(f"{LAMPANG}/proposals?issue={issue}"), "//@data-proposal")) == count
+    assert INTAKE not in office.get("/tasks").text
     with engine.unit_of_work() as uow:
         commands.change(uow, PLAN, "water", Issue(name="แหล่งน้ำ"), revision=1)
     assert not find_elements(office.get(CALL), "//input[@name='uid']")

@@ -15,7 +15,7 @@ from web.budget.action_plans.ministries.forms import (
     submit_or_render,
 )
 from web.budget.action_plans.overview.page import visible_action_plan
-from web.core.composition import Reading, reading
+from web.core.composition import Reading, current_or_new_reading, reading
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
 from web.core.permissions import expect
@@ -26,9 +26,11 @@ from web.organization.approvals.descriptions import CommandDescription, describe
 from workflows.budget.action_plans.ministries.answers import (
     ACCEPTED,
     RecordAnswer,
+    answers_for_project,
     latest_answers,
     submitted_request,
 )
+from workflows.budget.action_plans.ministries.models import MinistryAnswer
 from workflows.budget.action_plans.screening.submission import find_submission
 from workflows.core.charts import Bar, BarChart
 from workflows.core.money import format_baht, to_baht
@@ -97,6 +99,13 @@ def record(document_id: int, uid: str) -> FormResponse:
     return submit_or_render(
         document_id, form, form.command, heading=heading, about=about, earlier=form.record, words=ANSWERS
     )
+
+
+@blueprint.app_template_global()
+def ministry_outcomes(unit: str, uid: str) -> list[tuple[str, MinistryAnswer]]:
+    """Return the ministries' answers about a referred project, each with its label."""
+    with current_or_new_reading() as read:
+        return [(str(ANSWERS[answer.answer]), answer) for answer in answers_for_project(read.session, unit, uid)]
 
 
 def _describe(_read: Reading, command: RecordAnswer) -> CommandDescription:

@@ -16,9 +16,11 @@ from web.core.pagination import offset_page
 from web.plans.working_copy import Workspace
 from workflows.organization.units import unit_names
 from workflows.plans.content.models import ProposalEvent
+from workflows.plans.content.objects.kinds import Issue
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.offers.events import Act, Side
 from workflows.plans.content.offers.funding import PlanRequests
+from workflows.plans.content.offers.issues import issues_by_proposal
 from workflows.plans.content.offers.queries import OfferWithState, indexed_projects
 from workflows.plans.content.offers.record import Position, Proposal
 from workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
@@ -40,6 +42,7 @@ class TableQuery(Query):
     name = Code()
     sender = Code()
     group = Code()
+    issue = Code()  # an issue's uid, or "none"
     show = RecordId()
 
 
@@ -66,6 +69,9 @@ def table_context(read: Reading, workspace: Workspace, proposals: Sequence[Propo
         and query.sender in ("", proposal.sender)
         and all(word in proposal.name.casefold() for word in words)
     ]
+    if query.issue:
+        issues = issues_by_proposal(read.session, workspace.content, matching)
+        matching = [proposal for proposal in matching if query.issue in (issues[proposal] or {"none"})]
     page = offset_page("offers" if side is Side.SENDER else "page", len(matching), size=ROWS_PER_PAGE)
     shown = page.slice(matching)
     indexed = indexed_projects(read.session, [proposal.current for proposal in proposals])
@@ -81,6 +87,7 @@ def table_context(read: Reading, workspace: Workspace, proposals: Sequence[Propo
     return {
         "side": side,
         "filters": query,
+        "issues": {issue.uid: issue.body.name for issue in workspace.content.every(Issue)},
         "rows": shown,
         "row_page": page,
         "rows_by_group": rows_by_group,

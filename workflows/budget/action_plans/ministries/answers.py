@@ -125,3 +125,17 @@ def answer_history(session: Session, document: Document, uid: str) -> Sequence[M
     """Return the answers to one request, newest first."""
     query = select(MinistryAnswer).filter_by(document_id=document.id, project=uid)
     return session.scalars(query.order_by(MinistryAnswer.id.desc()).limit(_MAX_HISTORY_ROWS)).all()
+
+
+def answers_for_project(session: Session, unit: str, uid: str) -> Sequence[MinistryAnswer]:
+    """Return the latest answer in each action plan that took a project from the unit's development plan."""
+    latest_ids = (
+        select(func.max(MinistryAnswer.id))
+        .join(Document, Document.id == MinistryAnswer.document_id)
+        .where(Document.unit == unit, MinistryAnswer.project == uid)
+        .group_by(MinistryAnswer.document_id)
+        .correlate(None)
+    )
+    return session.scalars(
+        select(MinistryAnswer).where(MinistryAnswer.id.in_(latest_ids)).order_by(MinistryAnswer.id)
+    ).all()

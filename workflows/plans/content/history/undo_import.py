@@ -41,6 +41,7 @@ from workflows.plans.content.storage.working_copy import (
     edit_working_copy_or_share,
     get_writable_plan_and_share,
 )
+from workflows.plans.editions.lifecycle import plan_behind
 from workflows.plans.models import Consultation, Document, Edition, Effect, OpinionGroup
 from workflows.plans.states import EditionState
 
@@ -195,7 +196,10 @@ def _use_of(obstacle: UndoConflict) -> Use:
 def _references(session: Session, document: Document) -> Iterator[tuple[Use, str, dt.datetime | None]]:
     """Yield the items to which records outside the plan's content refer, and since when."""
     in_plan = OpinionGroup.consultation_id.in_(select(Consultation.id).filter_by(document_id=document.id))
-    offered = Offer.province == document.unit, Offer.state != OfferState.WITHDRAWN
+    is_sent = Offer.province == document.unit
+    if document.is_intake:
+        is_sent = Offer.document_id == plan_behind(session, document).id
+    offered = is_sent, Offer.state != OfferState.WITHDRAWN
     queries: Sequence[tuple[Use, Executable]] = (
         (
             Use.COMMENTED,

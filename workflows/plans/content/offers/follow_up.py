@@ -27,6 +27,7 @@ from workflows.plans.content.models import Offer, ProposalEvent, ProposalTask
 from workflows.plans.content.offers.errors import OfferChanged
 from workflows.plans.content.offers.events import ANSWER_ACTS, Act, Requested, Scope, Side
 from workflows.plans.content.offers.funding import PlanRequests
+from workflows.plans.content.offers.later_plans import find_later_plan, is_carried_into
 from workflows.plans.content.offers.permissions import acting_side
 from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.content.offers.record import (
@@ -34,7 +35,7 @@ from workflows.plans.content.offers.record import (
     Proposal,
     basis_of,
     get_proposal,
-    holds_proposals_of,
+    holders_in_period,
     load_proposals,
 )
 from workflows.plans.content.offers.recording import add_event, update_revisions
@@ -58,6 +59,7 @@ class TaskKind(StrEnum):
 SETTLE: Final = Action("proposal.settle", "settle_proposals")
 TIME_TO_SETTLE: Final = dt.timedelta(days=14)
 _BATCH_SIZE: Final = 5
+_LATER_PLAN: Final = "later_plan"  # the kind of a row that only watches the state of a later cycle's plan
 _ABANDONED_STATES: Final = frozenset({DocumentState.REJECTED, *VOID_STATES})
 _SUBJECTS: Final[Mapping[str, str]] = {
     TaskKind.RETURNED: "ข้อเสนอโครงการที่ส่งกลับให้แก้ไข",
@@ -83,9 +85,13 @@ def reconcile(uow: UnitOfWork, holder: Document) -> None:
     proposals = load_proposals(uow.session, holder)
     keys = {proposal.plan_key_of(side) for proposal in proposals for side in Side} - {holder.plan_key}
     plans = {key: plan for key in sorted(keys) if (plan := find_document(uow.session, key))} | {holder.plan_key: holder}
-    for plan in plans.values() if proposals else ():
-        requests = PlanRequests.of(uow.session, plan)
-        proposals = [_with_new_reports(uow, proposal, plan, requests) for proposal in proposals]
+    for plan in list(plans.values()) if proposals else ():
+        later = find_later_plan(uow.session, plan) or plan
+        plans[later.plan_key] = later
+        requests = {source: PlanRequests.of(uow.session, source) for source in dict.fromkeys((plan, later))}
+        for index, proposal in enumerate(proposals):
+            source = later if later is plan or is_carried_into(proposal, later) else plan
+            proposals[index] = _with_new_reports(uow, proposal, source, requests[source])
     for proposal in proposals:
         update_revisions(proposal)
     _update_tasks(uow, holder, proposals, plans)
@@ -93,9 +99,9 @@ def reconcile(uow: UnitOfWork, holder: Document) -> None:
 
 
 def follow_changed_money(uow: UnitOfWork, plan: Document) -> None:
-    """Reconcile the proposals that a plan receives or sends. A province's plan is locked before its cluster's."""
-    query = select(Document).where(Document.cycle_id == plan.cycle_id, holds_proposals_of(plan.unit))
-    for holder in sorted(uow.session.scalars(query), key=lambda document: document is not plan):
+    """Reconcile what a plan receives, sends or carries on. Later cycles are locked first, and provinces within each."""
+    holders = holders_in_period(uow.session, plan)
+    for holder in sorted(holders, key=lambda document: (-document.cycle_id, document.unit != plan.unit)):
         reconcile(uow, holder)
 
 
@@ -172,7 +178,8 @@ def _with_new_reports(uow: UnitOfWork, proposal: Proposal, plan: Document, reque
     if plan.state in _ABANDONED_STATES and requested is not Requested.ABSENT:
         requested = Requested.NOTHING
     accepted = proposal.revision_of(proposal.acceptance) if side is Side.RECEIVER and proposal.acceptance else None
-    if requested is Requested.ABSENT and requests.edition and accepted and accepted.state is not OfferState.GONE:
+    is_sealed = requests.edition and plan is proposal.holder
+    if requested is Requested.ABSENT and is_sealed and accepted and accepted.state is not OfferState.GONE:
         requested = Requested.NOTHING  # It was accepted for the edition after the signed one.
     events = []
     if requested is not proposal.requested_by(side):
@@ -224,12 +231,13 @@ def _update_tasks(
     work = _open_work(proposals)
     plan_keys = {key: proposal.plan_key_of(side) for key, ((proposal, side), *_others) in work.items()}
     # Every plan gets a row even without a task, so that the scheduled job notices when its state changes.
-    plan_keys |= {(plan.unit, TaskKind.DISAGREEMENT): plan.plan_key for plan in plans.values() if proposals}
+    for plan in plans.values() if proposals else ():
+        plan_keys[plan.unit, TaskKind.DISAGREEMENT if plan.cycle_id == holder.cycle_id else _LATER_PLAN] = plan.plan_key
     for (unit, kind), plan_key in plan_keys.items():
         if plan_key in plans and (unit, kind) not in tasks:
             tasks[unit, kind] = ProposalTask(document_id=holder.id, unit=unit, kind=kind, plan_key=plan_key, run="")
     for key, task in tasks.items():
-        plan = plans.get(task.plan_key, holder)
+        plan = plans.get(plan_keys.get(key, task.plan_key), holder)
         task.plan_key = plan.plan_key
         task.plan_state = plan.state
         uow.session.add(task)

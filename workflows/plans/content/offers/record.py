@@ -7,6 +7,7 @@ holder is the plan that stores a proposal: the receiver's, or the sender's if th
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from functools import cached_property
@@ -322,20 +323,25 @@ def holds_proposals_of(unit: str) -> ColumnElement[bool]:
     return exists().where(Offer.document_id == Document.id, or_(Document.unit == unit, Offer.province == unit))
 
 
-def open_disagreements(session: Session, plan: Document) -> list[OpenDisagreement]:
-    """Return a plan's open disagreements, including those from earlier cycles of its period."""
+def holders_in_period(session: Session, plan: Document) -> Sequence[Document]:
+    """Return the plans that hold a unit's proposals of this plan's cycle, and of earlier cycles of its period."""
     if plan.is_action_plan:
         return []
     own_cycle = aliased(Cycle)
     year = select(own_cycle.fiscal_year).where(own_cycle.id == plan.cycle_id).scalar_subquery()
+    is_earlier = (Cycle.fiscal_year <= year) & (Cycle.plan_to >= year) & Document.state.not_in(sorted(VOID_STATES))
     holders = (
         select(Document)
         .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(Cycle.fiscal_year <= year, Cycle.plan_to >= year, holds_proposals_of(plan.unit))
-        .where(or_(Cycle.id == plan.cycle_id, Document.state.not_in(sorted(VOID_STATES))))
+        .where(holds_proposals_of(plan.unit), or_(Cycle.id == plan.cycle_id, is_earlier))
     )
+    return session.scalars(holders.order_by(Document.id)).all()
+
+
+def open_disagreements(session: Session, plan: Document) -> list[OpenDisagreement]:
+    """Return a plan's open disagreements, including those from earlier cycles of its period."""
     found = []
-    for holder in session.scalars(holders.order_by(Document.id)).all():
+    for holder in holders_in_period(session, plan):
         conditions = () if holder.unit == plan.unit else (Offer.province == plan.unit,)
         for proposal in load_proposals(session, holder, *conditions):
             side = Side.SENDER if proposal.sender == plan.unit else Side.RECEIVER

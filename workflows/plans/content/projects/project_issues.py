@@ -10,9 +10,11 @@ from workflows.plans.content.objects.values import Kind, Link
 def issues_of(content: Content, project: Item[Body]) -> list[Item[Body] | str]:
     """Return a project's issues, each once. An issue that is not matched yet is returned as its typed name.
 
-    Projects of different issues share guidelines and indicators, so these count only if no issue is named.
+    Projects of different issues share guidelines and indicators, so these count only if no issue is named. A project
+    that is only proposed for the plan is placed by its own links.
     """
-    links = [link for item in content.with_parts_and_set(project) for link in item.body.links]
+    items = content.with_parts_and_set(project) if project.uid in content.items else [project]
+    links = [link for item in items for link in item.body.links]
     for candidates in (
         (link for link in project.body.links if link.kind is Kind.ISSUE),
         (link for link in links if link.kind is Kind.ISSUE),

@@ -1,0 +1,35 @@
+"""Finds the receiver's development issues to which proposals belong."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from sqlalchemy.orm import Session
+
+from workflows.plans.content.linking.issues import find_issue
+from workflows.plans.content.objects.kinds import Body
+from workflows.plans.content.objects.rows import read_file
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.offers.record import Proposal
+from workflows.plans.content.projects.project_issues import issues_of
+from workflows.plans.content.storage.sealing import intact_files
+
+
+def issues_by_proposal(session: Session, plan: Content, proposals: Sequence[Proposal]) -> dict[Proposal, set[str]]:
+    """Return the uids of each proposal's issues. Once it is in the plan, the plan's project decides."""
+    hashes = [proposal.current.row.sha256 for proposal in proposals]
+    revisions = {sha256: read_file(body.encode()) for sha256, body in intact_files(session, hashes)}
+    issues = {}
+    for proposal in proposals:
+        project = plan.items.get(proposal.acceptance.target) if proposal.acceptance else None
+        if project is None and (revision := revisions.get(proposal.current.row.sha256)):
+            links = tuple(link for item in revision.items.values() for link in item.body.links)
+            project = Item(uid=proposal.uid, body=replace(revision.items[proposal.uid].body, links=links))
+        issues[proposal] = _issue_uids(plan, project) if project else set()
+    return issues
+
+
+def _issue_uids(plan: Content, project: Item[Body]) -> set[str]:
+    issues = (find_issue(plan, issue) if isinstance(issue, str) else issue for issue in issues_of(plan, project))
+    return {issue.uid for issue in issues if issue}
