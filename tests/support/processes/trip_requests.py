@@ -18,13 +18,13 @@ def browser_of(product, position):
     return product.browser(product.holder(position).actor.id, position)
 
 
-def trip_files(key, fields, *, mapped=True):
+def trip_files(key, fields, *, mapped=True, of_approver=()):
     """Return the process. With `mapped`, the request stores its answers as a step from the editor does."""
     outputs = {"request": "={comment: comment}", **{field["key"]: f"={field['key']}" for field in fields}}
     diagram = process(key).start().user_task("ask", groups=PLANNER, form="ask", outputs=outputs if mapped else None)
     diagram.user_task("decide", groups=GOVERNOR, form="decide").exclusive("result")
     diagram.flow_if('=outcome = "return"').to("ask").at("result").otherwise().end()
-    forms = {"ask": [COMMENT, *fields], "decide": [COMMENT, _DECISION]}
+    forms = {"ask": [COMMENT, *fields], "decide": [COMMENT, _DECISION, *of_approver]}
     return diagram.file() | {
         f"{name}.form": json.dumps({"id": name, "components": components}).encode()
         for name, components in forms.items()
@@ -34,10 +34,10 @@ def trip_files(key, fields, *, mapped=True):
 class TripRequest:
     """A running case, whose open task is done on its page."""
 
-    def __init__(self, product, *fields, mapped=True):
+    def __init__(self, product, *fields, **options):
         self.product = product
         self.key = f"trip_{uuid4().hex[:8]}"
-        self.files = trip_files(self.key, fields, mapped=mapped)
+        self.files = trip_files(self.key, fields, **options)
         product.engine.deploy(self.files)
         self.id = product.engine.start(self.key, {"unit": "TH-52"}, f"{self.key} · Lampang").id
 

@@ -18,6 +18,7 @@ from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, Tree
 from web.core.task_forms.schema import UPLOAD
 from web.core.task_forms.values import MAX_DIGITS, value_to_inputs
 from web.core.text.formatting import bangkok_date
+from web.processes.tasks.page_sections.panel_answers import keys_answered_before
 from web.processes.tasks.uploads import file_options
 
 Inputs = dict[str, list[str]]
@@ -37,6 +38,7 @@ def complete_with_form(uow: UnitOfWork, task: Task, variables: Mapping[str, obje
         today=bangkok_date(uow.now),
         days=task_reference_dates(uow, task),
         references=lambda kind: file_options(uow, task) if kind == UPLOAD else (),
+        answered_before=lambda: keys_answered_before(uow, task),
     )
     task_variables = form.without_decision(task.variables)
     tree = Tree(form.schema, evaluate=evaluate, variables=task_variables, typed=None)

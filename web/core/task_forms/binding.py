@@ -78,6 +78,7 @@ class TaskForm:
         records: Mapping[str, Records] | None = None,
         days: Days | None = None,
         widgets: WidgetFinder | None = None,
+        answered_before: Callable[[], set[str]] | None = None,
     ) -> None:
         self._widgets = Widgets(schema, widgets)
         self.schema = self._widgets.adapt(schema)
@@ -86,6 +87,7 @@ class TaskForm:
         self._answer_checker = AnswerChecker(schema, evaluate, self._render_text, today, days or Days())
         self._references = references or (lambda _kind: ())
         self._records = records or {}
+        self._answered_before = answered_before  # Returns the keys that the task's step set in its previous round.
         self.upload_errors: dict[str, str] = {}  # Why a submitted file was refused, by the key of its field.
 
     def keep_declared(self, typed: Mapping[str, Sequence[str]]) -> dict[str, list[str]]:
@@ -332,8 +334,21 @@ class TaskForm:
                     hidden_keys.add(node.field.key)
         values = {key: value for key, value in form_state.values.items() if key not in hidden_keys}
         if self.clears_hidden_answers:
-            values |= {key: None for key in sorted(hidden_keys) if form_state.variables.get(key) is not None}
+            values |= dict.fromkeys(sorted(self._outdated_keys(hidden_keys, form_state.variables)))
         return values
+
+    def _outdated_keys(self, hidden_keys: set[str], variables: Mapping[str, object]) -> set[str]:
+        """Return the hidden fields whose values no longer apply: the user has hidden them, or this step set them.
+
+        A value from elsewhere stays if its field was hidden from the start, such as a requested amount that the
+        approver sees only after ticking "Change the amount".
+        """
+        keys = {key for key in hidden_keys if variables.get(key) is not None}
+        if not keys or self._answered_before is None:
+            return keys
+        opened = self._parse_inputs(variables, None)
+        shown = {node.field.key for node in opened.tree.walk() if node.id not in opened.hidden and not node.field.scope}
+        return keys if keys <= shown else keys & (shown | self._answered_before())
 
     def _drop_from_row(self, node: FieldNode, form_state: _FormState) -> None:
         parent = form_state.tree.row_of(node)

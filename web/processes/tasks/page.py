@@ -47,6 +47,7 @@ from web.processes.tasks.page_sections.newer_drafts import NewerDraft, newer_dra
 from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
 from web.processes.tasks.page_sections.other_signers import describe_other_signers, own_work_elsewhere, own_work_warning
 from web.processes.tasks.page_sections.panel_answers import (
+    keys_answered_before,
     with_own_last_answers,
     without_others_comments,
     without_parallel_answers,
@@ -460,6 +461,7 @@ def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm |
         references=lambda kind: panels.references(read, task, kind),
         widgets=lambda kind: panels.widget(read, task, kind),
         days=task_reference_dates(read, task),
+        answered_before=lambda: keys_answered_before(read, task),
     )
 
 

@@ -30,6 +30,7 @@ from web.core.task_forms.translation import translated_form
 from web.core.task_forms.values import value_to_inputs
 from web.core.text.formatting import bangkok_date
 from web.core.text.translated_names import translated
+from web.processes.tasks.page_sections.panel_answers import keys_answered_before
 from workflows.core.calendar import BANGKOK, OFFICE_OPENS, moment_of
 from workflows.core.numbers import format_plain
 from workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
@@ -196,8 +197,17 @@ def task_form(trial_run: Trial, task: Task) -> TaskForm:
     except FormSchemaError:
         form_schema = parse_form('{"id": "", "components": []}')
     example = Option(str(_("Example")), 1)
+
+    def answered_before() -> set[str]:
+        with trial_run.reading() as simulated:
+            return keys_answered_before(simulated, task)
+
     return TaskForm(
-        form_schema, evaluate=trial_run.evaluate, today=bangkok_date(trial_run.now), references=lambda _kind: (example,)
+        form_schema,
+        evaluate=trial_run.evaluate,
+        today=bangkok_date(trial_run.now),
+        references=lambda _kind: (example,),
+        answered_before=answered_before,
     )
 
 

@@ -15,17 +15,18 @@ from web.core.text.areas import area_choices
 from web.core.text.escalation import current_role_names, role_display_name
 from web.core.text.labels import PROCESS_MESSAGES, label
 from web.core.text.translated_names import translated
-from web.processes.text.diagrams import step_names_by_setting
+from web.processes.text.diagrams import diagrams_in, step_names_by_setting
 from web.processes.text.named_offices import load_office_names
 from workflows.core.job_types import NOTIFY, PLAN_FACTS, PLAN_FACTS_PROCESSES
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
 from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.deadlines.due_dates.listener import BASIS
 from workflows.install import known_work
-from workflows.organization.assignees import FEATURE_PROCESSES, OFFICE_VARIABLE
+from workflows.organization.assignees import FEATURE_PROCESSES, OFFICE_VARIABLE, PLANNING_PROCESSES
 from workflows.organization.geography import clusters, provinces, regions
 from workflows.organization.roles import IN_PROVINCES, READ_ONLY_ROLES, UnitKind, find_role, role_of
 from workflows.processes.calendar_steps import EVERY_STEP
+from workflows.processes.cycle_dates import CYCLE_DUE
 from workflows.processes.definitions import legal_bases, messages
 
 MAX_CHOICES: Final = 500
@@ -127,8 +128,8 @@ def load_picker_choices(read: Reading, files: Mapping[str, bytes], process_id: s
         **_units(),
         "offices": [_choice(code, name) for code, name in load_office_names(read, files).items()],
         "forms": _forms(files),
-        "work": [_choice(kind, str(SERVICE_TASK_LABELS.get(kind, kind))) for kind in _job_types(process_id)],
-        "steps": [_choice(step.code, translated(step.name)) for step in EVERY_STEP],
+        "work": [_choice(kind, str(SERVICE_TASK_LABELS.get(kind, kind))) for kind in _job_types(process_id, files)],
+        "steps": _calendar_steps(process_id, files),
         "processes": [_choice(callee.key, translated(callee.name) or callee.key) for callee in callees],
         "decisions": _decisions(files),
         # Escalation policies.
@@ -147,10 +148,26 @@ def unit_kind_of_role(role: str) -> str:
     return str(role_of(role).level) if find_role(role) is not None else ""
 
 
-def _job_types(process_id: str | None) -> list[str]:
-    """Return the automatic steps that a list offers. A notice needs its text and roles, so the step dialog adds it."""
+def _calendar_steps(process_id: str | None, files: Mapping[str, bytes]) -> list[PickerOption]:
+    """Return the dates of a cycle's calendar, if the process runs in a cycle or already uses one of them."""
+    if process_id not in PLANNING_PROCESSES and not _diagrams_contain(files, CYCLE_DUE):
+        return []
+    return [_choice(step.code, translated(step.name)) for step in EVERY_STEP]
+
+
+def _diagrams_contain(files: Mapping[str, bytes], text: str) -> bool:
+    return any(text.encode() in files[name] for name in diagrams_in(files))
+
+
+def _job_types(process_id: str | None, files: Mapping[str, bytes]) -> list[str]:
+    """Return the automatic steps that a list offers. A notice needs its text and roles, so the step dialog adds it.
+
+    The others need a plan, so an office's own process gets them only if it already has one, as a copied process does.
+    """
     unusable = {NOTIFY} if process_id in PLAN_FACTS_PROCESSES else {NOTIFY, PLAN_FACTS}
-    return [job_type for job_type in known_work() if job_type not in unusable]
+    job_types = [job_type for job_type in known_work() if job_type not in unusable]
+    has_plan = process_id in SHIPPED or any(_diagrams_contain(files, f'"{job_type}"') for job_type in job_types)
+    return job_types if has_plan else []
 
 
 def _roles(process_id: str | None) -> list[PickerOption]:

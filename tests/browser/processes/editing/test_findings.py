@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from lxml import etree
 from playwright.sync_api import Page, expect
 
 from engine import Problem, with_layout
@@ -22,16 +23,18 @@ from tests.support.processes.quick_fix_cases import (
 )
 from tests.support.speedups.sampling import is_sampled
 from tests.support.web import Office
+from web.processes.drafts.views import new_diagram
 from web.processes.editor.quick_fixes import REMEDIES, with_remedies
 from web.processes.text.findings import describe_problems
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.install import rules
-from workflows.processes.definitions import messages
+from workflows.processes.definitions import bundle, messages
 from workflows.processes.deploy_rules.added_steps import find_bypassed_steps
 from workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES
 from workflows.processes.deploy_rules.lost_results import lost_results
 from workflows.processes.deploy_rules.playable.findings import PLAYABLE_RULES, playable_findings
 from workflows.processes.deploy_rules.validation import DOMAIN_RULES, known_offices
+from workflows.processes.step_edits import NewStep, insert_step
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 KNOWN = Known(
@@ -135,3 +138,49 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
     assert not wrong, "\n".join(wrong)
     tried |= {rule.code for rule in DECLARED_STEP_RULES}  # they need a shipped process: see test_edited_processes.py
     assert {rule for rule in REMEDIES.keys() - tried if REMEDIES[rule].action not in NOT_IN_THE_EDITOR} == set()
+
+
+def _with_approval(name):
+    """Return a diagram's name, and the edit that adds an approval to a new or a shipped process."""
+    approval = NewStep("ตรวจ", "deputy_governor", approval=True)
+    if name != "new":
+        return f"{name}.bpmn", insert_step(bundle(name), f"{name}.bpmn", approval, before="sign_submission")
+    files = new_diagram("ทดสอบ")
+    (file,) = files
+    request = insert_step(files, file, NewStep("เสนอ", "province_strategy"), after="start")
+    return file, insert_step(request.files, file, approval, after=request.step)
+
+
+def _with_fault(diagram, step, rule):
+    """Return a diagram in which the approval `step` breaks a rule."""
+    root = etree.fromstring(diagram)
+    onward = root.find(f".//*[@sourceRef='{step}']")
+    gateway = root.find(f".//*[@id='{onward.get('targetRef')}']")
+    condition = root.find(f".//*[@sourceRef='{gateway.get('id')}']/{{*}}conditionExpression")
+    if rule == "outcome_without_way":
+        for part in root.xpath("//*[@id=$id or @bpmnElement=$id or text()=$id]", id=condition.getparent().get("id")):
+            part.getparent().remove(part)
+    elif rule == "default_with_condition":
+        etree.SubElement(root.find(f".//*[@id='{gateway.get('default')}']"), condition.tag).text = "=true"
+    else:
+        root.find(f".//*[@id='{step}']").set("startQuantity", "0")
+    return etree.tostring(root, encoding="utf-8")
+
+
+@pytest.mark.parametrize("name", ["new", "provincial-plan"])
+def test_each_kind_of_automatic_fix_restores_an_approval(desk, address, office, name):
+    file, edit = _with_approval(name)
+    edit_new_draft(desk, address, office, edit.files)
+
+    def problems_in(diagram):
+        return validate({**edit.files, file: diagram}, known=KNOWN, rules=rules()).problems
+
+    accepted = {problem.rule for problem in problems_in(edit.files[file])}
+    for rule in ("outcome_without_way", "default_with_condition", "bad_attribute"):
+        faulty = _with_fault(edit.files[file], edit.step, rule)
+        with office.app.test_request_context():
+            (finding,) = with_remedies(
+                describe_problems([found for found in problems_in(faulty) if found.rule == rule])
+            )
+        fixed = desk.evaluate(PRESS, [faulty.decode(), finding, []])
+        assert {problem.rule for problem in problems_in(fixed.encode())} <= accepted, rule

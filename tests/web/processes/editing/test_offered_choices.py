@@ -14,6 +14,7 @@ from web.processes.editor.building_blocks import (
     ready_blocks_for,
     single_steps_for,
 )
+from web.processes.text.choices import load_picker_choices
 from web.processes.text.expressions.condition_form import ConditionForm
 from web.processes.text.expressions.known_values import KnownValues
 from workflows.core.job_types import PLAN_FACTS, PLAN_FACTS_PROCESSES
@@ -117,3 +118,11 @@ def test_something_sets_each_value_that_the_condition_builder_offers(product, na
     ] == []
     assert "unit" in {value.name for value in values}
     assert (PLAN_FACTS.encode() in diagram.written()) == (name in PLAN_FACTS_PROCESSES)
+
+
+@pytest.mark.parametrize("name", [NEW, "provincial-plan"])
+def test_only_a_copy_of_a_plan_process_is_offered_its_dates_and_automatic_steps(product, name):
+    with product.app.test_request_context(), product.engine.reading() as read:
+        choices = load_picker_choices(read, files_of(name)[0], "own")
+
+    assert bool(choices["steps"]) == bool(choices["work"]) == (name != NEW)

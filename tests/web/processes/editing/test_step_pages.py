@@ -23,6 +23,15 @@ def draft(admin: Browser, office: Office) -> str:
     return admin.post("/processes/drafts", {"definition": version.id}).location.removesuffix("/edit")
 
 
+@pytest.fixture
+def in_a_cycle(monkeypatch):
+    monkeypatch.setattr("web.processes.text.choices.PLANNING_PROCESSES", {"plan"})
+
+
+def test_an_own_process_is_offered_no_cycle_dates(admin, draft):
+    assert 'value="cycle"' not in _page(admin, draft)
+
+
 def _revision(office: Office) -> int:
     with office.engine.reading() as read:
         return read.drafts.find()[0].revision
@@ -149,6 +158,7 @@ def test_steps_move_part_connect_and_go(admin: Browser, office: Office, draft: s
         ({"v:law": ":other"}, ["ฐานกฎหมายอื่น"]),
     ],
 )
+@pytest.mark.usefixtures("in_a_cycle")
 def test_a_step_asks_only_for_what_goes_with_what_was_chosen(
     admin: Browser, office: Office, draft: str, typed: dict[str, str], shown: list[str]
 ) -> None:
@@ -171,6 +181,7 @@ def _page(admin: Browser, draft: str) -> str:
     return admin.get(f"{draft}/step?step=draft").text
 
 
+@pytest.mark.usefixtures("in_a_cycle")
 def test_days_are_read_with_the_unit_that_was_chosen(admin: Browser, office: Office, draft: str) -> None:
     def send(kind: str, days: str) -> tuple[int, str]:
         said = {"v:name": "ยกร่าง", "v:role": "governor", "v:due_kind": kind, "v:due_days": days}
@@ -196,6 +207,7 @@ def test_days_are_read_with_the_unit_that_was_chosen(admin: Browser, office: Off
     assert 'value="auditor"' not in _page(admin, draft)
 
 
+@pytest.mark.usefixtures("in_a_cycle")
 def test_a_step_says_of_which_unit_and_by_which_dates(admin: Browser, office: Office, draft: str) -> None:
     said = {
         "v:name": "ยกร่าง",

@@ -1,17 +1,25 @@
 """Forms keep their answers and files through drafts, returns and migrations, and forget hidden answers."""
 
 import io
+import json
 import re
 
 import pytest
 
+from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import OpenForm
-from tests.support.processes.trip_requests import GOVERNOR, PLANNER, QUOTATION, TripRequest, browser_of
+from tests.support.processes.trip_requests import COMMENT, GOVERNOR, PLANNER, QUOTATION, TripRequest, browser_of
 from tests.support.security.permissions import PDF
 from web.processes.changes.forms import describe_form_changes
 from web.processes.editor.forms.actions import EditorSubmission, apply_submission
 from web.processes.editor.forms.document import component_hash
+from web.processes.tasks import uploads
+from web.processes.test_runs.forms import answer_with_examples
 from workflows.deadlines.conversation import form_files
+from workflows.simulation.test_runs.autoplay import play_to_end
+from workflows.simulation.test_runs.environment import environment_for_version
+from workflows.simulation.test_runs.runner import play_script
+from workflows.simulation.test_runs.script import Script
 
 ABROAD = {"type": "checkbox", "key": "abroad", "label": "Abroad"}
 FARE = {"id": "fare", "type": "number", "key": "fare", "label": "Air fare"}
@@ -130,3 +138,69 @@ def test_a_file_survives_the_confirmation_page_and_reopening(product):
     assert planner.confirm(f"/tasks/{request_id}/take-back", {"reason": "Wrong fare"}).status_code == 303
 
     assert trip.form()["v:quotation"].startswith("case-file:")
+
+
+def test_a_field_that_the_approver_never_sees_keeps_the_requested_value(product):
+    change = {"type": "checkbox", "key": "change", "label": "Change the fare"}
+    read_only = ABROAD | {"disabled": True, "conditional": {"hide": "=true"}}
+    fields = [change, FARE | {"conditional": {"hide": "=change != true"}}, read_only]
+    trip = TripRequest(product, ABROAD, FARE, of_approver=fields)
+    trip.send({"v:abroad": "1", "v:fare": "900"})
+
+    trip.give_back()
+
+    assert (trip.variables["fare"], trip.variables["abroad"]) == (900, True)
+
+
+def test_a_step_forgets_its_answer_when_an_earlier_step_hides_the_field(product):
+    trip = TripRequest(product, ABROAD, of_approver=[FARE | {"conditional": {"hide": "=abroad != true"}}])
+    trip.send({"v:abroad": "1"})
+    trip.send({"v:fare": "900", "v:outcome": "return", "v:comment": "Too dear"})
+    trip.send({"v:abroad": None})
+
+    trip.give_back()
+
+    assert trip.variables["fare"] is None
+
+
+def test_the_quota_counts_the_files_of_earlier_rounds(product, monkeypatch):
+    monkeypatch.setattr(
+        uploads, "attach_to_form", lambda *args, **_limits: form_files.attach_to_form(*args, quota=len(PDF))
+    )
+    trip = TripRequest(product, QUOTATION)
+    trip.send(upload())
+    trip.give_back()
+
+    refused = trip.form().send(upload("second.pdf"))
+
+    assert refused.status_code == 422
+    assert "“second.pdf”" in refused.text
+    trip.send()
+
+
+@pytest.mark.parametrize(("business_key", "status"), [("Weir · Lampang", 200), ("2571/TH-52/survey", 404)])
+def test_an_outside_office_reads_others_files_only_in_a_custom_case(product, business_key, status):
+    agency = "agency@TH-52-AGRI"
+    diagram = process("survey").start().user_task("ask", groups=PLANNER, form="ask")
+    diagram.user_task("reply", groups=agency, form="ask").end()
+    form = json.dumps({"id": "ask", "components": [COMMENT, QUOTATION]}).encode()
+    engine = product.engine
+    engine.deploy(diagram.file() | {"ask.form": form})
+    case = engine.start("survey", {"unit": "TH-52"}, business_key).id
+    OpenForm(browser_of(product, PLANNER), f"/tasks/{engine.tasks(instance_id=case)[0].id}", "v:comment").send(upload())
+    file_id = engine.instance(case).variables["quotation"].partition(":")[2]
+    reply = engine.tasks(instance_id=case)[0].id
+    browser = browser_of(product, agency)
+
+    with browser.get(f"/task-files/{file_id}?task={reply}") as download:
+        assert download.status_code == status
+    assert ("offer.pdf" in browser.get(f"/tasks/{reply}").text) == (status == 200)
+
+
+def test_a_test_run_passes_a_required_upload(product):
+    trip = TripRequest(product, QUOTATION, of_approver=[QUOTATION | {"conditional": {"hide": "=true"}}])
+    with product.app.test_request_context(), product.engine.reading() as read:
+        environment = environment_for_version(read, trip.task.definition_id)
+        with play_script(environment, Script(begins=read.now, variables={"unit": "TH-52"})) as run:
+            play_to_end(run, answer_with_examples)
+            assert run.is_over

@@ -2,7 +2,7 @@
 import { readDue, writeDue } from "./due.js";
 import { extensionOf, writeExtension } from "./extensions.js";
 import { daysField } from "./number-field.js";
-import { NOTHING, inWords, withCurrentValue } from "./pickers.js";
+import { inWords, withCurrentValue } from "./pickers.js";
 
 const KINDS = { "": "No due date", "working-days": "Working days after the task opens", "calendar-days": "Calendar days after the task opens", cycle: "A step of the cycle's calendar", other: "By an expression" };
 const SIDES = { "": "on the day itself", "before:working-days": "working days before it", "after:working-days": "working days after it", "before:calendar-days": "calendar days before it", "after:calendar-days": "calendar days after it" };
@@ -19,7 +19,7 @@ export function dueFields(element, translate, choices) {
       kind: "select",
       get: (target) => read(target).kind,
       set: change((kind) => ({ kind, value: defaults[kind], whose: "", distance: "" })),
-      options: () => inWords(KINDS, translate),
+      options: () => inWords(KINDS, translate).filter((option) => option.value !== "cycle" || choices.steps.length || read(element).kind === "cycle"),
     },
   ];
   const { kind, value, whose: holidayArea, distance } = read(element);
@@ -37,7 +37,7 @@ export function dueFields(element, translate, choices) {
         options: () => [{ value: "", label: translate("The unit whose plan it is") }, ...withCurrentValue(areas, holidayArea)],
       },
     );
-  } else if (kind === "cycle") {
+  } else if (kind === "cycle" && choices.steps.length) {
     const [unit, number] = distance.split(":");
     const side = distance ? `${number.startsWith("-") ? "before" : "after"}:${unit}` : "";
     const toDistance = (direction, dayCount) => ({ distance: direction ? `${direction.split(":")[1]}:${direction.startsWith("before") ? "-" : ""}${dayCount}` : "" });

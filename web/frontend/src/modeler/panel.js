@@ -131,7 +131,8 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
     if (isNotice(element)) {
       groups.push({ id: "work", label: "What the system does", fields: summary("work-type", translate("Notify people")) });
     } else if (is(element, "bpmn:ServiceTask") || is(element, "bpmn:SendTask")) {
-      groups.push({ id: "work", label: "What the system does", fields: [pick(setting("work-type", "zeebe:TaskDefinition", "type", "Work"), choices.work), retries] });
+      const jobType = setting("work-type", "zeebe:TaskDefinition", "type", "Work");
+      groups.push({ id: "work", label: "What the system does", fields: [choices.work.length ? pick(jobType, choices.work) : { ...jobType, kind: "text" }, retries] });
     }
     if (is(element, "bpmn:CallActivity")) {
       groups.push({ id: "called", label: "Process to call", fields: [pick(setting("called-process", "zeebe:CalledElement", "processId", "Process"), choices.processes)] });

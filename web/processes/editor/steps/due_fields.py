@@ -89,6 +89,8 @@ def due_field_group(form_values: Mapping[str, object], choices: Choices) -> Fiel
         CYCLE: _("A step of the cycle's calendar"),
         OTHER: _("By an expression"),
     }
+    if not choices["steps"]:
+        del kinds[CYCLE]
     sides = {
         "before:working-days": _("working days before it"),
         "after:working-days": _("working days after it"),

@@ -195,7 +195,9 @@ def _values_and_fields(
         unit_key = "office" if role in _OFFICE_ROLES else "unit"
         form_values |= {"role": role, unit_key: "" if unit == OFFICE_VARIABLE else unit}
     for name in (name for name in _PICKED_SETTINGS.get(step.kind, ()) if name not in kept):
-        if name != "role":
+        if name == "work" and not choices["work"]:  # The job type of one of the office's own workers.
+            fields[name] = Text(labels[name], required=False, limit=MAX_NAME_LENGTH)
+        elif name != "role":
             fields[name] = picker(labels[name], choices[_CHOICE_LIST_BY_SETTING[name]], form_values.get(name))
         else:
             by_answer = result_fields(step.settings.get("role", ""), results, choices["roles"], form_values)

@@ -84,10 +84,7 @@ def with_own_last_answers(
 
 def _last_answers(read: Reading, task: Task, form: TaskForm) -> Mapping[str, object]:
     """Return the last answers at the task's step, unless the step was somebody else's then."""
-    entries = _task_entries(read.session, read, task.instance_id)
-    last = next(
-        (entry for entry in entries if (entry.kind, entry.element_id) == (_TASK_COMPLETED, task.element_id)), None
-    )
+    last = _last_completion(read, task)
     if last is None:
         return {}
     (earlier,) = read.tasks.named([str(last.details["task"])]).values()
@@ -95,6 +92,23 @@ def _last_answers(read: Reading, task: Task, form: TaskForm) -> Mapping[str, obj
         return {}
     answers = answers_in_version(read, earlier, last.details.get("variables"), task.definition_id)
     return answers if last.details.get("outcome") in _WITHOUT_DECISION else form.without_decision(answers)
+
+
+def keys_answered_before(read: Reading, task: Task) -> set[str]:
+    """Return the keys of the fields that were filled in when the task's step was last completed."""
+    last = _last_completion(read, task)
+    if last is None:
+        return set()
+    (earlier,) = read.tasks.named([str(last.details["task"])]).values()
+    answers = answers_in_version(read, earlier, last.details.get("variables"), task.definition_id)
+    return {key for key, answer in answers.items() if answer is not None}
+
+
+def _last_completion(read: Reading, task: Task) -> HistoryEntry | None:
+    entries = _task_entries(read.session, read, task.instance_id)
+    return next(
+        (entry for entry in entries if (entry.kind, entry.element_id) == (_TASK_COMPLETED, task.element_id)), None
+    )
 
 
 @once_per_reading
