@@ -36,6 +36,7 @@ from web.plans.paper_records.letter_fields import (
     plan_url,
     scan_field,
 )
+from web.processes.tasks.page_sections.panel_answers import keys_answered_before
 from workflows.plans.documents.official_letters.facts import code_on_letters
 from workflows.plans.editions.lifecycle import get_document, get_edition
 from workflows.plans.handover.shown_content import ShownEdition, parse_shown_editions
@@ -153,6 +154,7 @@ def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
         references=lambda reference: composition().panels.references(read, task, reference),
         widgets=lambda widget: composition().panels.widget(read, task, widget),
         days=task_reference_dates(read, task),
+        answered_before=lambda: keys_answered_before(read, task),
     )
 
 
