@@ -32,6 +32,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     files = bundle(largest)
     checks = []
     impacts = []
+    units = 0
     with (
         database_and_folder(run) as (database, _folder),
         closing(open_engine(database, migrate=True, deploy=True)) as engine,
@@ -47,8 +48,9 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
                 impact = draft_impact(read, draft.id)
                 impacts.append(time.process_time() - checked)
                 checks.append(checked - started)
+            units = sum(len(group.units) for process in impact.processes for group in process.by_unit)
     yield run.row("draft-checks/first-check", checks[0] * 1000)  # It also analyses the shipped diagrams, once.
     yield run.row("draft-checks/check", max(checks[1:]) * 1000)
     yield run.row("draft-checks/impact", max(impacts) * 1000)
-    units = sum(len(group.units) for process in impact.processes for group in process.by_unit)
+
     yield run.row("draft-checks/units", units, unit="units")

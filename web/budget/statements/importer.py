@@ -18,9 +18,9 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.budget.layout import load_writable_year
 from web.budget.ledger.entry_form import INCLUDES_TRANSFERS
+from web.budget.monitoring.withdrawal_figures import year_figures
 from web.budget.statements import labels
 from web.budget.statements.comparison import StatementComparison, statement_label
-from web.budget.withdrawals.figures import year_figures
 from web.core.composition import Reading
 from web.core.forms.date_ranges import UNTIL_TODAY
 from web.core.inputs import Parameter, QueryOrAction

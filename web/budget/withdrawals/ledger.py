@@ -11,7 +11,7 @@ from sqlalchemy import select
 
 from web.budget.layout import load_readable_year, load_writable_year
 from web.budget.ledger.labels import KINDS
-from web.budget.withdrawals.figures import project_figures, release_reminder, year_figures
+from web.budget.monitoring.withdrawal_figures import project_figures, release_reminder, year_figures
 from web.core.composition import Reading, current_access
 from web.core.text.formatting import long_date
 from web.core.text.years import format_year

@@ -12,7 +12,7 @@ from web.budget.evaluation.labels import title
 from web.budget.evaluation.page import readable_scope, scope_url
 from web.budget.layout import load_readable_year, load_writable_year
 from web.budget.monitoring.signals.labels import headline
-from web.budget.withdrawals.figures import project_figures, release_reminder
+from web.budget.monitoring.withdrawal_figures import project_figures, release_reminder
 from web.core.composition import Reading, current_access
 from web.core.text.formatting import long_date
 from web.core.text.years import format_year

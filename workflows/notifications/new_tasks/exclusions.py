@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 _MAX_TASKS: Final = 1_000
 
 
-def track_exclusions(session: Session, event: object, _now: dt.datetime) -> None:
+def track_exclusions(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
     """Refresh an instance's exclusions before the commit, if an event may have changed them (engine.EventListener)."""
     if isinstance(event, engine.events.TaskEvent):
         if not has_exclusions(engine.process_of(session, event).elements.get(event.element_id)):

@@ -16,7 +16,7 @@ from workflows.plans.states import FileRole
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-PlanAction = Callable[["UnitOfWork", str], None]
+PlanAction = Callable[["UnitOfWork", str], object]
 """A function that changes the plan with the given key."""
 
 

@@ -20,7 +20,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.budget.layout import load_readable_year, load_writable_year
-from web.budget.withdrawals.figures import year_figures
+from web.budget.monitoring.withdrawal_figures import year_figures
 from web.core.composition import Reading, current_access, reading
 from web.core.forms.date_ranges import UNTIL_TODAY
 from web.core.http.downloads import download_sheet

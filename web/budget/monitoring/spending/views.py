@@ -20,7 +20,7 @@ from web.budget.layout import load_readable_year
 from web.budget.ledger.reader_roles import READERS
 from web.budget.monitoring.spending import page
 from web.budget.monitoring.spending.forms import SLOTS, TargetsForm
-from web.budget.withdrawals.figures import report_figures
+from web.budget.monitoring.withdrawal_figures import report_figures
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_files
