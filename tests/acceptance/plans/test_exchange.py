@@ -331,7 +331,7 @@ def test_a_received_edition_is_searched_for_duplicates(install):
 
     cluster.receive(nan.issue("edition:NU2:1"))
 
-    (link,) = texts(cluster.page("/offers/1"), "//*[@data-duplicate]//@href")
+    (link,) = texts(cluster.page("/offers/1"), "//*[@data-duplicate]//a/@href")
     page = cluster.planner.get(link)
     assert texts(page, "//*[@id='projects']/details[@open]/@id") == [f"object-{other}"]
     assert cluster.planner.get(texts(page, "//*[@data-book]/@href")[0]).data.startswith(b"%PDF")

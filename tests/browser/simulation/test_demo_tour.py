@@ -42,7 +42,7 @@ def consolidate(page, engine):
     click(page, "Consolidate a cluster's projects")
     open_task(page, "Consolidate the projects")
     click(page, "Offers waiting for an answer: 6", "link")
-    assert page.locator("[data-alike]").count(), "the marks do not wait for a worker"
+    expect(page.locator("[data-alike]").first).to_be_visible()  # No worker is running.
     click(page, "Railway tourism", "link")
     page.get_by_label("Accept it into the plan").check()
     send_answer(page, "It links three provinces.")
