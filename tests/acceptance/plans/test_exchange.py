@@ -462,7 +462,7 @@ def test_a_project_that_the_cluster_accepted_is_not_requested_twice_unnoticed(pa
 
 def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as_changes(pair):
     cluster, lampang = pair
-    cluster.do(add, Issue(name="การท่องเที่ยวเชื่อมโยง"))
+    issue = cluster.do(add, Issue(name="การท่องเที่ยวเชื่อมโยง"))
     dates = {"cluster_inputs": dt.date(2027, 1, 14), "work_plan": dt.date(2026, 12, 15)}
     with cluster.office.engine.unit_of_work(cluster.office.actor("planner")) as uow:
         for step, due in dates.items():
@@ -480,8 +480,8 @@ def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as
     uid = lampang.do(add, Project(name="ยกระดับสินค้าชุมชน"))
     activity = lampang.do(add, Activity(name="งาน"), uid)
     lampang.do(request, 65_000_000)
-    lampang.submit("/offers", "/offers", uid=uid, note=NOTE)
-    cluster.receive(lampang.issue(OFFERS))
+    lampang.submit("/offers", "/offers", uid=uid, note=NOTE, issue="การท่องเที่ยวเชื่อมโยง")
+    assert "การท่องเที่ยวเชื่อมโยง" in cluster.receive(lampang.issue(OFFERS))
     reply = OfferReply(outcome="returned", reason="ลดวงเงิน โทร 081-234-5678", due=dates["work_plan"])
     cluster.do(record_offer_answer, 1, reply)
     older = cluster.issue("answers:TH-52:0", version="1")
@@ -496,6 +496,7 @@ def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as
     lampang.submit("/offers", "/offers", uid=uid, note=NOTE)
     assert "From 65,000,000 to 30,000,000 baht" in cluster.receive(lampang.issue(OFFERS))
     answer(cluster, uid, "taken", "ตามมติ")
+    assert [link.uid for link in cluster.content().every(Project)[-1].body.links] == [issue]
     accepted = cluster.issue("answers:TH-52:0")
     assert [amount in printed(accepted) for amount in ("65,000,000", "30,000,000")] == [False, True]
     preview = lampang.receive(accepted)

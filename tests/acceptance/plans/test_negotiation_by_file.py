@@ -7,6 +7,7 @@ import random
 import shutil
 from contextlib import ExitStack, closing
 from dataclasses import replace
+from itertools import product
 
 import pytest
 from sqlalchemy import select
@@ -52,8 +53,11 @@ class Planner:
         self.side = side
         self.actor = office.actor(person)
         self.key = f"{office.cycle}/{UNITS[side]}"
-        with office.engine.unit_of_work(self.actor) as uow, edit_working_copy(uow, self.key) as copy:
-            for uid in PROJECTS if side is Side.SENDER else ["joint"]:
+        self.add_projects(PROJECTS if side is Side.SENDER else ["joint"])
+
+    def add_projects(self, uids):
+        with self.office.engine.unit_of_work(self.actor) as uow, edit_working_copy(uow, self.key) as copy:
+            for uid in uids:
                 copy.add(Item(uid=uid, body=Project(name=uid)))
                 copy.add(Item(uid=f"{uid}-work", body=Activity(name="งาน"), parent=uid))
 
@@ -97,6 +101,11 @@ class Planner:
         with self.office.engine.reading() as read:
             proposal = self.proposals(read).get(uid)
             return [event.reference for event in proposal.events_of(side)] if proposal else []
+
+    def own_acts(self):
+        with self.office.engine.reading() as read:
+            events = (event for proposal in self.proposals(read).values() for event in proposal.events_of(self.side))
+            return {event.reference for event in events if event.act != "report"}
 
     def tasks(self):
         running = {task.instance_id for task in self.office.engine.tasks(element_id="settle_proposals")}
@@ -150,6 +159,7 @@ class Mail:
         command = ImportSealedFile(planner.key, office.file(), self.files[side][index], self.keys[side].fingerprint)
         command = replace(command, **choices)
         before = planner.positions()
+        own_acts = planner.own_acts()
         previewed = {}
         if index <= self.newest[side]:
             with pytest.raises((AlreadyImported, NewerFileImported)):
@@ -160,6 +170,7 @@ class Mail:
             office.confirm(office.submit(command))
             self.newest[side] = index
         assert planner.positions() == before | previewed
+        assert planner.own_acts() == own_acts
         return list(previewed)
 
     def send(self, side, version=2, **choices):
@@ -194,27 +205,32 @@ def test_random_negotiations_end_the_same_on_two_servers_as_on_one(install, mail
     office = install("NU1", member="TH-52")
     shared = {Side.SENDER: Planner(office, Side.SENDER, "member"), Side.RECEIVER: Planner(office, Side.RECEIVER)}
     separate = mail.planners
-    for uid in PROJECTS:
-        for planners in (shared, separate):
+    projects = [*PROJECTS, "market", "school"]
+    for planners in (shared, separate):
+        planners[Side.SENDER].add_projects(projects[len(PROJECTS) :])
+        for uid in projects:
             planners[Side.SENDER].play("revise", uid)
     mail.send(Side.SENDER)
 
-    for number in range(2, 30):
-        side, uid = chance.choice(list(Side)), chance.choice(PROJECTS)
+    # Each project has its own negotiation. A side moves in all of them in its turn, so that they share files.
+    turns = [Side.RECEIVER, Side.SENDER] * 3 + chance.choices(list(Side), k=3)
+    for number, (side, uid) in enumerate(product(turns, projects), 2):
         move = chance.choice(MOVES[side])
         # One server cannot replay a move that was made in ignorance of the other side's.
         if separate[side].events(uid, OTHER[side]) != separate[OTHER[side]].events(uid, OTHER[side]):
             mail.send(OTHER[side])
         for planners in (shared, separate):
             planners[side].play(move, uid, number)
-            planners[Side.RECEIVER].assert_money_counts_once()
-        mail.misbehave(side, chance)
+            if side is Side.RECEIVER:
+                planners[side].assert_money_counts_once()
+        if uid == projects[-1]:
+            mail.misbehave(side, chance)
     for side in Side:
         mail.send(side)
     for side in Side:
         assert (separate[side].positions(), separate[side].tasks()) == (shared[side].positions(), shared[side].tasks())
 
-    for number in range(30, 50):  # These moves cross in the mail.
+    for number in range(50, 70):  # These moves cross in the mail.
         side = chance.choice(list(Side))
         separate[side].play(chance.choice(MOVES[side]), chance.choice(PROJECTS), number)
         mail.misbehave(side, chance)

@@ -78,7 +78,7 @@ def _position_change(found: FileChanges, change: ProposalChange) -> tuple[str, l
     old = found.satang(before.current.row) if before else new
     budget = _baht(new) if old == new else _("From %(old)s to %(new)s baht", old=format_baht(old), new=format_baht(new))
     label = _("Revised offer") if before else _("New offer")
-    return label, [budget, describe_provinces(row.provinces.split()), row.note]
+    return label, [budget, after.issue_name, describe_provinces(row.provinces.split()), row.note]
 
 
 def _answer_change(found: FileChanges, change: ProposalChange) -> tuple[str, list[str]]:

@@ -195,7 +195,7 @@ class ProposalEvent(Base):
     reason: Mapped[Txt]
     due: Mapped[Day | None]  # when a returned proposal is expected back
     target: Mapped[Txt]  # the receiver's project, what a plan requests, or the acknowledged disagreement
-    target_name: Mapped[Txt]  # that project's name, or the funder of a referral
+    target_name: Mapped[Txt]  # that project's name, the funder of a referral, or the issue that a sender chose
     scope: Mapped[Txt]
     basis: Mapped[Txt]  # identifies the events to which this one responds
     author: Mapped[Txt | None]

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from flask_babel import lazy_gettext as _l
 
 from web.core.inputs import Button, Code, Many, Parameter
-from web.core.record_forms import Checkbox, Day, Form, LongText, Text
+from web.core.record_forms import Checkbox, Choice, Day, Form, LongText, Text
 from workflows.plans.content.offers.answering import MAX_FUNDER_LENGTH, OfferReply
 from workflows.plans.content.offers.copies import CLUSTER_SOURCE
 from workflows.plans.content.offers.events import Act
@@ -24,8 +26,16 @@ class OfferForm(Form):
         height=3,
         hint=_l("For a revision, leave this empty to keep the benefit and the provinces."),
     )
+    issue = Choice[str](_l("The cluster's development issue"), required=False, empty="")
     uids = Many(str, name="uid")
     provinces = Many(str, name="province")
+
+    def __init__(self, issue_names: Sequence[str]) -> None:
+        super().__init__()
+        if issue_names:
+            self.change("issue", choices={name: name for name in issue_names})
+        else:
+            self.omit("issue")
 
 
 class ExplanationForm(Form):

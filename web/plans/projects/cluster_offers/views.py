@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import composition, reading, transact
+from web.core.composition import Reading, composition, reading, transact
 from web.core.http.submitted_forms import form_source_url
 from web.core.inputs import Code, Query
 from web.core.permissions import expect
@@ -47,6 +47,8 @@ from workflows.plans.content.similarity.duplicate_search import (
     request_search,
 )
 from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.models import Document
+from workflows.plans.paper_records.exchange.importing import received_call
 from workflows.plans.paper_records.exchange.queries import exchange_partners
 from workflows.plans.states import PlanLevel
 
@@ -68,22 +70,27 @@ class ProgressQuery(Query):
 @describe_route(_l("Offers to the cluster"), expect.PLAN_STAFF)
 def offers(cycle: str, unit: str) -> str:
     """List the offers that a cluster received, or the projects that a province has offered or could offer."""
-    return _offers_page(cycle, unit, OfferForm())
+    return _offers_page(cycle, unit)
 
 
-def _offers_page(cycle: str, unit: str, form: OfferForm) -> str:
+def _offer_form(read: Reading, plan: Document) -> OfferForm:
+    """Return the form, with the development issues of the last call that the plan has imported."""
+    package = received_call(read.session, plan.id)
+    issues = package.call.issues if package and package.call else ()
+    return OfferForm([" ".join(issue.name.split()) for issue in issues])
+
+
+def _offers_page(cycle: str, unit: str, form: OfferForm | None = None) -> str:
     with reading() as read:
         space = load_workspace(read, cycle, unit)
         if space.document.level == PlanLevel.CLUSTER:
             return render_template(
                 "projects/proposals.html", space=space, form=ReplyForm(), **received_offers_context(read, space, "")
             )
-        return render_template(
-            "projects/offers_sent.html",
-            space=space,
-            form=form,
-            **sent_offers_context(read, space),
-        )
+        context = sent_offers_context(read, space)
+        if form is None:
+            form = _offer_form(read, space.document) if context.get("is_external") else OfferForm(())
+        return render_template("projects/offers_sent.html", space=space, form=form, **context)
 
 
 @blueprint.get("/proposals")
@@ -159,13 +166,17 @@ def seek_duplicates(cycle: str, unit: str) -> Response:
 @describe_route(_l("Offer the ticked projects"), expect.PROVINCE_DRAFT_EDITORS.checked)
 def send_offers(cycle: str, unit: str) -> Response:
     """Offer the ticked projects."""
-    key = _writable_plan_key(cycle, unit)
-    form = OfferForm()
+    with reading() as read:
+        plan = plan_to_write(read, cycle, unit)
+        key = plan.plan_key
+        form = _offer_form(read, plan)
     # Only an offer after the cut-off date has an `input_id`.
     saved = form.submit(
         lambda uow: [
             bool(sent_offer.input_id)
-            for sent_offer in offer_projects(uow, key, form.uids, note=form.note, provinces=form.provinces)
+            for sent_offer in offer_projects(
+                uow, key, form.uids, note=form.note, provinces=form.provinces, issue=form.issue
+            )
         ]
     )
     if saved is None:

@@ -29,9 +29,10 @@ from workflows.plans.content.offers.errors import (
     OfferNotAdmitted,
     ReturnDateMissing,
 )
-from workflows.plans.content.offers.events import POSITION_ACTS, Act, Requested, Scope, Side, new_event
+from workflows.plans.content.offers.events import NO_POSITION, POSITION_ACTS, Act, Requested, Scope, Side, new_event
 from workflows.plans.content.offers.follow_up import reconcile
 from workflows.plans.content.offers.funding import PlanRequests
+from workflows.plans.content.offers.issues import link_to_named_issue
 from workflows.plans.content.offers.merged import (
     parts_from_offers,
     remnants_of_offer,
@@ -71,8 +72,6 @@ MAX_FUNDER_LENGTH: Final = 200
 _ACT_BY_OUTCOME: Final[Mapping[str, Act]] = {
     state: Act(act) for act, state in STATE_BY_ANSWER.items() if act != Act.DEFER
 }
-_NO_POSITION: Final = "0" * 32
-"""The basis of a copy from an edition if the cluster knew of no proposal."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -216,9 +215,12 @@ def _change_plan(
     if has_own_copy and copy_uid and (earlier := proposal.last(Side.RECEIVER, Act.ACCEPT, Act.REFER)):
         update_project_fields(uow.session, copy, copy_uid, proposal.revision_of(earlier).row, row)
     origin = ObjectOrigin(plan=source_plan_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256)
-    return add_revision(
+    uid = add_revision(
         uow.session, copy, row, origin, proposal.revisions, into=into, with_parts=with_parts, funder=reply.funder
     )
+    if has_own_copy:
+        link_to_named_issue(copy, content, proposal, uid)
+    return uid
 
 
 def _ensure_may_enter(proposal: Proposal) -> None:
@@ -318,7 +320,7 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> s
         into = add_revision(uow.session, copy, row, origin, earlier_offers, into=None)
         (proposal,) = load_proposals(uow.session, copy.document, Offer.province == key[0], Offer.uid == key[1])
         position = proposal.last(Side.SENDER, *POSITION_ACTS)
-        basis = position.reference if position else _NO_POSITION
+        basis = position.reference if position else NO_POSITION
         event = add_event(uow, row, Side.RECEIVER, Act.ACCEPT, target=into, target_name=row.name, basis=basis)
         if proposal.requested_by(Side.SENDER) is None and find_source_plan(uow.session, copy.document, row) is None:
             requested = PlanRequests(source).requested(proposal, Side.SENDER)

@@ -9,11 +9,11 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.content.annual.requests import Funder, funder_of
 from workflows.plans.content.new_plan.copying import copies_by_origin
-from workflows.plans.content.objects.kinds import Activity
+from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Money
-from workflows.plans.content.offers.events import Requested, Scope, Side
+from workflows.plans.content.offers.events import Act, Requested, Scope, Side
 from workflows.plans.content.offers.queries import last_sealed_edition
 from workflows.plans.content.offers.record import Proposal
 from workflows.plans.content.projects.amounts import requested_amounts
@@ -55,7 +55,7 @@ class PlanRequests:
         if side is Side.RECEIVER and (acceptance := proposal.acceptance):
             uid = acceptance.target
             if acceptance.scope == Scope.WITHOUT_PARTS:
-                amounts += _amounts_of(self.content.parts(uid, Activity))
+                amounts += self._project_amounts(uid)
         if any(map(self._is_own, amounts)):
             return Requested.OWN
         # A province that names the cluster's budget relies on the receiver, and not on a third party.
@@ -71,7 +71,7 @@ class PlanRequests:
 
     def _amounts(self, proposal: Proposal, side: Side) -> list[Money]:
         if side is Side.SENDER:
-            return _amounts_of(self.content.parts(proposal.uid, Activity))
+            return self._project_amounts(proposal.uid)
         activities = {
             activity.uid: activity
             for revision in proposal.revisions
@@ -80,7 +80,20 @@ class PlanRequests:
         for activity in self.content.parts(self._copy_uid(proposal), Activity):
             if not (activity.derived_from and activity.derived_from.offer):  # Others were merged in.
                 activities[activity.uid] = activity
-        return _amounts_of(activities.values())
+        amounts = _amounts_of(activities.values())
+        listing = proposal.last(Side.RECEIVER, Act.ACCEPT, Act.REFER)
+        if listing and listing.act == Act.REFER:  # A stated total cannot name the funder of a referral.
+            return amounts
+        return amounts or self._stated_total(self._copy_uid(proposal))
+
+    def _project_amounts(self, uid: str) -> list[Money]:
+        return _amounts_of(self.content.parts(uid, Activity)) or self._stated_total(uid)
+
+    def _stated_total(self, uid: str) -> list[Money]:
+        """Return a total that is not divided into years as one request from the plan's own budget."""
+        item = self.content.items.get(uid)
+        total = item.body.stated_total if item and isinstance(item.body, Project) else None
+        return [Money(year=self.content.frame.first_year, satang=total)] if total else []
 
     def _is_own(self, amount: Money) -> bool:
         """Accept the province's budget in a cluster's plan too, because a copy keeps its original's source."""

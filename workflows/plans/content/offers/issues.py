@@ -8,12 +8,14 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from workflows.plans.content.linking.issues import find_issue
-from workflows.plans.content.objects.kinds import Body
+from workflows.plans.content.objects.kinds import Body, Issue
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Kind, Link
 from workflows.plans.content.offers.record import Proposal
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.storage.sealing import intact_files
+from workflows.plans.content.storage.working_copy import WorkingCopy
 
 
 def issues_by_proposal(session: Session, plan: Content, proposals: Sequence[Proposal]) -> dict[Proposal, set[str]]:
@@ -23,11 +25,28 @@ def issues_by_proposal(session: Session, plan: Content, proposals: Sequence[Prop
     issues = {}
     for proposal in proposals:
         project = plan.items.get(proposal.acceptance.target) if proposal.acceptance else None
+        if project is None and (issue := _named_issue(plan, proposal)):
+            issues[proposal] = {issue.uid}
+            continue
         if project is None and (revision := revisions.get(proposal.current.row.sha256)):
             links = tuple(link for item in revision.items.values() for link in item.body.links)
             project = Item(uid=proposal.uid, body=replace(revision.items[proposal.uid].body, links=links))
         issues[proposal] = _issue_uids(plan, project) if project else set()
     return issues
+
+
+def link_to_named_issue(copy: WorkingCopy, plan: Content, proposal: Proposal, uid: str) -> None:
+    """Link an accepted project to the issue that its sender chose, unless the receiver has already placed it."""
+    if (issue := _named_issue(plan, proposal)) is None:
+        return
+    body = copy.subtree_content(uid).items[uid].body
+    if not any(link.kind is Kind.ISSUE and link.uid for link in body.links):
+        other_links = (link for link in body.links if link.kind is not Kind.ISSUE)
+        copy.change(uid, replace(body, links=(Link(kind=Kind.ISSUE, uid=issue.uid), *other_links)))
+
+
+def _named_issue(plan: Content, proposal: Proposal) -> Item[Issue] | None:
+    return find_issue(plan, proposal.issue_name) if proposal.issue_name else None
 
 
 def _issue_uids(plan: Content, project: Item[Body]) -> set[str]:

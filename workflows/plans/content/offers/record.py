@@ -113,6 +113,12 @@ class Proposal:
         sent = self.last(Side.SENDER, Act.PROPOSE, Act.REVISE)
         return sent is not None and sent.scope == Scope.PAPER
 
+    @property
+    def issue_name(self) -> str:
+        """The development issue that the sender chose from the cluster's call, if any."""
+        sent = self.last(Side.SENDER, Act.PROPOSE, Act.REVISE)
+        return sent.target_name if sent else ""
+
     def unit_of(self, side: Side) -> str:
         """Return the code of a side's unit."""
         return self.sender if side is Side.SENDER else self.receiver

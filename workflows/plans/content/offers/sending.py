@@ -61,13 +61,14 @@ OFFER_ENTRY: Final = "cluster_offer"
 
 
 def offer_projects(
-    uow: UnitOfWork, plan_key: str, uids: Sequence[str], *, note: str, provinces: Collection[str] = ()
+    uow: UnitOfWork, plan_key: str, uids: Sequence[str], *, note: str, provinces: Collection[str] = (), issue: str = ""
 ) -> list[Offer]:
     """Offer projects in their current state, and return the new offers.
 
     The offers serve the sender's province and `provinces`. An open offer of the same project is replaced. An unchanged
     project that awaits an answer or is in the cluster's plan is not sent again. With an empty note, a revision keeps
-    its earlier note and provinces.
+    its earlier note and provinces. `issue` is the name of one of the cluster's development issues. Without it, a
+    revision keeps its earlier issue.
 
     Raises:
         NotAuthorized: The actor is not a writer of the plan.
@@ -92,11 +93,12 @@ def offer_projects(
     for uid in dict.fromkeys(uids):
         proposal = proposals.get(uid)
         terms = _terms(proposal, note, served)
-        if proposal is None or not _is_already_offered(proposal, offer_hash(content, uid), *terms):
+        has_new_issue = proposal is not None and proposal.awaits_answer and issue not in ("", proposal.issue_name)
+        if proposal is None or has_new_issue or not _is_already_offered(proposal, offer_hash(content, uid), *terms):
             row = create_offer(uow, cluster, content, uid, previous_offer=None, edition=edition)
             row.note, row.provinces = terms
             new_offers.append(row)
-    _store_revisions(uow, new_offers, proposals)
+    _store_revisions(uow, new_offers, proposals, issue=issue)
     reconcile(uow, cluster)
     if not new_offers or cluster is province:  # An external cluster learns of them from a file.
         return new_offers
@@ -264,7 +266,12 @@ def _terms(proposal: Proposal | None, note: str, served: set[str]) -> tuple[str,
 
 
 def _store_revisions(
-    uow: UnitOfWork, rows: Sequence[Offer], proposals: Mapping[str, Proposal], scope: Scope = Scope.WHOLE
+    uow: UnitOfWork,
+    rows: Sequence[Offer],
+    proposals: Mapping[str, Proposal],
+    scope: Scope = Scope.WHOLE,
+    *,
+    issue: str = "",
 ) -> None:
     """Store one sender's new revisions with their events. `proposals` are its earlier ones, by uid."""
     if sum(len(proposal.revisions) for proposal in proposals.values()) + len(rows) > MAX_OFFERS:
@@ -275,7 +282,10 @@ def _store_revisions(
     uow.session.flush()
     for row in rows:
         is_revision = row.uid in proposals and proposals[row.uid].last(Side.SENDER, *POSITION_ACTS)
-        add_event(uow, row, Side.SENDER, Act.REVISE if is_revision else Act.PROPOSE, scope=scope)
+        issue_name = issue or (proposals[row.uid].issue_name if is_revision else "")
+        add_event(
+            uow, row, Side.SENDER, Act.REVISE if is_revision else Act.PROPOSE, scope=scope, target_name=issue_name
+        )
 
 
 def _is_already_offered(proposal: Proposal, sha256: str, note: str, served_provinces: str) -> bool:

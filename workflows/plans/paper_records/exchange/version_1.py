@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Final
 
 from workflows.plans.content.models import Offer, ProposalEvent
-from workflows.plans.content.offers.events import POSITION_ACTS, Act, Requested, Scope, Side, new_event
+from workflows.plans.content.offers.events import NO_POSITION, POSITION_ACTS, Act, Requested, Scope, Side, new_event
 from workflows.plans.content.offers.record import Proposal
 from workflows.plans.paper_records.exchange.package import MAX_TEXT, AnswerEntry, AnswerOutcome, ExchangePackage
 from workflows.plans.paper_records.exchange.pages import describe_outcome
@@ -72,11 +72,28 @@ def infer_answer(
     is_removal = is_gone and proposal.acceptance is not None and proposal.acceptance.offer_id == row.id
     if events or not (is_removal or _is_same_answer(answer, proposal.answer)):
         events.append(answer)
+    for event in events:
+        if (revision := proposal.revision_of(event).row).sent_by is None:
+            event.basis = _basis_of_copy(proposal, revision, [listed_row for listed_row, _entry in listed])
     requested = Requested.OWN if accepted and not is_gone else Requested.ABSENT
     known = replace(proposal, events=[*proposal.events, *events]).requested_by(Side.RECEIVER)
     if known is None or (known is Requested.ABSENT) != (requested is Requested.ABSENT):
         events.append(new_event(row, Side.RECEIVER, Act.REPORT, at=at, target=requested))
     return events
+
+
+def _basis_of_copy(proposal: Proposal, copied: Offer, listed: Sequence[Offer]) -> str:
+    """Return the position that a copy from an edition replaces. A withdrawal or an unseen revision always stands."""
+    position = proposal.last(Side.SENDER, *POSITION_ACTS)
+    if position is None or position.act == Act.WITHDRAW:
+        return NO_POSITION
+    offer = proposal.revision_of(position).row
+    if offer in listed:
+        is_replaced = listed.index(offer) < listed.index(copied)
+    else:
+        was_answered = any(event.offer_id == offer.id for event in proposal.events_of(Side.RECEIVER))
+        is_replaced = was_answered or offer.sha256 == copied.sha256
+    return position.reference if is_replaced else NO_POSITION
 
 
 def _answer_event(row: Offer, entry: AnswerEntry, at: dt.datetime) -> ProposalEvent:

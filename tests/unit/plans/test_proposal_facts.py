@@ -1,0 +1,54 @@
+"""What plans and files of version 1 say about a proposal."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import replace
+
+import pytest
+
+from workflows.plans.content.models import Offer
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
+from workflows.plans.content.offers.events import Act, Side, new_event
+from workflows.plans.content.offers.funding import PlanRequests
+from workflows.plans.content.offers.queries import OfferState, OfferWithState
+from workflows.plans.content.offers.record import Proposal
+from workflows.plans.models import Document
+from workflows.plans.paper_records.exchange.package import AnswerEntry, AnswerOutcome
+from workflows.plans.paper_records.exchange.version_1 import infer_answer
+
+NOW = dt.datetime(2027, 1, 4, tzinfo=dt.UTC)
+FRAME = PlanFrame(plan="FY/TH-52", unit="TH-52", level="province", first_year=2028, last_year=2032, fiscal_year=2028)
+
+
+def proposal_after(side, act):
+    offer = Offer(id=1, province="TH-52", uid="road", sha256="offered", sent_by="planner")
+    event = new_event(offer, side, act, at=NOW, reference="first", target="road")
+    return Proposal(Document(unit="TH-52"), [OfferWithState(offer, OfferState.OPEN, None)], [event])
+
+
+@pytest.mark.parametrize(
+    ("side", "act", "expected"),
+    [
+        (Side.SENDER, Act.PROPOSE, ("own", 500)),
+        (Side.RECEIVER, Act.ACCEPT, ("own", 500)),
+        (Side.RECEIVER, Act.REFER, ("nothing", 0)),
+    ],
+)
+def test_a_total_without_years_is_requested_unless_the_project_is_referred(side, act, expected):
+    origin = ObjectOrigin(plan=FRAME.plan, edition=1, uid="road")
+    project = Item(uid="road", body=Project(name="ถนน", stated_total=500), derived_from=origin)
+    requests = PlanRequests(Content(FRAME, [project]))
+    proposal = proposal_after(side, act)
+    assert (requests.requested(proposal, side), requests.satang(proposal, side)) == expected
+
+
+@pytest.mark.parametrize("act", [Act.PROPOSE, Act.WITHDRAW])
+def test_a_copy_from_an_edition_leaves_a_position_that_the_cluster_has_not_seen(act):
+    before = proposal_after(Side.SENDER, act)
+    copied = Offer(id=2, province="TH-52", uid="road", sha256="copied")
+    proposal = replace(before, revisions=[*before.revisions, OfferWithState(copied, OfferState.OPEN, None)])
+    entry = AnswerEntry(uid="road", edition=1, name="ถนน", outcome=AnswerOutcome.TAKEN)
+    after = replace(proposal, events=[*proposal.events, *infer_answer(proposal, [(copied, entry)], NOW)])
+    assert (after.position, after.acceptance.offer_id) == (before.position, copied.id)
