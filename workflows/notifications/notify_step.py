@@ -10,6 +10,13 @@ from workflows.notifications.messages import Notice, notify
 from workflows.organization.positions.capacities import holders_of_any
 
 
+def recipient_positions(context: HandlerContext) -> set[str]:
+    """Return the positions that a notify step addresses."""
+    recipients = context.variables.get("recipients")
+    listed = recipients if isinstance(recipients, list | tuple) else [recipients]
+    return {part.strip() for entry in listed if isinstance(entry, str) for part in entry.split(",")}
+
+
 def send_notice(context: HandlerContext) -> None:
     """Notify each holder and substitute of the step's positions once. A vacant position does not stop the case.
 
@@ -17,9 +24,7 @@ def send_notice(context: HandlerContext) -> None:
     """
     if not (text := context.headers.get("text")):  # A computed job type must not turn another step into a notice.
         raise ValueError("Expected the text of a notice, but the step has none.")
-    recipients = context.variables.get("recipients")
-    listed = recipients if isinstance(recipients, list | tuple) else [recipients]
-    positions = {part.strip() for entry in listed if isinstance(entry, str) for part in entry.split(",")}
+    positions = recipient_positions(context)
     people = {holder.person: holder.position for holder in holders_of_any(context.session, positions, context.now)}
     facts = {
         "business_key": context.business_key,

@@ -6,12 +6,12 @@ there. A fault is reported only if its path is certainly possible, or if the flo
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict, dataclass, replace
 from functools import lru_cache
 
 from engine.bpmn.model import ElementKind
-from engine.feel.tree import Node
+from engine.feel.tree import In, ListLiteral, Literal, Node, Quantified
 from engine.problems import PathAnswer, PathStep, Problem, Severity, StuckProblem
 from engine.validation.catalogue.structure import JOIN_NEVER_FIRES
 from engine.validation.condition_cases import OTHER_TEXT, is_variable, variable_path_text
@@ -126,9 +126,19 @@ def _example_values(constraints: frozenset[Node], earlier: frozenset[Node]) -> I
     """Yield the step that sets each newly constrained variable, the variable's name, and a value that fits."""
     for constraint in sorted(constraints - earlier, key=repr):
         solution = solve_constraints(related_constraints(constraints, [constraint]))
-        for term, value in solution.example if solution else ():
+        example = dict[Node, object](solution.example if solution else ())
+        example |= dict(_example_lists(term for term, value in example.items() if value is True))
+        for term, value in example.items():
             if is_variable(term) and symbols_in(term) and value not in (None, OTHER_TEXT):
                 yield symbols_in(term)[0].writer, variable_path_text(term), value
+
+
+def _example_lists(conditions: Iterable[Node]) -> Iterator[tuple[Node, object]]:
+    """Yield the list that each condition of the form `some x in list satisfies x in […]` reads, and fitting items."""
+    for condition in conditions:
+        match condition:
+            case Quantified(False, (iterator,), In(_, (ListLiteral((Literal(first), *_)) | Literal([first, *_]),))):
+                yield iterator.source, (first,)
 
 
 def _chosen_flow_names(visit: Visit) -> Iterator[str]:

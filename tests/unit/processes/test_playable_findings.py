@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from engine import DiagramSteps
+from engine import ADD_WORKING_DAYS, DiagramSteps
 from tests.support.engine.bpmn import process
 from tests.support.processes.playable_findings import AMOUNT, conditional_review, return_across_split
 from workflows.core.process_ids import SHIPPED
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.playable.findings import playable_findings
 from workflows.processes.deploy_rules.playable.supplied_names import RESULTS_BY_JOB_TYPE
+from workflows.processes.step_edits import UNIT, Condition, NewStep, insert_step
 from workflows.simulation.test_runs.stubs import _STUBS
 
 
@@ -65,7 +66,13 @@ def test_an_unknown_unit_blocks_unless_it_is_in_force(condition):
 
 
 @pytest.mark.parametrize(
-    "condition", ['=unit = "TH-" + "52"', "=some x in [amount] satisfies x > 1", "=count(amount[cost > 1]) > 0"]
+    "condition",
+    [
+        '=unit = "TH-" + "52"',
+        "=some x in [amount] satisfies x > 1",
+        "=count(amount[cost > 1]) > 0",
+        f"={ADD_WORKING_DAYS}(today(), 3) > today()",
+    ],
 )
 def test_correct_conditions_have_no_finding(condition):
     assert findings(conditional_review(condition)) == []
@@ -82,6 +89,20 @@ def test_correct_conditions_have_no_finding(condition):
 )
 def test_a_required_field_needs_a_possible_answer(settings):
     assert findings(conditional_review("=true", AMOUNT | settings)) == [("field_unfillable", "ask", "warning")]
+
+
+@pytest.mark.parametrize("process_id", ["provincial-plan", "cluster-plan", "action-plan"])
+def test_an_unset_name_blocks_a_plan_unless_a_worker_could_set_it(process_id):
+    file = f"{process_id}.bpmn"
+    unit = "NU1" if process_id == "cluster-plan" else "TH-52"
+    step = NewStep("Review", "nesdc", only_if=(Condition(UNIT, "in", (unit,)),))
+    files = dict(insert_step(bundle(process_id), file, step, before="sign_submission").files)
+    files[file] = files[file].replace(f'=unit = "{unit}"'.encode(), b'=province = "Lampang"')
+
+    assert findings(files) == [("name_never_set", "province", "error")]
+    assert findings(files, is_in_force=True) == [("name_never_set", "province", "warning")]
+    files[file] = files[file].replace(b'"plan.note_outcome"', b'"archive"')
+    assert findings(files) == [("name_never_set", "province", "warning")]
 
 
 def test_the_results_of_built_in_service_tasks_are_known():

@@ -12,6 +12,8 @@ from tests.support.processes.statutory_step import FIRST
 from tests.support.speedups.sampling import is_sampled
 from web.processes.test_runs.forms import answer_with_examples
 from workflows.core.process_ids import SHIPPED
+from workflows.processes.definitions import bundle
+from workflows.processes.step_edits import TOTAL, UNIT, Condition, NewStep, insert_step
 from workflows.simulation.test_runs.autoplay import play_to_end
 from workflows.simulation.test_runs.environment import environment_for_version
 from workflows.simulation.test_runs.runner import play_script
@@ -100,3 +102,35 @@ def test_an_untested_step_is_listed_and_played(shared_product, admin):
 
     admin.post(f"{url}/try/keep", {"mark": re.search(r'name="mark" value="(\w+)"', played.text)[1], "name": "Nan"})
     assert 'id="unreached"' not in admin.get(url).text
+
+
+def test_the_steps_of_the_dialog_are_played(shared_product, admin):
+    only_if = (Condition(TOTAL, ">", ("900000000",)), Condition(UNIT, "in", ("TH-55",)))
+    review = NewStep("Review", "deputy_governor", approval=True, other_roles=("nesdc",), everyone=True, only_if=only_if)
+    files = bundle("provincial-plan")
+    for step in (NewStep("Notice", "governor", notice="The plan is ready."), review):
+        edit = insert_step(files, "provincial-plan.bpmn", step, before="sign_submission")
+        files = edit.files
+    url = draft_url(shared_product, files)
+    assert "play_finding" not in admin.get(url).text
+
+    played = admin.post(f"{url}/try", {"play_step": edit.step}, follow_redirects=True)
+
+    assert open_tasks(played).count(edit.step) == 2
+    assert "<strong>The plan is ready.</strong>" in played.text
+
+
+def test_a_step_that_depends_on_a_checklist_is_played(shared_product, admin):
+    field = {"type": "checklist", "key": "needs", "values": [{"label": name, "value": name} for name in "ab"]}
+    condition = '=needs != null and (some choice in needs satisfies choice in ["b"])'
+    url = draft_url(shared_product, conditional_review(condition, field))
+
+    assert open_tasks(admin.post(f"{url}/try", {"play_step": "review"}, follow_redirects=True)) == ["review"]
+
+
+def test_sample_answers_fill_in_an_upload(shared_product, admin):
+    upload = {"type": "filepicker", "key": "quote", "label": "Quote", "validate": {"required": True}}
+    url = draft_url(shared_product, conditional_review("=quote != null", upload))
+
+    assert "play_finding" not in admin.get(url).text
+    assert open_tasks(admin.post(f"{url}/try", {"play_step": "review"}, follow_redirects=True)) == ["review"]

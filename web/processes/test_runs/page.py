@@ -22,7 +22,7 @@ from web.core.display.diagrams import InstancePosition, Step, find_instance_posi
 from web.core.display.due_date_explanations import due_rule_context
 from web.core.display.instance_labels import INCIDENT_MESSAGES, describe_incident, element_names, stuck_elements
 from web.core.text import labels
-from web.core.text.escalation import describe_audience, describe_timing
+from web.core.text.escalation import describe_audience, describe_timing, role_display_name
 from web.core.text.formatting import weekday_date
 from web.core.text.labels import PROCESS_MESSAGES, label
 from web.processes.tasks.assignees import describe_task_holders
@@ -35,7 +35,7 @@ from web.processes.text.expressions.instance_data import DescribedData, describe
 from web.processes.text.expressions.known_values import KnownValues
 from workflows.core.calendar import day_of
 from workflows.deadlines.due_dates import explain_period_rule
-from workflows.organization.roles import unit_of
+from workflows.organization.roles import split_group, unit_of
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.simulation.test_runs.coverage import unreached_elements, untaken_flows
 from workflows.simulation.test_runs.reminders import reminders
@@ -210,7 +210,7 @@ def explain_refused_move(refused: MoveRefused) -> str:
 
 
 def outgoing_messages(read: Reading, trial_run: Trial) -> list[OutgoingMessage]:
-    """Return the reminders, and the messages to other processes, that would have been sent by now."""
+    """Return the reminders, notices and messages to other processes that would have been sent by now."""
     events = trial_run.recorded_events
     messages = []
     for task_id, task in events.tasks.items():
@@ -218,6 +218,9 @@ def outgoing_messages(read: Reading, trial_run: Trial) -> list[OutgoingMessage]:
             recipients = ", ".join(describe_audience(audience) for audience in reminder.audiences)
             text = _("Reminder of “%(task)s”, %(when)s", task=reminder.task, when=describe_timing(reminder.days))
             messages.append(OutgoingMessage(reminder.at, str(text), recipients))
+    for notice in trial_run.notices:
+        roles = (role_display_name(split_group(position)[0]) for position in notice.positions)
+        messages.append(OutgoingMessage(notice.at, notice.text, ", ".join(roles)))
     for message in trial_run.sent_messages:
         text = _("Message “%(name)s”", name=label(PROCESS_MESSAGES, message.name))
         messages.append(

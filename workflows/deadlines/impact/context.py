@@ -40,7 +40,7 @@ UNKNOWN: Final = object()
 """The value of an expression that cannot be evaluated in advance."""
 _NOON: Final = dt.time(12)
 _AND: Final = re.compile(r"\s+and\s+(?!time\b)")
-_PARENTHESES: Final = re.compile(r'\([^()"]*\)')
+_PARENTHESES: Final = re.compile(r'\((?:[^()"]|"[^"\\]*")*\)')
 _BINDS_LOOSER_THAN_AND: Final = re.compile(r"\b(or|if|satisfies|for|function)\b")
 
 

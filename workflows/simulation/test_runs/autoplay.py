@@ -65,7 +65,7 @@ def with_examples(values: Mapping[str, object], examples: Iterable[tuple[str, ob
         if member:
             result[variable] = with_examples(current if isinstance(current, Mapping) else {}, [(member, example)])
         elif not isinstance(current, Mapping | list):
-            result[variable] = example
+            result[variable] = list(example) if isinstance(example, tuple) else example
     return result
 
 

@@ -49,7 +49,7 @@ from workflows.simulation.test_runs.script import (
     Script,
     TaskAnswer,
 )
-from workflows.simulation.test_runs.stubs import StubHandlers
+from workflows.simulation.test_runs.stubs import StepNotice, StubHandlers
 
 MAX_MOVES: Final = 200
 MAX_SIMULATED_TIME: Final = dt.timedelta(days=10 * 366)
@@ -222,6 +222,11 @@ class Trial:
     def stub_results(self) -> Mapping[str, Mapping[str, object]]:
         """The results that the stubs have returned for automatic steps, by element ID."""
         return self._stubs.results_by_element
+
+    @property
+    def notices(self) -> Sequence[StepNotice]:
+        """What the notify steps would have sent, in order."""
+        return self._stubs.notices
 
     @property
     def choices(self) -> list[tuple[str, AdHocChoice]]:

@@ -9,12 +9,13 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Mapping
-from typing import Final
+from typing import Final, NamedTuple
 
 from engine import HandlerContext, TaskHandler, Variables
 from workflows.budget.action_plans.process.handlers import position_variables
 from workflows.core.form_values import text
 from workflows.core.job_types import NOTIFY, PLAN_FACTS, PLAN_TOTAL
+from workflows.notifications.notify_step import recipient_positions
 from workflows.organization.geography import clusters
 from workflows.plans.models import Document
 from workflows.plans.states import PlanLevel
@@ -39,6 +40,14 @@ MESSAGES: Final[Mapping[str, Mapping[str, object]]] = {
 """Sample payloads of the messages that the shipped processes exchange."""
 
 
+class StepNotice(NamedTuple):
+    """What a notify step would have sent."""
+
+    at: dt.datetime
+    text: str
+    positions: list[str]
+
+
 class StubHandlers:
     """The task handlers of one test run. They have no effect outside it."""
 
@@ -48,11 +57,13 @@ class StubHandlers:
         self._cut_off: dt.datetime | None = None
         self.results_by_element: dict[str, Mapping[str, object]] = {}
         """The latest result of each step, by element ID."""
+        self.notices: list[StepNotice] = []
 
     def table(self) -> dict[str, TaskHandler]:
         """Return a handler for every built-in job type."""
         return {
             **{job_type: self._handler(stub) for job_type, stub in _STUBS.items()},
+            NOTIFY: self._record_notice,
             "cluster.read_cut_off": lambda context: self.answer(context.element_id, self._read_cut_off(context)),
         }
 
@@ -63,6 +74,10 @@ class StubHandlers:
 
     def _handler(self, stub: Stub) -> TaskHandler:
         return lambda context: self.answer(context.element_id, stub(context.variables))
+
+    def _record_notice(self, context: HandlerContext) -> None:
+        positions = sorted(recipient_positions(context))
+        self.notices.append(StepNotice(context.now, context.headers.get("text", ""), positions))
 
     def _read_cut_off(self, context: HandlerContext) -> Mapping[str, object]:
         """Return the date on which the cluster stops waiting for input. The first call fixes that date."""
@@ -134,7 +149,6 @@ def _stub_record_review(variables: Variables) -> Mapping[str, object]:
 _OPINION: Final = {"id": 1, "speaker": "ภาคประชาสังคม", "on_what": "ร่างแผน", "text": "ความเห็นตัวอย่าง"}
 _GUEST: Final = {"id": 1, "sector_name": "ส่วนราชการในจังหวัด", "name": _AGENCY["name"], "status": None}
 _STUBS: Final[Mapping[str, Stub]] = {
-    NOTIFY: _empty_result,
     PLAN_FACTS: lambda variables: {PLAN_TOTAL: variables.get(PLAN_TOTAL, _SAMPLE_TOTAL)},
     "cycle.set_calendar": _empty_result,
     "cycle.record_decision": _empty_result,

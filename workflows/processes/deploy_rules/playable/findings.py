@@ -39,9 +39,10 @@ def playable_findings(problems: Sequence[Problem], file: str, new: Version, in_f
     findings = [
         *(() if has_errors else _doubled_tasks(paths, file, new, in_force)),
         *_unknown_units(new, in_force),
-        *(problem for problem in unset_names(process, files) if problem.facts["value"] not in lost),
+        *(problem for problem in _unset_names(new, in_force) if problem.facts["value"] not in lost),
         *unfillable_fields(process, files),
     ]
+    findings.sort(key=lambda finding: finding.severity is not Severity.ERROR)  # The limit must not hide an error.
     added = []
     for finding in findings[:_MAX_FINDINGS]:
         element_id = finding.element_id or ""
@@ -64,6 +65,15 @@ def _paths_of(file: str, version: Version) -> engine.ExamplePaths:
     process, files = version
     diagram = next((name for name in files if name.lower().endswith((".bpmn", ".xml"))), next(iter(files)))
     return engine.ExamplePaths(file if file in files else diagram, process, files)
+
+
+def _unset_names(new: Version, in_force: Version | None) -> list[Problem]:
+    problems = list(unset_names(*new))
+    old_names = {problem.facts["value"] for problem in unset_names(*in_force)} if problems and in_force else set()
+    return [
+        replace(problem, severity=Severity.WARNING) if problem.facts["value"] in old_names else problem
+        for problem in problems
+    ]
 
 
 def _unknown_units(new: Version, in_force: Version | None) -> Iterator[Problem]:

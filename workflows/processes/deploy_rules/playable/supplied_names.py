@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from functools import cache
 from typing import Final
 
-from engine import Process
-from workflows.core.job_types import PLAN_FACTS, PLAN_TOTAL
-from workflows.core.process_ids import SHIPPED
+from engine import Element, ElementKind, EventKind, Process
+from workflows.core.job_types import PLAN_FACTS, PLAN_TOTAL, is_built_in
+from workflows.core.process_ids import PLAN_PROCESSES, SHIPPED
 from workflows.organization.assignees import OFFICE_VARIABLE, PLANNING_PROCESSES
 from workflows.processes.contracts import shipped_process
 from workflows.processes.definitions import bundle
@@ -17,6 +17,8 @@ from workflows.processes.deploy_rules.lost_results import StepResults, expressio
 _LOOP_NAMES: Final = frozenset(
     {"loopCounter", *(f"numberOf{state}Instances" for state in ("", "Active", "Completed", "Terminated"))}
 )
+_CYCLE_SIGNAL: Final = "cycle-due-changed"  # No API client may send it.
+_THROWING: Final = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
 _FEATURE_START: Final = frozenset({"unit", "level", "secretariat"})
 _CUSTOM_START: Final = _FEATURE_START | {"matter", "unit_name", "convener", OFFICE_VARIABLE}
 _CYCLE_START: Final = ("cycle", "kind", "fiscal_year", "calendar", "announced", "recorders")
@@ -27,6 +29,7 @@ _FURTHER_START_NAMES: Final[Mapping[str, tuple[str, ...]]] = {
     "opinion-answers": ("plan", "round"),
     "partnership": ("sha256",),
     "plan-part": ("plan", "part"),
+    "project-call": ("plan", "request"),
     "project-change": ("sha256",),
     "proposal-follow-up": ("plan", "kind"),
     "warning-action": ("rule",),
@@ -74,6 +77,27 @@ def supplied_names(process: Process, files: Mapping[str, bytes], *, with_answers
         if step.call and step.call.propagate_all_child_variables and (called := step.call.process_id.text) in SHIPPED:
             names |= supplied_names(shipped_process(called), bundle(called))
     return names.union(*results.local_variables.values()) if with_answers else names
+
+
+def has_only_known_names(process: Process, files: Mapping[str, bytes]) -> bool:
+    """Return whether no API client, worker, message or other diagram of the draft can set further variables.
+
+    That can hold only for a plan's process, because only its cycle starts it.
+    """
+    is_alone = sum(name.lower().endswith((".bpmn", ".xml")) for name in files) == 1
+    return process.id in PLAN_PROCESSES and is_alone and not any(map(_admits_any_name, process.elements.values()))
+
+
+def _admits_any_name(step: Element) -> bool:
+    if step.work:  # A worker's error can carry variables past the output mappings.
+        return not is_built_in(step.work.type.text)
+    if step.outputs and not step.brings_all:
+        return False
+    if step.call:
+        return step.call.propagate_all_child_variables
+    events = (event for event in step.events if not (event.name and event.name.text == _CYCLE_SIGNAL))
+    has_payload = any(event.kind in {EventKind.MESSAGE, EventKind.SIGNAL} for event in events)
+    return step.kind is ElementKind.RECEIVE_TASK or (has_payload and step.kind not in _THROWING)
 
 
 def _set_by_steps(process: Process, results: StepResults) -> set[str]:

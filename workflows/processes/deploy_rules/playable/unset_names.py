@@ -11,7 +11,7 @@ from engine import Problem, Process, Rule, Severity, expressions_in
 from workflows.organization.assignees import UNIT_VARIABLE, has_instances_per_unit
 from workflows.organization.geography import NATION, clusters, province_of, regions
 from workflows.processes.deploy_rules.lost_results import StepResults, names_read
-from workflows.processes.deploy_rules.playable.supplied_names import supplied_names
+from workflows.processes.deploy_rules.playable.supplied_names import has_only_known_names, supplied_names
 
 NAME_NEVER_SET: Final = Rule(
     "name_never_set",
@@ -42,14 +42,20 @@ _UNIT_TEST: Final = re.compile(
 
 
 def unset_names(process: Process, files: Mapping[str, bytes]) -> Iterator[Problem]:
-    """Yield a warning for each such name. It is never certain, because a message or an API client can set any name."""
+    """Yield a finding for each such name.
+
+    It is an error for a variable that nothing outside can supply either, unless the expression expects it to be null.
+    """
+    is_closed = has_only_known_names(process, files)
     supplied = supplied_names(process, files)
     results = StepResults(process, files)
     for element_id, setting, text in _expressions(process):
         for name in sorted(names_read(_FILTER.sub("[1]", text)) - supplied):
             variable, _dot, member = name.partition(".")
             if not member or (name in _TEXT.sub("", text) and _lacks_member(process, results, variable, member)):
-                yield NAME_NEVER_SET.problem(element_id=element_id, value=name, place=setting)
+                problem = NAME_NEVER_SET.problem(element_id=element_id, value=name, place=setting)
+                is_certain = is_closed and not member and not re.search(rf"{re.escape(name)}\s*=\s*null", text)
+                yield replace(problem, severity=Severity.ERROR) if is_certain else problem
 
 
 def _lacks_member(process: Process, results: StepResults, variable: str, member: str) -> bool:
