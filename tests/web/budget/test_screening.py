@@ -13,6 +13,7 @@ from engine import NotAuthorized
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.screening import MILLION, screened, submit_projects
 from tests.support.plans.paper_records import A_PDF, ADOPTED, ago, decided
+from workflows.budget.action_plans.ministries.answers import answers_for_project
 from workflows.budget.action_plans.ministries.models import AgencyPlan, MinistryAnswer, Objection
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
 from workflows.budget.action_plans.screening.commands import record_results
@@ -144,6 +145,9 @@ def test_a_ministrys_later_answer_counts_even_after_the_announcement(office):
     planner.post(url, letter() | {"v:answer": "accepted", "v:amount": "45 ล้านบาท", "v:year": "๒๕๗๒"})
     rows = office.rows(MinistryAnswer)
     assert [(one.fiscal_year, one.satang) for one in rows] == [(2571, 90 * MILLION), (2572, 45 * MILLION)]
+    with office.engine.reading() as read:
+        unit = office.key.partition("/")[2]
+        assert [answer.id for answer in answers_for_project(read.session, unit, "bridge")] == [rows[1].id]
     assert "45,000,000" in planner.get(f"{office.url}/answers").text
     assert "คค 0601/55" in planner.get(f"/confirmations/{rows[1].request_id}").text
     asked = planner.post(url, letter() | {"v:answer": "accepted", "v:amount": "900,000,000"})
