@@ -66,7 +66,7 @@ _SUBJECTS: Final[Mapping[str, str]] = {
     TaskKind.DISAGREEMENT: "ข้อเสนอโครงการที่สองฝ่ายยังไม่ตรงกัน",
 }
 _SETTLED_REASON: Final = "ไม่มีข้อเสนอโครงการที่ต้องดำเนินการแล้ว"
-_NEW_DATE_REASON: Final = "มีงานใหม่แทน เนื่องจากกำหนดส่งเปลี่ยนไป"
+_NEW_DATE_REASON: Final = "มีงานใหม่แทน เนื่องจากวันครบกำหนดเปลี่ยนไป"
 _STEP_REASON: Final = Reason(
     Ground.RECORD,
     "This step lists the returned proposals or the disagreements, and records why any of them stay as they are.",
