@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import itertools
+from copy import deepcopy
 from typing import Any
 
 import pytest
@@ -21,7 +23,7 @@ from tests.support.processes.quick_fix_cases import (
     THREE_WAYS,
     examples,
 )
-from tests.support.speedups.sampling import is_sampled
+from tests.support.speedups.sampling import is_sampled, sample_cases
 from tests.support.web import Office
 from web.processes.drafts.views import new_diagram
 from web.processes.editor.quick_fixes import REMEDIES, with_remedies
@@ -167,6 +169,71 @@ def _with_fault(diagram, step, rule):
     return etree.tostring(root, encoding="utf-8")
 
 
+def _automatic_fixes(rule):
+    """Return each kind of automatic fix that a rule offers, with the key of its button in the finding."""
+    remedies = {"button": REMEDIES[rule], "other": REMEDIES[rule].alternative}
+    return {
+        (remedy.action, "" if remedy.action in {"clean", "remove"} else remedy.arguments[0]): key
+        for key, remedy in remedies.items()
+        if remedy and remedy.action in {"clean", "remove", "connect", "draw", "mend"}
+    }
+
+
+def _with_branch(diagram, example):
+    """Return a diagram with an example as a branch from its start, or None if the example needs a whole file."""
+    root, other = etree.fromstring(diagram), etree.fromstring(example)
+    entry = other.find("{*}process/{*}startEvent[@id='s']")
+    edge = other.find(".//{*}BPMNEdge")
+    if entry is None or len(entry) or edge is None or b"laneSet" in example or b"collaboration" in example:
+        return None
+    process, plane = root.find("{*}process"), root.find(".//{*}BPMNPlane")
+    start = process.find("{*}startEvent")
+    flow_tag = entry.tag.replace("startEvent", "sequenceFlow")
+    etree.SubElement(process, flow_tag, id="branch", sourceRef=start.get("id"), targetRef="s")
+    for outgoing in start.findall("{*}outgoing"):
+        start.remove(outgoing)
+    entry.tag = entry.tag.replace("startEvent", "intermediateThrowEvent")
+    for point in other.xpath("//*[@y]"):
+        point.set("y", str(float(point.get("y")) + 3000))
+    plane.append(deepcopy(edge))
+    plane[-1].attrib.update({"id": "branch_di", "bpmnElement": "branch"})
+    plane.extend(list(other.find(".//{*}BPMNPlane")))
+    process.extend(list(entry.getparent()))
+    for definition in list(other.iterchildren("{*}message", "{*}signal", "{*}error", "{*}escalation")):
+        process.addprevious(definition)
+    return etree.tostring(root, encoding="utf-8")
+
+
+def _flows(diagram):
+    flows = etree.fromstring(diagram).iter("{*}sequenceFlow")
+    return {(flow.get("sourceRef"), flow.get("targetRef")) for flow in flows}
+
+
+def _try_fix(desk, office, kind, cases, *, file, files):
+    """Apply a kind of fix to a faulty branch of a diagram. A fault that no branch can have replaces the diagram."""
+
+    def find(rule, element_id, diagram, is_branch):
+        if is_branch:
+            problems = validate({**SUPPORTING_FILES, **files, file: diagram}, known=KNOWN).problems
+        else:
+            problems = _check(office, diagram, rule)
+        return [problem for problem in problems if (problem.rule, problem.element_id) == (rule, element_id)]
+
+    for is_branch, (rule, element_id, example) in itertools.product((True, False), cases):
+        faulty = _with_branch(files[file], example) if is_branch else example
+        if not faulty or not (found := find(rule, element_id, faulty, is_branch)):
+            continue
+        with office.app.test_request_context():
+            finding = with_remedies(describe_problems(found[:1]))[0]
+        button = finding[_automatic_fixes(rule)[kind]]
+        answers = ANSWERS.get(rule, [None] if button["then"] else [])
+        fixed = desk.evaluate(PRESS, [faulty.decode(), {**finding, "button": button}, list(answers)]).encode()
+        assert not find(rule, element_id, fixed, is_branch), (kind, rule)
+        assert not is_branch or _flows(files[file]) <= _flows(fixed), (kind, rule)
+        return
+    pytest.fail(f"No example offers the fix {kind}.")
+
+
 @pytest.mark.parametrize("name", ["new", "provincial-plan"])
 def test_each_kind_of_automatic_fix_restores_an_approval(desk, address, office, name):
     file, edit = _with_approval(name)
@@ -184,3 +251,15 @@ def test_each_kind_of_automatic_fix_restores_an_approval(desk, address, office, 
             )
         fixed = desk.evaluate(PRESS, [faulty.decode(), finding, []])
         assert {problem.rule for problem in problems_in(fixed.encode())} <= accepted, rule
+
+    drawn = [case for case in examples() if b"BPMNShape" in case[2] and case[0] in REMEDIES]
+    kinds = sorted({kind for rule in REMEDIES for kind in _automatic_fixes(rule)})
+    for kind in kinds if name == "new" else sample_cases(kinds, "automatic fixes", every=5):
+        _try_fix(
+            desk,
+            office,
+            kind,
+            [case for case in drawn if kind in _automatic_fixes(case[0])],
+            file=file,
+            files=edit.files,
+        )
