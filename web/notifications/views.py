@@ -31,6 +31,7 @@ from web.core.permissions.visibility import may_open_task, sight
 from web.core.task_panels.registry import TaskSubject
 from web.core.text.formatting import bangkok_date
 from web.core.users.current_user import Capacity
+from web.notifications.case_links import case_url
 from web.notifications.messages.deputy_texts import with_display_names
 from web.notifications.messages.sentences import (
     NotificationView,
@@ -53,6 +54,7 @@ from workflows.notifications.messages import (
     mark_read,
 )
 from workflows.organization.authority import administers, appointing_positions
+from workflows.organization.custom_cases import parse_case_key
 from workflows.organization.roles import ADMIN
 from workflows.plans.queries.acting_steps import last_task_done_in_capacity
 from workflows.plans.tracking.decision_notifications import NextAction
@@ -139,7 +141,9 @@ def follow(message_id: int) -> AnyResponse:
     target_url = _message_url(message, whole_group=NotificationQuery().whole_group)
     if not target_url and _other_capacity(message) is not None:
         return redirect(url_for("notifications.index", elsewhere=message_id), code=303)
-    if not target_url:
+    if not target_url and message.kind is MessageKind.PROCESS_NOTICE:
+        flash(_("This notice is for your information. There is nothing more to open."), "done")
+    elif not target_url:
         flash(_("You cannot open this item in your current position."), "due")
     return redirect(target_url or url_for("notifications.index"), code=303)
 
@@ -271,7 +275,9 @@ def _subject_url(message: NotificationMessage) -> str:
         if task := _done_for_reader(read, message):
             return url_for("tasks.show", task_id=task)
         subject = _subjects(read, [message]).get(_business_key(message))
-    url = subject.url if subject is not None else ""
+        url = subject.url if subject is not None else ""
+        if not url and parse_case_key(_business_key(message)):
+            url = case_url(read, message)
     return f"{url}?tab={tab}" if url and (tab := _tab_of(message)) else url
 
 

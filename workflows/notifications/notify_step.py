@@ -1,12 +1,16 @@
-"""Runs a diagram's notify step."""
+"""Runs a diagram's notify step, and withdraws its notice if the task before it is reopened."""
 
 from __future__ import annotations
 
 from uuid import uuid4
 
+from sqlalchemy import select
+
 from engine import HandlerContext
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
+from workflows.notifications.models import Notification
+from workflows.notifications.muting import WITHDRAWN, withdraw
 from workflows.organization.positions.capacities import holders_of_any
 
 
@@ -18,21 +22,51 @@ def recipient_positions(context: HandlerContext) -> set[str]:
 
 
 def send_notice(context: HandlerContext) -> None:
-    """Notify each holder and substitute of the step's positions once. A vacant position does not stop the case.
-
-    The handler has no inverse, so the task before it cannot be reopened.
-    """
-    if not (text := context.headers.get("text")):  # A computed job type must not turn another step into a notice.
+    """Notify each holder and substitute of the step's positions once. A vacant position does not stop the case."""
+    if not context.headers.get("text"):  # A computed job type must not turn another step into a notice.
         raise ValueError("Expected the text of a notice, but the step has none.")
-    positions = recipient_positions(context)
-    people = {holder.person: holder.position for holder in holders_of_any(context.session, positions, context.now)}
+    # Every pass through the step sends its own notice.
+    _send(context, _recipients(context), f"{_key_prefix(context)}{uuid4().hex}")
+
+
+def withdraw_notice(context: HandlerContext) -> None:
+    """Withdraw the step's latest notice, and tell those of its recipients who still hold the positions."""
+    people = _recipients(context)
+    sent = context.session.execute(
+        select(Notification.person_id, Notification.key)
+        .where(
+            Notification.person_id.in_(list(people)),
+            Notification.key.startswith(_key_prefix(context), autoescape=True),
+            ~Notification.key.contains(f":{WITHDRAWN}:"),
+        )
+        .order_by(Notification.id.desc())
+    ).all()
+    if not sent:
+        return
+    latest_key = sent[0].key
+    notified = {person: people[person] for person, key in sent if key == latest_key}
+    withdraw(context.session, list(notified), latest_key, now=context.now)
+    _send(context, notified, f"notice:{context.instance_id}:{uuid4().hex}", how="reopened")
+
+
+def _key_prefix(context: HandlerContext) -> str:
+    return f"notice:{context.instance_id}:step-{context.element_id}:"
+
+
+def _recipients(context: HandlerContext) -> dict[str, str]:
+    """Return the position of each person whom the step addresses."""
+    holders = holders_of_any(context.session, recipient_positions(context), context.now)
+    return {holder.person: holder.position for holder in holders}
+
+
+def _send(context: HandlerContext, people: dict[str, str], key: str, **more_facts: str) -> None:
     facts = {
         "business_key": context.business_key,
         "as": "concerned",
         "name": context.element_name or "",
-        "text": text,
+        "text": context.headers["text"],
+        **more_facts,
     }
-    key = f"notice:{context.instance_id}:{uuid4().hex}"  # Every pass through the step sends its own notice.
     notices = [
         Notice(person_id=person, kind=MessageKind.PROCESS_NOTICE, key=key, facts={**facts, "group": group}, urgent=True)
         for person, group in sorted(people.items())

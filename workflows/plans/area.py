@@ -13,7 +13,7 @@ from workflows.core.job_types import NOTIFY, PLAN_FACTS
 from workflows.core.ordering import Ordered
 from workflows.data.releases.listeners import RELEASE_LISTENER
 from workflows.notifications.new_tasks import NewTaskNotifier
-from workflows.notifications.notify_step import send_notice
+from workflows.notifications.notify_step import send_notice, withdraw_notice
 from workflows.organization.authority import Authority
 from workflows.organization.directory.position_holders import OrganizationPositions
 from workflows.organization.safeguards.barred_signers import PLAN_AUTHORS
@@ -122,7 +122,7 @@ def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
 
 AREA: Final = PlanningArea(
     handlers=_handlers,
-    inverses=INVERSES,
+    inverses={**INVERSES, NOTIFY: withdraw_notice},
     planning_listeners=_planning_listeners,
     bindings=(
         Ordered(10, with_call(PLAN_REQUESTS)),

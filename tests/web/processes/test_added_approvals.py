@@ -7,12 +7,14 @@ from types import SimpleNamespace
 
 import pytest
 
-from engine import SYSTEM, Actor, InboxFilter, NotAuthorized, TaskFollowed, TaskList, excluded_users
+from engine import SYSTEM, Actor, InboxFilter, NotAuthorized, TaskList, excluded_users
 from engine.validation import validate
 from tests.support.engine.bpmn import process
+from web.processes.instances.earlier_answers import _is_outdated_decision
 from web.simulation.demo.english_pages import translate_page
 from workflows import install
 from workflows.deadlines.due_dates.escalation_recipients import Ownership, find_recipients
+from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import list_notifications
 from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
 from workflows.organization.authority import OwnRequest, SecondAnswer
@@ -161,8 +163,45 @@ def test_nobody_answers_twice_in_a_round_and_a_return_starts_a_new_one(product):
     assert "แจ้งผล: เบิกจ่ายได้ 100%" in browser(product, PLANNER).get("/notifications").text
     governor = product.holder(GOVERNOR).actor
     with product.engine.reading() as read:
-        assert isinstance(read.reopenings.refusal(second.id, governor), TaskFollowed)
+        assert read.reopenings.refusal(second.id, governor) is None
         assert second.id not in excluded_users(read.session)
+
+
+def test_notices_open_the_finished_case_and_reopening_withdraws_them(product):
+    (task,) = request(product, "told", PLANNER, [HEAD])
+    answer(product, task)
+    planner = browser(product, PLANNER)
+    for kind in (MessageKind.PROCESS_NOTICE, MessageKind.OWN_MATTER):
+        (message,) = messages(product, PLANNER, task, kind)
+        assert "data-matter-standing" in planner.get(planner.get(f"/notifications/{message.id}").location).text
+
+    assert browser(product, HEAD).post(f"/tasks/{task.id}/take-back").status_code == 303
+    withdrawal, notice = messages(product, PLANNER, task, MessageKind.PROCESS_NOTICE)
+    assert (withdrawal.facts["how"], notice.facts["withdrawn"]) == ("reopened", True)
+
+
+def test_a_request_for_the_work_is_shown_before_and_after_completion(product):
+    (task,) = request(product, "asked", PLANNER, [HEAD])
+    product.engine.claim(task.id, product.holder(HEAD).actor)
+    planner = browser(product, PLANNER)
+    planner.post(f"/conversations/{task.id}/return-request", {"text": "ยอดผิด"})
+
+    assert "data-asked-back" in browser(product, HEAD).get(f"/tasks/{task.id}").text
+    answer(product, task)
+    assert "data-return-lapsed" in planner.get(f"/conversations/{task.id}").text
+
+
+def test_a_decision_is_outdated_once_the_request_is_sent_again():
+    diagram = validate(files("p", PLANNER, [HEAD])).definitions[0].processes[0]
+    entries = [
+        SimpleNamespace(seq=seq, kind="task_completed", element_id=step, details={"outcome": outcome})
+        for seq, (step, outcome) in enumerate(
+            [("ask", None), ("review", "approve"), ("review", "return"), ("ask", None)]
+        )
+    ]
+
+    assert not any(_is_outdated_decision(diagram, entry, entries[:3]) for entry in entries[:3])
+    assert [_is_outdated_decision(diagram, entry, entries) for entry in entries] == [False, True, True, False]
 
 
 def test_both_deputies_answer_where_their_role_is_listed_twice(product):

@@ -53,7 +53,7 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
                 if isinstance(result, KeptVersion):
                     _print_customised(result)
                 else:
-                    _print_deployment(result)
+                    _print_deployment(result, with_warnings=bool(result.new_ids))
             # Cases from earlier releases get the missing variables with which steps name their roles. Cases that lack
             # a step are reported. Every case stays on its process version.
             adopt_running_cases(engine, BINDINGS)
@@ -66,10 +66,11 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
             ctx.exit(1)
 
 
-def _print_deployment(deployment: Deployment) -> None:
+def _print_deployment(deployment: Deployment, *, with_warnings: bool = True) -> None:
     from web.cli.processes.validation_problems import write_problems
 
-    write_problems(deployment.warnings)
+    if with_warnings:
+        write_problems(deployment.warnings)
     for definition in deployment.definitions:
         is_new = definition.id in deployment.new_ids
         status = "deployed" if is_new else "unchanged, the same bytes are deployed already"

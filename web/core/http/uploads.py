@@ -175,7 +175,8 @@ def receiving(
 ) -> Iterator[ReceivedFiles]:
     """Receive and check files one by one. They are deleted after the block unless marked as committed."""
     received = ReceivedFiles()
-    extra_kinds = (*kinds, *chosen_kinds(PHOTOGRAPHS if photographs or role in PHOTOGRAPH_ROLES else ()))
+    photographs = photographs or role in PHOTOGRAPH_ROLES
+    extra_kinds = (*kinds, *chosen_kinds(PHOTOGRAPHS if photographs else ()))
     try:
         for file in files:
             name = file.filename or ""
@@ -184,7 +185,8 @@ def receiving(
                     (name, store.receive(file.stream, name=name, declared=file.mimetype, also=extra_kinds))
                 )
             except FileRefused as refusal:
-                received.problems.append(UploadProblem("upload-file", describe_file_refusal(refusal, name)))
+                message = describe_file_refusal(refusal, name, photographs=photographs)
+                received.problems.append(UploadProblem("upload-file", message))
             except (ScannerUnavailable, StoreFull) as error:
                 log.warning("upload_not_possible", code=error.code)
                 received.problems.append(UploadProblem("upload-file", str(_UNAVAILABLE[error.code])))
@@ -215,7 +217,7 @@ def _accepted(*, photographs: bool) -> tuple[FileKind, ...]:
     return chosen_kinds((*composition().settings.upload_types, *(PHOTOGRAPHS if photographs else ())))
 
 
-def describe_file_refusal(error: FileRefused, name: str) -> str:
+def describe_file_refusal(error: FileRefused, name: str, *, photographs: bool = False) -> str:
     """Return why a file was refused, and what to do."""
     reason = str(error.facts.get("reason"))
     limit = error.facts.get("limit")
@@ -232,4 +234,5 @@ def describe_file_refusal(error: FileRefused, name: str) -> str:
         message = _("These files would exceed the plan's total limit of %(size)s.", size=size)
         return f"{message} {_('Remove what is no longer needed, or reduce the file sizes.')}"
     template = _REASONS.get(reason, _REASONS["broken"])
-    return str(template) % {"name": name, "kinds": describe_accepted_types(), "kind": error.facts.get("kind", "")}
+    kinds = describe_accepted_types(photographs=photographs)
+    return str(template) % {"name": name, "kinds": kinds, "kind": error.facts.get("kind", "")}

@@ -9,7 +9,7 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Task, TaskNotFound
+from engine import Task, TaskNotFound, TaskState
 from web.core.composition import Reading, composition, directory
 from web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, is_partner_by_key
 from web.core.permissions.visibility import may_open_task, sight
@@ -106,7 +106,7 @@ class TaskThread:
         pinned = [
             entry
             for entry in earlier
-            if isinstance(entry, NoteEntry) and entry.note in (self.open_request, self.return_request)
+            if isinstance(entry, NoteEntry) and entry.note in (self.open_request, self.last_return_request)
         ]
         return ThreadEntries([entry for entry in earlier if entry not in pinned], [*pinned, *entries[-count:]])
 
@@ -126,17 +126,23 @@ class TaskThread:
         return next((note for note in requests if queries.is_unanswered(note, self.task.due_at)), None)
 
     @lazy_property
-    def return_request(self) -> CaseNote | None:
-        """The latest request to have the work back, while the task is open."""
+    def last_return_request(self) -> CaseNote | None:
+        """The latest request to have the work back, unless the task was cancelled, as giving it back does."""
         requests = (
             note for note in reversed(self.notes) if note.kind == NoteKind.RETURN_REQUEST and not note.is_withdrawn
         )
-        return next(requests, None) if self.is_open else None
+        return next(requests, None) if self.is_open or self.task.state is TaskState.COMPLETED else None
+
+    @property
+    def return_request(self) -> CaseNote | None:
+        """The latest request to have the work back, while the task is open."""
+        return self.last_return_request if self.is_open else None
 
     @lazy_property
     def unreturnable_task_id(self) -> str:
         """The task that was asked back, if it can only be corrected now."""
-        return find_unreturnable_task(self._read, self.task, self.return_request) if self.return_request else ""
+        asked = self.last_return_request
+        return find_unreturnable_task(self._read, self.task, asked) if asked else ""
 
     @lazy_property
     def rule(self) -> TimeRule:

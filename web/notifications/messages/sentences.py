@@ -406,8 +406,14 @@ def _case_update(facts: Mapping[str, object], _unit: str) -> str:
     return f"{sentence} ({step})" if step else str(sentence)
 
 
-def _process_notice(facts: Mapping[str, object], _unit: str) -> str:
-    return ": ".join(filter(None, (_text(facts, "name"), " ".join(_text(facts, "text").split()))))
+def _process_notice_headline(facts: Mapping[str, object], _unit: str) -> str:
+    name = _text(facts, "name")
+    is_withdrawn = facts.get("withdrawn") or facts.get("how") == "reopened"
+    return str(_("The notice “%(name)s” was withdrawn and no longer applies", name=name)) if is_withdrawn else name
+
+
+def _process_notice(facts: Mapping[str, object], unit: str) -> str:
+    return ": ".join(filter(None, (_process_notice_headline(facts, unit), " ".join(_text(facts, "text").split()))))
 
 
 def _release_outdated(_facts: Mapping[str, object], _unit: str) -> str:
@@ -428,7 +434,7 @@ def _account_link_sent(facts: Mapping[str, object], _unit: str) -> str:
 _HEADLINES: dict[MessageKind, Sentence] = {
     MessageKind.NEW_TASK: new_task_headline,
     MessageKind.PLAN_RESULT: result_headline,
-    MessageKind.PROCESS_NOTICE: lambda facts, _unit: _text(facts, "name"),
+    MessageKind.PROCESS_NOTICE: _process_notice_headline,
 }
 _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.OVERDUE: _overdue,

@@ -16,6 +16,7 @@ from web.core.display.instance_labels import element_names
 from web.core.task_panels.slots import Contribution
 from web.core.text.formatting import date_time
 from web.core.text.labels import outcome_word
+from web.core.text.translated_names import translated
 from workflows.organization.custom_cases import is_custom_case, is_multi_instance_step, is_own_case
 
 _MAX_ENTRIES_READ: Final = 50
@@ -48,7 +49,7 @@ def case_status_slots(read: Reading, task: Task) -> Contribution | None:
         )
         if decision := next((entry for entry in root_completions if entry.details.get("outcome")), None):
             step = element_names(read.deployments.process(root.definition_id)).get(decision.element_id or "", "")
-            last_outcome = ": ".join(filter(None, (step, outcome_word(decision.details, step))))
+            last_outcome = ": ".join(map(translated, filter(None, (step, outcome_word(decision.details, step)))))
     context = {
         "last": last_outcome,
         "is_replaced": is_replaced,

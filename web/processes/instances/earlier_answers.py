@@ -114,7 +114,7 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
             ):
                 section = replaced_steps
                 round_label = _("replaced since")
-            elif entry.element_id == task.element_id:
+            elif entry.element_id == task.element_id or _is_outdated_decision(process, entry, earlier_entries):
                 section = previous_round
                 round_label = _("previous round")
         if lines:
@@ -138,6 +138,19 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
         if steps or previous_round or replaced_steps
         else None
     )
+
+
+def _is_outdated_decision(process: Process, entry: HistoryEntry, entries: Sequence[HistoryEntry]) -> bool:
+    """Return whether an entry is a decision, and every path to it passes a step that has been done since."""
+    if not entry.details.get("outcome"):
+        return False
+    later_steps = {other.element_id for other in entries if other.kind == _TASK_COMPLETED and other.seq > entry.seq}
+    later_steps.discard(entry.element_id)
+    flows = process.flows.values()
+    reached = process.elements.keys() - {flow.target for flow in flows}
+    while following := {flow.target for flow in flows if flow.source in reached} - reached - later_steps:
+        reached |= following
+    return entry.element_id in process.elements and entry.element_id not in reached
 
 
 def _latest_rounds(read: Reading, process: Process, entries: Sequence[HistoryEntry]) -> dict[str | None, list[str]]:

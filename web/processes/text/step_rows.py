@@ -114,7 +114,10 @@ def build_step_rows(
                 if name in _SETTING_LABELS
             ]
             + [
-                (_(label), describe_condition(step.settings[name], known_values.at(step.id)))
+                (
+                    _("Ends early when") if name == "until" and "role" in step.settings else _(label),
+                    describe_condition(step.settings[name], known_values.at(step.id)),
+                )
                 for name, label in STEP_CONDITION_LABELS.items()
                 if step.settings.get(name)
             ],

@@ -279,7 +279,7 @@ def describe_setting_value(text: str) -> str:
 
 def describe_dialog_setting(text: str) -> str:
     """Describe a list of roles or due dates by unit, which only the step dialog edits. Other texts give ""."""
-    if roles := _listed_roles(text):
+    if roles := listed_roles(text):
         return any_of(roles)
     due, unit_dues = step_edits.read_due(text)
     return describe_due_dates(due, unit_dues) if unit_dues else ""
@@ -296,7 +296,7 @@ def describe_due_dates(due: str, unit_dues: Sequence[step_edits.UnitDue] = ()) -
 
 def describe_everyone(element: Element) -> str:
     """Describe the roles of a step that all of them must answer. The result is empty for any other step."""
-    roles = _listed_roles(_role_collection(element))
+    roles = listed_roles(_role_collection(element))
     return str(_("all of %(roles)s", roles=every_role(roles))) if roles else ""
 
 
@@ -305,7 +305,7 @@ def describe_notice(element: Element) -> str:
     if element.work is None or element.work.type.text != NOTIFY:
         return ""
     recipients = next((f"={mapping.source.text}" for mapping in element.inputs if mapping.target == "recipients"), "")
-    roles = all_of(_listed_roles(recipients)) or describe_setting_value(recipients)
+    roles = all_of(listed_roles(recipients)) or describe_setting_value(recipients)
     return str(_("notifies %(roles)s: “%(text)s”", roles=roles, text=element.work.headers.get("text", "")))
 
 
@@ -334,7 +334,7 @@ def _role_collection(element: Element) -> str:
     return f"={groups.text}" if groups else ""
 
 
-def _listed_roles(text: str) -> list[str]:
+def listed_roles(text: str) -> list[str]:
     """Return the names in a literal list of positions, or nothing if one of them is not a known role."""
     if not (text.startswith("=[") and text.endswith("]")):
         return []

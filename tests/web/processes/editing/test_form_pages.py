@@ -14,6 +14,7 @@ from werkzeug.test import TestResponse
 from engine import SYSTEM, DiagramSteps, form_ids
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.web import Browser, Office
+from web.processes.editor.forms.answer_references import rename_in_conditions
 from web.processes.editor.forms.document import FormDocument
 from web.processes.editor.forms.field_settings import apply_settings, open_settings, submit_settings
 from workflows.processes import definitions
@@ -387,3 +388,17 @@ def test_a_new_form_does_not_replace_a_colleagues_unseen(admin: Browser, office:
     assert (refused.status_code, "“theirs”" in refused.text, assigned()) == (409, True, "theirs")
     assert OpenForm(admin, refused, "assigned").send().status_code == 303
     assert assigned() == "mine"
+
+
+def test_conditions_follow_a_renamed_answer_unless_something_else_uses_either_name():
+    diagram = b'<conditionExpression>=fare &gt; 1 and kind = "fare"</conditionExpression>'
+    files = {"p.bpmn": diagram}
+
+    assert rename_in_conditions(files, "trip", "fare", "cost") == {"p.bpmn": diagram.replace(b"=fare", b"=cost")}
+    assert not rename_in_conditions(files, "trip", "fare", "kind")
+    for other in (
+        {"t.dmn": b"<text>fare</text>"},
+        {"q.bpmn": b'<output source="=1" target="fare"/>'},
+        {"o.form": b'{"id": "o", "type": "default", "components": [{"type": "number", "key": "fare"}]}'},
+    ):
+        assert not rename_in_conditions(files | other, "trip", "fare", "cost")

@@ -20,6 +20,7 @@ from engine import DiagramSteps, form_ids
 from web.core.task_forms import DifferentLine, FormSchemaError
 from web.core.text.typed_text import too_long_message, validate_text_length
 from web.processes.drafts.file_pages import ChangedMeanwhile, Changes, Files, change_steps_using, is_background_request
+from web.processes.editor.forms.answer_references import rename_in_conditions
 from web.processes.editor.forms.document import FormDocument, component_hash
 from web.processes.editor.forms.field_keys import CASE_VARIABLES, feel_name, is_valid_key
 from web.processes.editor.forms.field_settings import Settings, apply_settings
@@ -163,13 +164,14 @@ def apply_submission(files: Files, submission: EditorSubmission, values: Setting
         old_key = old_keys.get(field_part.id, "")
         if field_part.inside not in lists and is_valid_key(key) and key != old_key:
             changed_keys[feel_name(key)] = feel_name(old_key) if old_key else ""
+            changes |= rename_in_conditions(files, submission.form, old_key, key) if old_key else {}
 
     def update_outputs(steps: DiagramSteps, step: str) -> None:
         """Make a step pass on the new or renamed answers in its output mappings."""
         for new_name, old_name in changed_keys.items():
             steps.bring(step, new_name, before=old_name)
 
-    diagrams = change_steps_using(files, "form", submission.form, update_outputs) if changed_keys else {}
+    diagrams = change_steps_using({**files, **changes}, "form", submission.form, update_outputs) if changed_keys else {}
     return changes | diagrams, next_field
 
 

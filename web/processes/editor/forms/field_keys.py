@@ -90,12 +90,20 @@ def _reference_pattern(name: str) -> re.Pattern[str]:
     return re.compile(rf'"(?:[^"\\]|\\.)*"|(?<!{bounds}){re.escape(feel_name(name))}(?![\w{THAI_MARKS}`])')
 
 
+def rename_in_expression(expression: str, old: str, new: str) -> str:
+    """Rename an answer in an expression. Strings and functions with the same name are left alone."""
+
+    def rename(match: re.Match[str]) -> str:
+        return match[0] if match[0].startswith('"') or expression.startswith("(", match.end()) else feel_name(new)
+
+    return _reference_pattern(old).sub(rename, expression)
+
+
 def rename_key_references(document: FormDocument, old: str, new: str) -> None:
     """Update every reference to an answer in a form to use its new name."""
-    pattern = _reference_pattern(old)
 
     def rename_in(text: str) -> str:
-        return pattern.sub(lambda match: match[0] if match[0].startswith('"') else feel_name(new), text)
+        return rename_in_expression(text, old, new)
 
     def rename_in_day(day: object) -> object:
         return rename_in(day) if isinstance(day, str) and day.startswith("=") else day

@@ -20,6 +20,7 @@ from web.core.record_forms import Checkbox, Choice, LongText, Number, Text
 from web.core.task_forms import BoundForm
 from web.core.task_forms.numbers import normalize_numbers, unit_from_label
 from web.core.task_forms.schema_reader import read_option
+from web.core.text.translated_names import translated
 from web.processes.editor.forms.date_limits import LIMITS, limit_rows, limits_field, write_limits
 from web.processes.editor.forms.defaults_and_checks import (
     CHECKS,
@@ -338,7 +339,7 @@ def _display_conditions(part: PlacedComponent) -> Iterator[tuple[str, str, bool]
     """Yield each hide expression based on a field, a label saying when it shows, and whether it is offered."""
     component = part.component
     name = feel_name(answer_key_of(component))
-    field = component_label(component) or answer_key_of(component)
+    field = translated(component_label(component)) or answer_key_of(component)
     kind = component_kind(component)
     values = component.get("values")
     if kind == "checkbox":
@@ -346,7 +347,7 @@ def _display_conditions(part: PlacedComponent) -> Iterator[tuple[str, str, bool]
         yield f"={name} = true", _("“%(field)s” is not ticked", field=field), True
     elif isinstance(values, list) and values and kind != GROUP:
         for option in map(read_option, values):
-            placeholders = {"field": field, "option": option.label}
+            placeholders = {"field": field, "option": translated(option.label)}
             if kind == "checklist":
                 hide = f"=list contains({name}, {feel_literal(option.value)}) != true"
                 yield hide, _("“%(option)s” is among “%(field)s”", **placeholders), True

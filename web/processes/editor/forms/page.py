@@ -1,14 +1,13 @@
 """The page on which a form is edited. It shows the fields, the settings of one field, and a preview of the form.
 
 The form is a task form in a process draft. A `part` is a component (a field or group) with its position in the form. A
-field cannot be renamed while a diagram or a decision table reads its answer.
+field cannot be renamed while anything but a path's condition reads its answer.
 """
 
 from __future__ import annotations
 
-import html
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -38,8 +37,13 @@ from web.processes.editor.concurrent_edits import (
     displayed_inputs,
     merge_inputs,
 )
+from web.processes.editor.forms.answer_references import (
+    diagram_and_table_texts,
+    is_answer_referenced,
+    rename_in_conditions,
+)
 from web.processes.editor.forms.document import GROUP, LIST, FormDocument, PlacedComponent, component_hash
-from web.processes.editor.forms.field_keys import CASE_VARIABLES, feel_name, key_from_label, refers_to
+from web.processes.editor.forms.field_keys import CASE_VARIABLES, key_from_label
 from web.processes.editor.forms.field_settings import open_settings, submit_settings
 from web.processes.editor.forms.field_types import (
     KINDS,
@@ -56,8 +60,6 @@ from web.processes.text.editor_forms import refuse_setting
 from web.processes.text.findings import DescribedProblem, describe_problems
 from web.processes.text.forms import form_title
 
-_EXPRESSIONS: Final = re.compile(r""""=([^"]*)"|'=([^']*)'|>\s*=([^<]*)<|<(?:\w+:)?text>([^<]*)<""")
-"""Matches the expressions in BPMN and DMN: attributes and texts that begin with `=`, and table cells."""
 _PROCESS_ID: Final = re.compile(r"""<(?:\w+:)?process\b[^>]*?\sid=["']([^"']+)""")
 
 SubmittedInputs = Mapping[str, Sequence[str]]
@@ -112,9 +114,7 @@ class FormPage:
     @property
     def kinds(self) -> dict[str, str]:
         """The kinds of components that can be added."""
-        process_ids = [
-            match[1] for text in _diagram_and_table_texts(self.files) for match in _PROCESS_ID.finditer(text)
-        ]
+        process_ids = [match[1] for text in diagram_and_table_texts(self.files) for match in _PROCESS_ID.finditer(text)]
         return {code: str(KINDS[code].label) for code in offered_kinds(self.document, process_ids)}
 
     @property
@@ -131,15 +131,20 @@ class FormPage:
         if not current_name or "name" not in bound.values:
             return bound
         name = bound.values["name"] or key_from_label(str(bound.values.get("label") or ""), ())
-        if (
-            name != current_name
-            and name in CASE_VARIABLES
-            and self.open_component.inside not in repeating_list_ids(self.document)
-        ):
+        if name == current_name:
+            return bound
+        is_column = self.open_component.inside in repeating_list_ids(self.document)
+        stays_outside_lists = not is_column and bound.values.get("inside") not in repeating_list_ids(self.document)
+        if name in CASE_VARIABLES and not is_column:
             refuse_setting(bound, "name", _("The process already uses this name. Enter another."))
-        elif name != current_name and is_answer_referenced(self.files, current_name):
+        elif is_answer_referenced(self.files, current_name) and not (
+            stays_outside_lists
+            and bound.values["name"]
+            and rename_in_conditions(self.files, self.name, current_name, str(name))
+        ):
             message = _("Steps or tables refer to this answer as “%(name)s”, so the name is kept.", name=current_name)
-            refuse_setting(bound, "name", message)
+            remedy = _("You can still change the label, which is what people see.")
+            refuse_setting(bound, "name", f"{message} {remedy}")
         return bound
 
     def referenced_keys(self, part_id: str) -> list[str]:
@@ -275,22 +280,3 @@ def read_form_documents(files: Files) -> dict[str, FormDocument | None]:
         except FormSchemaError:
             forms[name] = None
     return forms
-
-
-def is_answer_referenced(files: Files, name: str) -> bool:
-    """Return whether a diagram or table refers to an answer. An output that only passes it on does not count."""
-    answer = feel_name(name)
-    pass_through = re.compile(rf'<[^<>]*output\s+source="={re.escape(answer)}"\s+target="{re.escape(answer)}"[^<>]*>')
-    return any(
-        refers_to(expression, name)
-        for text in _diagram_and_table_texts(files)
-        for expression in _expressions_in(pass_through.sub("", text))
-    )
-
-
-def _diagram_and_table_texts(files: Files) -> Iterator[str]:
-    return (data.decode("utf-8", "replace") for name, data in files.items() if name.lower().endswith((".bpmn", ".dmn")))
-
-
-def _expressions_in(text: str) -> Iterator[str]:
-    return (html.unescape("".join(part or "" for part in groups)) for groups in _EXPRESSIONS.findall(text))

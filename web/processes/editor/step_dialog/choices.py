@@ -13,7 +13,7 @@ from web.core.text.escalation import current_role_names, role_display_name
 from web.core.text.translated_names import translated
 from web.processes.roles import LEVELS
 from web.processes.text.expressions.known_values import KnownValue, plan_total_value, unit_value
-from web.processes.text.versions import describe_setting_value
+from web.processes.text.versions import describe_setting_value, listed_roles
 from workflows.organization.assignees import ACTION_PLAN, PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
 from workflows.organization.roles import READ_ONLY_ROLES
 from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR
@@ -65,6 +65,11 @@ class StepChoices:
     def current_assignee(self) -> str:
         """Who does the selected step, or an empty string if a new step cannot go to the same people."""
         return describe_setting_value(selected_candidate_group(self._selected))
+
+    @cached_property
+    def current_roles(self) -> list[str]:
+        """The names of the selected step's roles, if it has a list of them."""
+        return listed_roles(selected_candidate_group(self._selected))
 
     @cached_property
     def roles(self) -> dict[str, str]:

@@ -105,6 +105,8 @@ class StepEdit(Action):
             raise InputRefused("role", _("Choose a role from the list."))
         if self._has_several_roles and not (other_roles and all(other_roles)):
             raise InputRefused("other_roles", _("Choose at least two roles, and leave none of them empty."))
+        if self.kind == "notify" and "{{" in self.notice:
+            raise InputRefused("notice", _("A notice is sent as typed and cannot include answers. Remove the braces."))
         step = NewStep(
             name=self.name,
             role=role,

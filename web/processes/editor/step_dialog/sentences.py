@@ -18,6 +18,8 @@ def describe_step(step: NewStep, choices: StepChoices, new_role_name: str = "") 
     """Return the sentences that describe a step, in the order in which things happen."""
     special_names = {"": choices.current_assignee, NEW_ROLE: new_role_name.strip()}
     roles = [(special_names[code] or "…") if code in special_names else role_display_name(code) for code in step.roles]
+    if step.notice is not None and not step.role:
+        roles = choices.current_roles or roles
     sentences = [_describe_work(step, roles)]
     if step.only_if:
         condition = describe_step_conditions(step.only_if, choices.known_values)
