@@ -457,7 +457,8 @@ def test_a_project_that_the_cluster_accepted_is_not_requested_twice_unnoticed(pa
     assert [candidate.needs_money_this_year for candidate in candidates] == [False, False]
     lampang.office.start_after("committee")
     signing = lampang.office.browser("governor").get(f"/tasks/{lampang.office.task('sign_submission').id}")
-    assert re.search("กลุ่มจังหวัดของบประมาณด้วย|กลุ่มจังหวัดรับโครงการนี้", texts(signing, "//*[@data-concerns]")[0])
+    assert "ประมง" in texts(signing, "//*[@data-open-disagreements]")[0]
+    assert not re.search("กลุ่มจังหวัดของบประมาณด้วย|กลุ่มจังหวัดรับโครงการนี้", texts(signing, "//*[@data-concerns]")[0])
 
 
 def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as_changes(pair):

@@ -7,10 +7,11 @@ from dataclasses import replace
 
 import pytest
 
-from workflows.plans.content.models import Offer
+from workflows.plans.content.models import Offer, ProposalTask
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
 from workflows.plans.content.offers.events import Act, Side, new_event
+from workflows.plans.content.offers.follow_up import _due_date
 from workflows.plans.content.offers.funding import PlanRequests
 from workflows.plans.content.offers.queries import OfferState, OfferWithState
 from workflows.plans.content.offers.record import Proposal
@@ -29,16 +30,20 @@ def proposal_after(side, act):
 
 
 @pytest.mark.parametrize(
-    ("side", "act", "expected"),
+    ("side", "act", "source", "expected"),
     [
-        (Side.SENDER, Act.PROPOSE, ("own", 500)),
-        (Side.RECEIVER, Act.ACCEPT, ("own", 500)),
-        (Side.RECEIVER, Act.REFER, ("nothing", 0)),
+        (Side.SENDER, Act.PROPOSE, "", ("own", 500)),
+        (Side.SENDER, Act.PROPOSE, "งบกลุ่มจังหวัด", ("nothing", 0)),
+        (Side.RECEIVER, Act.ACCEPT, "", ("own", 500)),
+        (Side.RECEIVER, Act.ACCEPT, "ขอประสาน กรมชลประทาน", ("other", 0)),
+        (Side.RECEIVER, Act.REFER, "งบกลุ่มจังหวัด", ("other", 0)),
     ],
 )
-def test_a_total_without_years_is_requested_unless_the_project_is_referred(side, act, expected):
+def test_a_total_without_years_is_requested_from_its_source(side, act, source, expected):
     origin = ObjectOrigin(plan=FRAME.plan, edition=1, uid="road")
-    project = Item(uid="road", body=Project(name="ถนน", stated_total=500), derived_from=origin)
+    project = Item(
+        uid="road", body=Project(name="ถนน", stated_total=500).with_typed_text("source", source), derived_from=origin
+    )
     requests = PlanRequests(Content(FRAME, [project]))
     proposal = proposal_after(side, act)
     assert (requests.requested(proposal, side), requests.satang(proposal, side)) == expected
@@ -52,3 +57,9 @@ def test_a_copy_from_an_edition_leaves_a_position_that_the_cluster_has_not_seen(
     entry = AnswerEntry(uid="road", edition=1, name="ถนน", outcome=AnswerOutcome.TAKEN)
     after = replace(proposal, events=[*proposal.events, *infer_answer(proposal, [(copied, entry)], NOW)])
     assert (after.position, after.acceptance.offer_id) == (before.position, copied.id)
+
+
+@pytest.mark.parametrize(("due", "today", "expected"), [(3, 4, 18), (4, 4, 4), (5, 9, 5)])
+def test_only_a_change_after_the_due_date_gives_a_new_date(due, today, expected):
+    task = ProposalTask(kind="disagreement", run="running", due=dt.date(2027, 1, due))
+    assert _due_date(task, [proposal_after(Side.RECEIVER, Act.ACCEPT)], dt.date(2027, 1, today)).day == expected

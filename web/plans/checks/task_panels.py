@@ -59,11 +59,14 @@ from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.access.visibility import seen_plans
 from workflows.plans.content.checks.blocking_rules import check_content_file, comments_block, filter_blocking, rules_at
 from workflows.plans.content.checks.cited_baselines import part_year_indicators
+from workflows.plans.content.checks.finding_types import Gap
 from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding
 from workflows.plans.content.checks.signer_concerns import concerns_signer, is_missing_part
 from workflows.plans.content.editing.comments import open_comments
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.offers.events import Disagreement
+from workflows.plans.content.offers.follow_up import disagreements_once_signed
 from workflows.plans.content.overview import overview_of
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.queries import count_unreviewed_objects
@@ -295,6 +298,10 @@ def _findings_context(read: Reading, task: Task, document: Document, file: PlanF
     decision_findings = [finding for finding in decision_findings if not is_signature or concerns_signer(finding)]
     missing = [finding for finding in findings if is_signature and is_missing_part(finding)]
     decision_findings = [finding for finding in decision_findings if finding not in missing]
+    if task.element_id == SIGN_SUBMISSION_STEP and task.ended_at is None and is_own_plan(document):
+        decision_findings = [
+            finding for finding in decision_findings if not _is_shown_as_disagreement(read, document, finding)
+        ]
     return {
         "missing_parts": cause_lines(finding for finding in missing if finding.code in PLAN_LEVEL_GAPS),
         "empty_chapters": [
@@ -319,6 +326,13 @@ def _findings_context(read: Reading, task: Task, document: Document, file: PlanF
         "twice": counted_twice(content, findings) if task.element_id != SIGN_SUBMISSION_STEP else (),
         "sha256": file.sha256,
     }
+
+
+def _is_shown_as_disagreement(read: Reading, document: Document, finding: ContentFinding) -> bool:
+    return finding.code == Gap.IN_CLUSTER_PLAN and any(
+        disagreement.kind is Disagreement.FUNDED_TWICE and disagreement.proposal.uid == finding.uid
+        for disagreement in disagreements_once_signed(read.session, document)
+    )
 
 
 def _edition_seen_before(seen_before: Callable[[], Mapping[str, int]], document: Document) -> int | None:

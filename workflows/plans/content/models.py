@@ -214,7 +214,7 @@ class ProposalTask(Base):
     plan_key: Mapped[Txt]  # the plan in which the unit works; a foreign key would make the other side wait for its lock
     plan_state: Mapped[Txt]  # that plan's state when the proposals were last checked
     run: Mapped[Txt] = mapped_column(index=True)  # the id of the instance, or empty if there is nothing to do
-    due: Mapped[Day | None]  # the earliest date of the returns
+    due: Mapped[Day | None]  # the date with which the task was started
 
 
 class ContentComment(Base):

@@ -12,11 +12,12 @@ from functools import partial
 
 from sqlalchemy.orm import Session
 
-from engine import BpmnError, HandlerContext, TaskHandler
+from engine import BpmnError, HandlerContext, TaskHandler, before_commit
 from workflows.core.form_values import code, mapping, number, rows, text
 from workflows.notifications.new_tasks import record_sent_back
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.consultation.parties import Parties
+from workflows.plans.content.offers.follow_up import follow_changed_money
 from workflows.plans.data_requests import inputs
 from workflows.plans.editions import lifecycle
 from workflows.plans.editions.printed_documents import queue_signed_documents
@@ -187,6 +188,9 @@ class Handlers:
         decisions.record_decision(context.session, target, decision_values, actor=signer, now=context.now)
         lifecycle.submit(context.session, document, edition, signature, now=context.now)
         queue_signed_documents(context.session, edition, context.now)
+        before_commit(
+            context.session, (follow_changed_money, document.id), partial(follow_changed_money, plan=document)
+        )
         if document.level == PlanLevel.CLUSTER:
             inputs.carry_over_inputs_after_sealing(context.session, document, now=context.now)
         return {"submission": {"edition": edition.number, "missing": list(package.missing), "unchanged": False}}

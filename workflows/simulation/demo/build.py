@@ -257,6 +257,8 @@ def _offer_scenes(today: dt.date) -> Iterator[Scene | EditingScene]:
         yield _scene(
             today, offer_offset, unit, "cluster_input", projects="\n".join(names), summary=plan["offered"]["note"]
         )
+    for unit in (NU1, "TH-50"):  # The cluster has carried over a project that Chiang Mai offers again.
+        yield EditingScene(at=_moment(today, -10), key=f"{CYCLE}/{unit}", action=plan_content.explain_disagreements)
 
 
 def _catalogue_scenes(today: dt.date) -> Iterator[EditingScene]:

@@ -14,7 +14,7 @@ from typing import Final
 
 from workflows.core.calendar import day_of, shipped_calendar
 from workflows.organization.geography import NATION
-from workflows.simulation.replay import fy2570, opinions
+from workflows.simulation.replay import fy2570, opinions, plan_content
 from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, PlanTimeline, meeting_answers
 from workflows.simulation.replay.script import Claim, EditingScene, ReschedulingScene, Scene, at
 
@@ -36,7 +36,7 @@ def last_year() -> list[Scene | ReschedulingScene | EditingScene]:
     years = [_with_slow_committee(year) for year in fy2570.PLAN_TIMELINES]
     scenes = list(opinions.with_last_years_opinions(fy2570.script_with_content(years)))
     scenes = list(opinions.with_last_years_opinions(scenes, "TH-52"))
-    return sorted([*scenes, *_return_scenes(scenes)], key=lambda scene: scene.at)
+    return sorted([*scenes, *_return_scenes(scenes), *_explanation_scenes(scenes)], key=lambda scene: scene.at)
 
 
 def with_claims(
@@ -70,6 +70,14 @@ def _with_slow_committee(year: PlanTimeline) -> PlanTimeline:
         on_time = replace(year.consultation, held=year.consultation.meeting, answered="2025-07-25", amended=amended)
         return replace(year, consultation=on_time)
     return year
+
+
+def _explanation_scenes(scenes: Iterable[Scene | ReschedulingScene | EditingScene]) -> Iterator[EditingScene]:
+    """Yield the scenes in which both sides explain the projects that the cluster has copied from Chiang Mai."""
+    for scene in scenes:
+        if isinstance(scene, EditingScene) and scene.action is plan_content.adopt_member_projects:
+            for key in (scene.key, f"{fy2570.CYCLE}/TH-50"):
+                yield EditingScene(at=scene.at, key=key, action=plan_content.explain_disagreements)
 
 
 def _return_scenes(scenes: Iterable[Scene | ReschedulingScene | EditingScene]) -> Iterator[Scene]:

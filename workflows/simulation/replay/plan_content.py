@@ -18,6 +18,8 @@ from workflows.plans.content.new_plan.default_chapters import begin_with_chapter
 from workflows.plans.content.objects.kinds import Project, Section
 from workflows.plans.content.objects.tree import ObjectOrigin
 from workflows.plans.content.offers.answering import take_from_edition
+from workflows.plans.content.offers.follow_up import acknowledge
+from workflows.plans.content.offers.record import open_disagreements
 from workflows.plans.content.offers.sending import offer_projects
 from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
 from workflows.plans.editions.lifecycle import get_document
@@ -109,6 +111,13 @@ def adopt_member_projects(uow: UnitOfWork, key: str) -> None:
             assert isinstance(sibling.body, Project)
             working_copy.change(uid, replace(content.items[uid].body, links=sibling.body.links))
             working_copy.move(uid, sibling.parent)
+
+
+def explain_disagreements(uow: UnitOfWork, key: str) -> None:
+    """Record why the projects that a province shares with its cluster stay in both plans."""
+    disagreements = open_disagreements(uow.session, get_document(uow.session, key))
+    for offer_id in sorted({disagreement.proposal.current.row.id for disagreement in disagreements}):
+        acknowledge(uow, key, offer_id, "จังหวัดและกลุ่มจังหวัดดำเนินการคนละพื้นที่")
 
 
 def _write_sample_content(working_copy: WorkingCopy, until: Round, *, all_rounds: bool) -> None:

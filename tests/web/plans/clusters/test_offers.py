@@ -150,7 +150,10 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
         commands.add(uow, LAMPHUN, Activity(money=(Money(year=2029, satang=500),)), parent=its_fire)
     assert cluster.answer(lamphun.offer(its_fire), "merged")[0] == 303
     assert cluster.content().money() == {2028: 900_000_000, 2029: 500}, "what the offer has no more is gone"
-    assert cluster.reads("//*[@data-outdated] | //form[.//*[@name='outcome']]", first) == ["โครงการนี้มีข้อเสนออื่นที่ใช้พิจารณา"]
+    assert cluster.reads("//*[@data-outdated] | //form[.//*[@name='outcome']]", f"{first}?revision=this") == [
+        "เปิดข้อเสนอฉบับปัจจุบัน"
+    ]
+    assert not cluster.reads("//*[@data-outdated]", first)
     task = cluster.product.task(LAMPANG, "cluster_input").id
     lampang.browser.post(f"/tasks/{task}/claim")
     assert fetch_texts(lampang.browser, f"/tasks/{task}", "//textarea[contains(@name, 'projects')]") == [

@@ -15,7 +15,9 @@ from tests.support.product import Product
 from tests.support.speedups.sampling import rounds
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.offers.record import open_disagreements
+from workflows.plans.content.offers.sending import propose_to_province, withdraw
 from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document
@@ -154,6 +156,24 @@ def test_a_province_answers_offices_together_and_each_sees_only_its_own(product,
     assert agency.post(url.removesuffix(str(fire)) + str(market), {"reason": "ถอนแทน"}).status_code == 404
     assert agency.post(url, {"reason": "ได้งบกรมแล้ว"}).status_code == 303
     assert roles_with_tasks(product) == ["agency", "province_strategy"]
+
+
+def test_a_referred_total_counts_once_and_follows_the_answer_and_the_withdrawal(product, cluster, lampang):
+    agency = product.holder(AGENCY).actor
+    source = Content(lampang.content().frame, [Item(uid="road", body=Project(name=ROAD, stated_total=500))])
+    with product.engine.unit_of_work(agency) as uow:
+        offer = propose_to_province(uow, LAMPANG, source, {"TH-52-AGRI": ["road"]})[0].id
+    lampang.answer(offer, "referred", to_cluster="1")
+    (linked,) = cluster.reads("//@data-proposal")
+    cluster.answer(linked, "taken")
+    assert (lampang.reads("//@data-linked", offer), tasks(product)) == (["taken"], [])
+    cluster.answer(linked, "declined")
+    assert lampang.reads("//@data-funding", offer) == ["nobody"]
+    with product.engine.unit_of_work(agency) as uow:
+        withdraw(uow, LAMPANG, offer, "ได้งบกรมแล้ว")
+    assert "withdrawn_but_accepted" in disagreements(lampang)
+    lampang.answer(offer, "declined")
+    assert (cluster.reads("//@data-position"), tasks(product)) == (["withdrawn"], [])
 
 
 def test_the_lists_run_at_most_40_statements(product, cluster, lampang):

@@ -13,6 +13,7 @@ from workflows.plans.content.objects.values import Money
 from workflows.plans.content.offers.events import Act, Requested, Side, new_event
 from workflows.plans.content.offers.follow_up import add_partner_events
 from workflows.plans.content.offers.sending import offer_projects
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions.lifecycle import get_document
 
 
@@ -48,6 +49,11 @@ def test_the_signer_sees_gaps_first_and_no_invented_deadline(office):
     assert "ความต้องการของประชาชน" in chapters
     assert "กาแฟคุณภาพ" in disagreement
     assert governor.get(texts(page, "//*[@data-open-disagreements]//a/@href")[0]).status_code == 200
+
+    with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
+        copy.remove(uow.session.query(Offer).one().uid)
+    page = governor.get(f"/tasks/{office.task('sign_submission').id}")
+    assert texts(page, "//*[@data-open-disagreements]") == [disagreement]
 
 
 def test_the_announcement_shows_disagreements_and_the_plan_is_not_in_force_before_its_period(office):

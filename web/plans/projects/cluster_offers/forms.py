@@ -9,8 +9,7 @@ from flask_babel import lazy_gettext as _l
 from web.core.inputs import Button, Code, Many, Parameter
 from web.core.record_forms import Checkbox, Choice, Day, Form, LongText, Text
 from workflows.plans.content.offers.answering import MAX_FUNDER_LENGTH, OfferReply
-from workflows.plans.content.offers.copies import CLUSTER_SOURCE
-from workflows.plans.content.offers.events import Act
+from workflows.plans.content.offers.events import CLUSTER_SOURCE, Act
 from workflows.plans.content.offers.record import Position, Proposal
 from workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
 
@@ -56,7 +55,10 @@ class ReplyForm(Form):
     reason = LongText(_l("Reason (shown to the sender)"), limit=MAX_TEXT_LENGTH, required=False, one_of=True, height=3)
     due = Day(_l("Revision due"), required=False, one_of=True)
     funder = Text(_l("Who should fund it"), limit=MAX_FUNDER_LENGTH, required=False, one_of=True)
-    to_cluster = Checkbox(_l("Propose it to the cluster instead"))
+    to_cluster = Checkbox(
+        _l("Propose it to the cluster instead"),
+        hint=_l("The cluster reads your reason as the shared benefit to the provinces."),
+    )
     keeps_accepted = Checkbox(_l("Keep the accepted revision in the plan"))
     ticked = Many(_offer_and_turn, name="uid")
     outcome = Code()

@@ -232,6 +232,7 @@ def single_offer_context(
         **list_context(workspace, is_from_office=proposal.is_from_office, office=office),
         **_merged_offers_context(read, proposal.holder, [proposal]),
         "proposal": proposal,
+        "linked": _linked_proposal(read, proposal),
         "offered": offered,
         "project": describe_object(offer_content, offer_content.items[offered.row.uid]),
         "may_explain": may_speak and bool(proposal.open_disagreements(side)),
@@ -244,6 +245,14 @@ def single_offer_context(
         return context | {"has_changed": is_changed, "may_revise": is_changed or not _is_with_receiver(proposal)}
     outcomes = possible_outcomes(proposal) if may_speak and workspace.may_write else []
     return context | _answer_form_context(read, workspace, offered, offer_content) | {"outcomes": outcomes}
+
+
+def _linked_proposal(read: Reading, proposal: Proposal) -> Proposal | None:
+    """Return the proposal to the cluster that a referral has started."""
+    if not proposal.linked_uid or (holder := find_offer_holder(read.session, proposal.holder, read.now)) is None:
+        return None
+    linked = load_proposals(read.session, holder, Offer.province == proposal.receiver, Offer.uid == proposal.linked_uid)
+    return linked[0] if linked else None
 
 
 def _is_with_receiver(proposal: Proposal) -> bool:

@@ -26,7 +26,12 @@ from web.plans.projects.cluster_offers.labels import DISAGREEMENT_LABELS, propos
 from web.plans.working_copy import plan_url_arguments, reads_working_copy
 from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
 from workflows.plans.content.models import Offer
-from workflows.plans.content.offers.follow_up import FOLLOW_UP_BINDING, TaskKind, proposals_of_task
+from workflows.plans.content.offers.follow_up import (
+    FOLLOW_UP_BINDING,
+    TaskKind,
+    disagreements_once_signed,
+    proposals_of_task,
+)
 from workflows.plans.content.offers.queries import (
     VOID_OFFER_STATES,
     OfferState,
@@ -73,7 +78,8 @@ def disagreement_slots(read: Reading, task: Task) -> Contribution | None:
     if plan is None or not is_own_plan(plan):
         return None
     links_by_kind: dict[str, list[tuple[str, str]]] = {}
-    for disagreement in open_disagreements(read.session, plan):
+    find_disagreements = disagreements_once_signed if task.element_id == SIGN_SUBMISSION_STEP else open_disagreements
+    for disagreement in find_disagreements(read.session, plan):
         links = links_by_kind.setdefault(str(DISAGREEMENT_LABELS[disagreement.kind]), [])
         links.append((disagreement.proposal.name, proposal_url(disagreement.proposal, disagreement.side)))
     return Contribution("projects/slots/disagreements.html", {"kinds": links_by_kind}) if links_by_kind else None

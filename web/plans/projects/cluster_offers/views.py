@@ -46,6 +46,7 @@ from workflows.plans.content.similarity.duplicate_search import (
     get_search_progress,
     request_search,
 )
+from workflows.plans.data_requests.inputs import find_cluster, takes_only_addenda
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document
 from workflows.plans.paper_records.exchange.importing import received_call
@@ -63,6 +64,12 @@ class ProgressQuery(Query):
     """The search that a page waits for."""
 
     search_hash = Code(name="of")
+
+
+class RevisionQuery(Query):
+    """With `revision=this`, an offer's URL shows that revision instead of the proposal's current one."""
+
+    revision = Code()
 
 
 @blueprint.get("/offers")
@@ -119,7 +126,17 @@ def answer_proposals(cycle: str, unit: str) -> Response:
     if saved is None:
         return make_response(_proposals_page(cycle, unit, form), form.status)
     flash(_("Proposals answered: %(count)s", count=len(saved.result)), "done")
+    _mention_late_referral(key, form, len(saved.result))
     return redirect(_received_url(cycle, unit), code=303)
+
+
+def _mention_late_referral(plan_key: str, form: ReplyForm, count: int) -> None:
+    if form.outcome != OfferState.REFERRED or not form.to_cluster:
+        return
+    with reading() as read:
+        cluster = find_cluster(read.session, get_document(read.session, plan_key))
+        if cluster and takes_only_addenda(cluster):
+            flash(_("Projects that were offered after the closing, as an addendum: %(count)s", count=count), "due")
 
 
 def _received_url(cycle: str, unit: str) -> str:
@@ -201,20 +218,27 @@ def send_offers(cycle: str, unit: str) -> Response:
 @describe_route(_l("One offer, with likely duplicates"), expect.PLAN_STAFF.not_found)
 def show_offer(cycle: str, unit: str, offer_id: int) -> str:
     """Show a proposal's record and one of its revisions. The cluster also sees its likely duplicates."""
-    return _offer_page(cycle, unit, offer_id)
+    return _offer_page(cycle, unit, offer_id, shows_current=RevisionQuery().revision != "this")
 
 
 def _offer_page(
-    cycle: str, unit: str, offer_id: int, reply: ReplyForm | None = None, explanation: ExplanationForm | None = None
+    cycle: str,
+    unit: str,
+    offer_id: int,
+    reply: ReplyForm | None = None,
+    explanation: ExplanationForm | None = None,
+    *,
+    shows_current: bool = False,
 ) -> str:
     with reading() as read:
         space, office, proposal = open_proposal(read, cycle, unit, offer_id)
+        shown_id = proposal.current.row.id if shows_current else offer_id
         return render_template(
             "projects/offer.html",
             space=space,
             form=reply or ReplyForm.of(proposal),
             explanation=explanation or ExplanationForm(),
-            **single_offer_context(read, space, proposal, offer_id, office),
+            **single_offer_context(read, space, proposal, shown_id, office),
         )
 
 
@@ -254,6 +278,7 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
         message = _("The sender is notified of the answer.")
     next_step_hint = _("On the project page, choose what it supports in this plan.")
     flash(f"{message} {next_step_hint}" if form.outcome == OfferState.TAKEN and unit in clusters() else message, "done")
+    _mention_late_referral(key, form, 1)
     if leftover_uid:
         return redirect(
             url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id, left=leftover_uid), code=303

@@ -15,9 +15,9 @@ from workflows.core.errors import N_, DomainError
 from workflows.organization.roles import split_group
 from workflows.plans.content.assignments.assign_parts import assign, assignable_offices
 from workflows.plans.content.assignments.submit_parts import notify_about_part
-from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.projects.lead_offices import lead_offices_in
-from workflows.plans.content.storage.working_copy import edit_working_copy
+from workflows.plans.content.objects.kinds import Activity
+from workflows.plans.content.projects.lead_offices import project_lead_offices
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import Document
 
@@ -34,12 +34,14 @@ def return_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, r
     document = _lock(uow, plan_key, reason)
     with edit_working_copy(uow, plan_key) as copy:
         projects = {uid: require_project(copy, uid) for uid in uids}
+        offices = {uid: _offices(copy, uid) for uid in uids}
     positions = _positions_by_office(uow, document)
     for uid, project in projects.items():
-        office = next((office for office in _offices(project) if office in positions), None)
+        office = next((office for office in offices[uid] if office in positions), None)
         if office is None:
             raise NobodyToReturnTo(uid=uid)
-        if assign(uow, plan_key, uid, position=positions[office], due=due, note=reason):
+        subject = f"ข้อเสนอที่ส่งกลับให้แก้ไข: {project.name}"
+        if assign(uow, plan_key, uid, position=positions[office], due=due, note=reason, subject=subject):
             add_note(uow, NOTE_KIND, note_key(document.id, [office]), NoteAction.RETURNED, reason, value=project.name)
 
 
@@ -50,11 +52,12 @@ def decline_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, 
     with edit_working_copy(uow, plan_key) as copy:
         for uid in dict.fromkeys(uids):
             project = require_project(copy, uid)
-            key = note_key(document.id, _offices(project), uid)
+            offices = _offices(copy, uid)
+            key = note_key(document.id, offices, uid)
             add_note(uow, NOTE_KIND, key, NoteAction.DECLINED, reason, value=project.name)
             copy.remove(uid)
             facts = {"name": project.name, "reason": reason, "declined": uid}
-            for office in positions.keys() & _offices(project):
+            for office in positions.keys() & offices:
                 notify_about_part(uow.session, document, positions[office], facts, instance_id=uid, now=uow.now)
 
 
@@ -65,8 +68,9 @@ def _lock(uow: UnitOfWork, plan_key: str, reason: str) -> Document:
     return document
 
 
-def _offices(project: Project) -> list[str]:
-    return [party.unit for party in lead_offices_in(project) if party.unit]
+def _offices(copy: WorkingCopy, uid: str) -> list[str]:
+    activities = copy.subtree_content(uid).parts(uid, Activity)
+    return [party.unit for party in project_lead_offices(require_project(copy, uid), activities) if party.unit]
 
 
 def _positions_by_office(uow: UnitOfWork, document: Document) -> dict[str, str]:

@@ -46,10 +46,13 @@ def assignable_offices(session: Session, unit: str, at: dt.datetime) -> dict[str
     }
 
 
-def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.date, note: str = "") -> bool:
+def assign(
+    uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.date, note: str = "", subject: str = ""
+) -> bool:
     """Assign an object and its descendants to an office, and notify the office that loses them.
 
-    Repeating an identical assignment has no effect, and returns False.
+    Repeating an identical assignment has no effect, and returns False. The task's `subject` defaults to the
+    object's name.
 
     Raises:
         NotAuthorized: The actor is not one of the plan's writers.
@@ -83,7 +86,7 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
             _note_recall(uow, copy, previous, "")
             _notify_withdrawal(uow, copy, previous, _OTHER_OFFICE_REASON)
         withdraw_parts(uow, document, {uid}, reason=_REASSIGNED_REASON)
-        subject = shortened(item.body.name, MAX_SUBJECT_LENGTH) or plan_key
+        subject = shortened(subject or item.body.name, MAX_SUBJECT_LENGTH) or plan_key
         assignment = ContentAssignment(document_id=document.id, uid=uid, position=position)
         PART_BINDING.start(
             uow, assignment, document.unit, subject, {"plan": document.plan_key, "part": uid, **task_variables}

@@ -19,7 +19,7 @@ from workflows.plans.content.models import Offer, ProposalEvent
 from workflows.plans.content.new_plan.copying import copies_by_origin
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, ObjectOrigin
-from workflows.plans.content.offers.copies import CLUSTER_SOURCE, add_revision, is_unedited, update_project_fields
+from workflows.plans.content.offers.copies import add_revision, is_unedited, update_project_fields
 from workflows.plans.content.offers.errors import (
     FunderMissing,
     NoAnswerChosen,
@@ -29,7 +29,16 @@ from workflows.plans.content.offers.errors import (
     OfferNotAdmitted,
     ReturnDateMissing,
 )
-from workflows.plans.content.offers.events import NO_POSITION, POSITION_ACTS, Act, Requested, Scope, Side, new_event
+from workflows.plans.content.offers.events import (
+    CLUSTER_SOURCE,
+    NO_POSITION,
+    POSITION_ACTS,
+    Act,
+    Requested,
+    Scope,
+    Side,
+    new_event,
+)
 from workflows.plans.content.offers.follow_up import reconcile
 from workflows.plans.content.offers.funding import PlanRequests
 from workflows.plans.content.offers.issues import link_to_named_issue
@@ -267,10 +276,7 @@ def _update_linked_proposals(
         return
     if reply.outcome == OfferState.RETURNED or (holder := find_offer_holder(uow.session, plan, uow.now)) is None:
         return
-    decisions = (proposal.last(Side.RECEIVER, Act.ACCEPT, Act.MERGE, Act.REFER, Act.DECLINE) for proposal in before)
-    uids = [
-        event.target for event in decisions if event and (event.act, event.target_name) == (Act.REFER, CLUSTER_SOURCE)
-    ]
+    uids = [proposal.linked_uid for proposal in before if proposal.linked_uid]
     for linked in load_proposals(uow.session, holder, Offer.province == plan.unit, Offer.uid.in_(uids)):
         withdraw(uow, plan.plan_key, linked.current.row.id, reply.reason)
     if holder is not plan:

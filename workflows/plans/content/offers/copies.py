@@ -18,6 +18,7 @@ from workflows.plans.content.objects.tree import Item, ObjectOrigin
 from workflows.plans.content.objects.values import Link
 from workflows.plans.content.offers.errors import NothingToMergeInto
 from workflows.plans.content.offers.events import Act, Side
+from workflows.plans.content.offers.funding import source_of_total
 from workflows.plans.content.offers.merged import with_project_defaults
 from workflows.plans.content.offers.queries import (
     OfferWithState,
@@ -28,7 +29,6 @@ from workflows.plans.content.offers.record import Proposal, load_proposals
 from workflows.plans.content.storage.working_copy import WorkingCopy
 from workflows.plans.states import PlanLevel
 
-CLUSTER_SOURCE: Final = "งบกลุ่มจังหวัด"
 _OTHER_SOURCE: Final = "แหล่งอื่น"
 
 
@@ -57,7 +57,12 @@ def add_revision(
         parts = [with_project_defaults(project.body, part) for part in parts]
         add_detached(copy, [project, *parts], origin, into=into, keeps_links=keeps_links)
         _drop_outdated(copy, row, revisions, into, current_uids={part.uid for part in parts})
-    body = copy.subtree_content(into).items[into].body
+    content = copy.subtree_content(into)
+    host = content.items[into]
+    body = host.body
+    is_own_copy = host.derived_from is not None and host.derived_from.uid == row.uid
+    if keeps_links and is_own_copy and not any(content.money(into).values()):
+        body = body.with_typed_text("source", _source_for(funder) if funder else source_of_total(project.body))
     assert isinstance(body, Project)
     copy.change(into, replace(body, provinces=tuple(sorted({*body.provinces, *row.provinces.split()}))))
     return into
@@ -90,8 +95,8 @@ def is_unedited(session: Session, copy: WorkingCopy, uid: str, proposal: Proposa
 
 
 def _written_fields(body: Body) -> bytes:
-    """Serialise a body without what only places it in a plan."""
-    body = replace(body, links=(), answers=())
+    """Serialise a body without what only places it in a plan or under a funder."""
+    body = replace(body, links=(), answers=()).with_typed_text("source", "")
     return to_json(replace(body, provinces=()) if isinstance(body, Project) else body)
 
 
@@ -100,13 +105,17 @@ def _within_plan(link: Link, copy: WorkingCopy) -> Link:
 
 
 def _funded_by(item: Item[Body], funder: str) -> Item[Body]:
-    """Name a funder as the source of an activity's money, in words that cannot be read as the province's budget."""
+    """Name a funder as the source of an activity's money."""
     if not funder or not isinstance(item.body, Activity):
         return item
-    wordings = funder, f"{funder} ({_OTHER_SOURCE})", _OTHER_SOURCE
-    source = next(wording for wording in wordings if funder_of(wording, PlanLevel.PROVINCE) is not Funder.OWN)
-    money = tuple(replace(amount, source=source) for amount in item.body.money)
+    money = tuple(replace(amount, source=_source_for(funder)) for amount in item.body.money)
     return replace(item, body=replace(item.body, money=money))
+
+
+def _source_for(funder: str) -> str:
+    """Name a funder in words that cannot be read as the province's budget."""
+    wordings = funder, f"{funder} ({_OTHER_SOURCE})", _OTHER_SOURCE
+    return next(wording for wording in wordings if funder_of(wording, PlanLevel.PROVINCE) is not Funder.OWN)
 
 
 def _drop_outdated(

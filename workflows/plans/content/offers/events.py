@@ -67,6 +67,8 @@ ACTS_OF: Final = {
     Side.SENDER: frozenset({*POSITION_ACTS, Act.KEEP, Act.REPORT, Act.ACKNOWLEDGE}),
     Side.RECEIVER: frozenset({*ANSWER_ACTS, Act.REPORT, Act.ACKNOWLEDGE}),
 }
+CLUSTER_SOURCE: Final = "งบกลุ่มจังหวัด"
+"""The funder that a referral to the cluster names."""
 NO_POSITION: Final = "0" * 32
 """The basis of a copy from an edition if the cluster knew of no proposal."""
 _EMPTY_TEXTS: Final = dict.fromkeys(("reference", "reason", "target", "target_name", "scope", "basis", "file"), "")

@@ -20,30 +20,35 @@ import engine
 from engine import Prepared, UnitOfWork
 from workflows.core.calendar import day_of
 from workflows.core.database.handler_context import ActorContext
+from workflows.core.database.read_cache import once_per_reading
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.assignees import PROPOSAL_FOLLOW_UP
 from workflows.organization.positions.capacities import holders_of_any
+from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import Offer, ProposalEvent, ProposalTask
 from workflows.plans.content.offers.errors import OfferChanged
-from workflows.plans.content.offers.events import ANSWER_ACTS, Act, Requested, Scope, Side
+from workflows.plans.content.offers.events import ANSWER_ACTS, Act, Requested, Scope, Side, new_event
 from workflows.plans.content.offers.funding import PlanRequests
 from workflows.plans.content.offers.later_plans import find_later_plan, is_carried_into
 from workflows.plans.content.offers.permissions import acting_side
 from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.content.offers.record import (
+    OpenDisagreement,
     Position,
     Proposal,
     basis_of,
     get_proposal,
     holders_in_period,
     load_proposals,
+    open_disagreements,
+    proposals_in_period,
 )
 from workflows.plans.content.offers.recording import add_event, update_revisions
 from workflows.plans.content.offers.texts import required_reason
 from workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
 from workflows.plans.content.storage.removed_offers import OfferFate
 from workflows.plans.editions.lifecycle import find_document, get_document, planner_group_of
-from workflows.plans.models import Document
+from workflows.plans.models import Cycle, Document
 from workflows.plans.states import FINAL_STATES, VOID_STATES, DocumentState
 from workflows.processes.bindings.binding import ActionEffects, Binding, stop_instance
 from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
@@ -103,6 +108,27 @@ def follow_changed_money(uow: UnitOfWork, plan: Document) -> None:
     holders = holders_in_period(uow.session, plan)
     for holder in sorted(holders, key=lambda document: (-document.cycle_id, document.unit != plan.unit)):
         reconcile(uow, holder)
+
+
+@once_per_reading
+def disagreements_once_signed(session: Session, plan: Document) -> list[OpenDisagreement]:
+    """Return the disagreements that signing the last sealed edition leaves open, whatever a newer draft says."""
+    if not (proposals := list(proposals_in_period(session, plan))):
+        return []
+    try:
+        requests = PlanRequests.of_sealed(session, plan)
+    except SealBroken:
+        return open_disagreements(session, plan)
+    found = []
+    for proposal, side in proposals:
+        signed = proposal
+        requested = _request_to_report(proposal, side, plan, requests)
+        if proposal.holder.cycle_id == plan.cycle_id and requested is not proposal.requested_by(side):
+            row = proposal.current.row
+            report = new_event(row, side, Act.REPORT, at=row.sent_at, target=requested)
+            signed = replace(proposal, events=[*proposal.events, report])
+        found += [OpenDisagreement(signed, kind, side) for kind in signed.open_disagreements(side)]
+    return found
 
 
 def add_partner_events(uow: UnitOfWork, holder: Document, events: Iterable[ProposalEvent]) -> list[ProposalEvent]:
@@ -169,11 +195,7 @@ def _lock(session: Session, holder: Document) -> None:
     session.refresh(holder, with_for_update=True)
 
 
-def _with_new_reports(uow: UnitOfWork, proposal: Proposal, plan: Document, requests: PlanRequests) -> Proposal:
-    if plan.unit not in (proposal.sender, proposal.receiver):
-        return proposal
-    side = Side.SENDER if proposal.sender == plan.unit else Side.RECEIVER
-    current = proposal.current
+def _request_to_report(proposal: Proposal, side: Side, plan: Document, requests: PlanRequests) -> Requested:
     requested = requests.requested(proposal, side)
     if plan.state in _ABANDONED_STATES and requested is not Requested.ABSENT:
         requested = Requested.NOTHING
@@ -181,6 +203,15 @@ def _with_new_reports(uow: UnitOfWork, proposal: Proposal, plan: Document, reque
     is_sealed = requests.edition and plan is proposal.holder
     if requested is Requested.ABSENT and is_sealed and accepted and accepted.state is not OfferState.GONE:
         requested = Requested.NOTHING  # It was accepted for the edition after the signed one.
+    return requested
+
+
+def _with_new_reports(uow: UnitOfWork, proposal: Proposal, plan: Document, requests: PlanRequests) -> Proposal:
+    if plan.unit not in (proposal.sender, proposal.receiver):
+        return proposal
+    side = Side.SENDER if proposal.sender == plan.unit else Side.RECEIVER
+    current = proposal.current
+    requested = _request_to_report(proposal, side, plan, requests)
     events = []
     if requested is not proposal.requested_by(side):
         events.append(add_event(uow, current.row, side, Act.REPORT, target=requested))
@@ -247,8 +278,7 @@ def _update_tasks(
 
 def _update_task(uow: UnitOfWork, task: ProposalTask, plan: Document, listed: Sequence[Proposal]) -> None:
     """Start or end one task. The planners get the returns of an office that has no account."""
-    returns = [proposal.open_return for proposal in listed if task.kind == TaskKind.RETURNED]
-    due = min((event.due for event in returns if event and event.due), default=None)
+    due = _due_date(task, listed, day_of(uow.now))
     if task.run and (not listed or due != task.due):
         instance_id = task.run
         task.run = ""
@@ -262,9 +292,22 @@ def _update_task(uow: UnitOfWork, task: ProposalTask, plan: Document, listed: Se
             return
         position = planner_group_of(plan)
     task.due = due
-    due = due or day_of(uow.now) + TIME_TO_SETTLE
+    year = uow.session.get_one(Cycle, plan.cycle_id).fiscal_year
+    subject = f"{_SUBJECTS[task.kind]} แผน พ.ศ. {year}"
     variables = {"plan": plan.plan_key, "kind": str(task.kind), "position": position, "due": due.isoformat()}
-    FOLLOW_UP_BINDING.start(uow, task, plan.unit, _SUBJECTS[task.kind], variables, displayed_unit=task.unit)
+    FOLLOW_UP_BINDING.start(uow, task, plan.unit, subject, variables, displayed_unit=task.unit)
+
+
+def _due_date(task: ProposalTask, listed: Sequence[Proposal], today: dt.date) -> dt.date:
+    """Return the earliest date of the returns. Other work keeps its date, unless the facts change after that date."""
+    returns = [proposal.open_return for proposal in listed if task.kind == TaskKind.RETURNED]
+    if dates := [event.due for event in returns if event and event.due]:
+        return min(dates)
+    changes = (day_of(event.at) for proposal in listed for event in proposal.events if event.act != Act.ACKNOWLEDGE)
+    due = task.due
+    if task.run and due and (today <= due or all(day <= due for day in changes)):
+        return due
+    return today + TIME_TO_SETTLE
 
 
 def _add_acknowledgements(context: UnitOfWork | ActorContext, proposal: Proposal, side: Side, reason: str) -> None:

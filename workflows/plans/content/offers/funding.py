@@ -9,11 +9,11 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.content.annual.requests import Funder, funder_of
 from workflows.plans.content.new_plan.copying import copies_by_origin
-from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Money
-from workflows.plans.content.offers.events import Act, Requested, Scope, Side
+from workflows.plans.content.offers.events import Requested, Scope, Side
 from workflows.plans.content.offers.queries import last_sealed_edition
 from workflows.plans.content.offers.record import Proposal
 from workflows.plans.content.projects.amounts import requested_amounts
@@ -25,7 +25,7 @@ from workflows.plans.states import PlanLevel
 
 
 class PlanRequests:
-    """The money that one plan requests for proposals. `edition` is the number of the signed edition, if it is one."""
+    """The money that one plan requests for proposals. `edition` is the number of the sealed edition, if it is one."""
 
     def __init__(self, content: Content, edition: int | None = None) -> None:
         self.content = content
@@ -39,7 +39,12 @@ class PlanRequests:
     @classmethod
     def of(cls, session: Session, plan: Document) -> PlanRequests:
         """Read the signed edition, which later edits do not change, or else the draft."""
-        edition = last_sealed_edition(session, plan) if is_signed(plan) else None
+        return cls.of_sealed(session, plan) if is_signed(plan) else cls(get_working_content(session, plan))
+
+    @classmethod
+    def of_sealed(cls, session: Session, plan: Document) -> PlanRequests:
+        """Read the last sealed edition if it has content, or else the draft."""
+        edition = last_sealed_edition(session, plan)
         if edition and (file := find_content_file(session, edition)):
             return cls(content_from_file(sealed_bytes(session, file.sha256)), edition.number)
         return cls(get_working_content(session, plan))
@@ -80,20 +85,17 @@ class PlanRequests:
         for activity in self.content.parts(self._copy_uid(proposal), Activity):
             if not (activity.derived_from and activity.derived_from.offer):  # Others were merged in.
                 activities[activity.uid] = activity
-        amounts = _amounts_of(activities.values())
-        listing = proposal.last(Side.RECEIVER, Act.ACCEPT, Act.REFER)
-        if listing and listing.act == Act.REFER:  # A stated total cannot name the funder of a referral.
-            return amounts
-        return amounts or self._stated_total(self._copy_uid(proposal))
+        return _amounts_of(activities.values()) or self._stated_total(self._copy_uid(proposal))
 
     def _project_amounts(self, uid: str) -> list[Money]:
         return _amounts_of(self.content.parts(uid, Activity)) or self._stated_total(uid)
 
     def _stated_total(self, uid: str) -> list[Money]:
-        """Return a total that is not divided into years as one request from the plan's own budget."""
+        """Return a total that is not divided into years as one request from the project's funding source."""
         item = self.content.items.get(uid)
-        total = item.body.stated_total if item and isinstance(item.body, Project) else None
-        return [Money(year=self.content.frame.first_year, satang=total)] if total else []
+        if item is None or not isinstance(item.body, Project) or not (total := item.body.stated_total):
+            return []
+        return [Money(year=self.content.frame.first_year, satang=total, source=source_of_total(item.body))]
 
     def _is_own(self, amount: Money) -> bool:
         """Accept the province's budget in a cluster's plan too, because a copy keeps its original's source."""
@@ -104,3 +106,8 @@ class PlanRequests:
 
 def _amounts_of(activities: Iterable[Item[Activity]]) -> list[Money]:
     return [amount for amount in requested_amounts(list(activities)) if amount.satang]
+
+
+def source_of_total(body: Body) -> str:
+    """Return the funding source that a project keeps as text while it has no yearly amounts."""
+    return next((entry.text for entry in body.typed if entry.field == "source"), "")

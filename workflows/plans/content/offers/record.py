@@ -7,7 +7,7 @@ holder is the plan that stores a proposal: the receiver's, or the sender's if th
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from functools import cached_property
@@ -21,6 +21,7 @@ from workflows.plans.content.models import Offer, ProposalEvent
 from workflows.plans.content.offers.events import (
     ACCEPTING_ACTS,
     ANSWER_ACTS,
+    CLUSTER_SOURCE,
     POSITION_ACTS,
     Act,
     Disagreement,
@@ -200,6 +201,18 @@ class Proposal:
         return None
 
     @property
+    def referral(self) -> ProposalEvent | None:
+        """The referral of an office's proposal that is in force. A return leaves it in force."""
+        decision = self.last(Side.RECEIVER, *ACCEPTING_ACTS, Act.REFER, Act.DECLINE)
+        return decision if decision and decision.act == Act.REFER and self.is_from_office else None
+
+    @property
+    def linked_uid(self) -> str:
+        """The uid of the project that the province has proposed to its cluster by referring this proposal."""
+        referral = self.referral
+        return referral.target if referral and referral.target_name == CLUSTER_SOURCE else ""
+
+    @property
     def is_removed(self) -> bool:
         """Whether the receiver has removed the project that it accepted, without answering again."""
         return self.acceptance is not None and self.requested_by(Side.RECEIVER) is Requested.ABSENT
@@ -259,8 +272,9 @@ class Proposal:
         accepted = self.revision_of(self.acceptance).row if self.acceptance and not self.is_removed else None
         was_accepted = self.last(Side.RECEIVER, *ACCEPTING_ACTS) is not None
         is_revised = accepted is not None and accepted.sha256 != self.current.row.sha256
+        is_listed = self.referral is not None and self.requested_by(Side.RECEIVER) is not Requested.ABSENT
         applies = {
-            Disagreement.WITHDRAWN_BUT_ACCEPTED: is_withdrawn and accepted is not None,
+            Disagreement.WITHDRAWN_BUT_ACCEPTED: is_withdrawn and (accepted is not None or is_listed),
             Disagreement.FUNDED_TWICE: self.funding is Funding.BOTH,
             Disagreement.FUNDED_BY_NOBODY: self.funding is Funding.NOBODY and was_accepted and not is_withdrawn,
             Disagreement.REVISED_AFTER_ACCEPTANCE: is_revised and self.awaits_answer,
@@ -344,12 +358,18 @@ def holders_in_period(session: Session, plan: Document) -> Sequence[Document]:
     return session.scalars(holders.order_by(Document.id)).all()
 
 
-def open_disagreements(session: Session, plan: Document) -> list[OpenDisagreement]:
-    """Return a plan's open disagreements, including those from earlier cycles of its period."""
-    found = []
+def proposals_in_period(session: Session, plan: Document) -> Iterator[tuple[Proposal, Side]]:
+    """Yield a plan's proposals with its side, including those from earlier cycles of its period."""
     for holder in holders_in_period(session, plan):
         conditions = () if holder.unit == plan.unit else (Offer.province == plan.unit,)
         for proposal in load_proposals(session, holder, *conditions):
-            side = Side.SENDER if proposal.sender == plan.unit else Side.RECEIVER
-            found += [OpenDisagreement(proposal, kind, side) for kind in proposal.open_disagreements(side)]
-    return found
+            yield proposal, Side.SENDER if proposal.sender == plan.unit else Side.RECEIVER
+
+
+def open_disagreements(session: Session, plan: Document) -> list[OpenDisagreement]:
+    """Return a plan's open disagreements, including those from earlier cycles of its period."""
+    return [
+        OpenDisagreement(proposal, kind, side)
+        for proposal, side in proposals_in_period(session, plan)
+        for kind in proposal.open_disagreements(side)
+    ]

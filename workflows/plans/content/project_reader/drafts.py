@@ -191,8 +191,9 @@ def _money_findings(at: RowLocation, money: RowMoney) -> Iterator[ReaderFinding]
 
 def _source_text(texts: Mapping[str, str]) -> str | None:
     """Return the source of the money. A body that is asked to pay takes precedence."""
-    funder = texts.get(headings.ASKED_FUNDER)
-    return f"{ASKED_OF} {funder}" if funder else texts.get(headings.SOURCE)
+    funder = texts.get(headings.ASKED_FUNDER, "")
+    is_named = any(map(str.isalpha, funder)) and funder.strip(" -") != "ไม่มี"
+    return f"{ASKED_OF} {funder}" if is_named else texts.get(headings.SOURCE)
 
 
 def _place_text(texts: Mapping[str, str]) -> str | None:

@@ -44,6 +44,8 @@ class OfferRemovalTracker:
         """Note a change that may alter who funds a project. A different amount from the same source cannot."""
         if row.kind in (Kind.PROJECT, Kind.ACTIVITY):
             self.has_changed_funding |= not field or (field == "money" and _sources(old) != _sources(new))
+        if row.kind == Kind.PROJECT:  # A total without years keeps its source as typed text.
+            self.has_changed_funding |= field == "typed" or (field == "stated_total" and bool(old) != bool(new))
 
     def record_change(self, row: ContentObject) -> None:
         """Record an object that was added or removed."""
