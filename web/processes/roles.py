@@ -31,7 +31,7 @@ from web.processes.text.choices import MAX_CHOICES
 from workflows.core.errors import DomainError
 from workflows.deadlines.due_dates.escalation_policy import ROLE
 from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
-from workflows.organization.directory.vacancies import units_with_vacant_role
+from workflows.organization.directory.vacancies import units_with_too_few_people, units_with_vacant_role
 from workflows.organization.positions.lane_roles import role_named
 from workflows.organization.positions.role_names import (
     UNIT_PLACEHOLDER,
@@ -222,6 +222,23 @@ def describe_role_vacancies(read: Reading, code: str) -> str:
             units=", ".join(units),
         )
     return str(message)
+
+
+def describe_role_shortage(read: Reading, code: str, needed: int) -> str:
+    """Describe where a role has fewer people than a step needs. The result is empty if it has enough everywhere."""
+    units = units_with_too_few_people(read.session, code, needed, read.now)
+    if not units:
+        return ""
+    named = unit_names(read.session, units[:_MAX_NAMED_UNITS])
+    listed = ", ".join(unit_name(names, language=language()) for names in named.values())
+    return str(
+        _(
+            "The step needs %(number)s people in the role “%(role)s”. It would wait in units with fewer: %(units)s",
+            number=needed,
+            role=role_display_name(code),
+            units=f"{listed} … ({len(units)})" if len(units) > len(named) else listed,
+        )
+    )
 
 
 def _vacant_units(read: Reading, code: str) -> dict[str, str]:

@@ -13,6 +13,7 @@ from tests.support.engine.bpmn import process
 from web.processes.instances.earlier_answers import _is_outdated_decision
 from web.simulation.demo.english_pages import translate_page
 from workflows import install
+from workflows.core.typed_values.numbers import BAHT, parse_number
 from workflows.deadlines.due_dates.escalation_recipients import Ownership, find_recipients
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import list_notifications
@@ -20,12 +21,14 @@ from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
 from workflows.organization.authority import OwnRequest, SecondAnswer
 from workflows.organization.custom_cases import NewCase, start_case
 from workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
+from workflows.organization.directory.vacancies import units_with_too_few_people
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from workflows.organization.positions.appointments import appoint
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.official_letters.added_fields import format_answer, require_known_added_fields
 from workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
-from workflows.plans.documents.rendering.letter_layout import build_letter
+from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.documents.rendering.letter_layout import build_letter, with_added_field
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.process.plan_facts import read_plan_facts
@@ -304,3 +307,20 @@ def test_answers_in_letters(value, printed):
 def test_the_english_demo_keeps_placeholders_in_thai():
     page = "<span>{สถานที่}</span><p>The closest matches are: {วันประชุม}</p>"
     assert translate_page(page) == page
+
+
+def test_a_chosen_field_is_printed_once_before_the_closing():
+    layout = with_added_field("", LetterKind.DATA_REQUEST, "ช่อง:วงเงิน")
+
+    assert "\nย่อหน้า = วงเงิน: {ช่อง:วงเงิน}\nย่อหน้า = จึงเรียน" in layout
+    assert with_added_field(layout, LetterKind.DATA_REQUEST, "ช่อง:วงเงิน") == layout
+
+
+def test_a_total_can_be_typed_in_english():
+    assert {parse_number(text, BAHT) for text in ("100 million", "0.1 billion baht")} == {100_000_000}
+
+
+def test_one_holder_is_too_few_for_two_answers(product):
+    with product.engine.reading() as read:
+        assert "TH-52" in units_with_too_few_people(read.session, "governor", 2, read.now)
+        assert "TH-52" not in units_with_too_few_people(read.session, "governor", 1, read.now)

@@ -6,6 +6,7 @@ the forms' `layout`, the layout of `letters`, and the Typst `source`. An empty t
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Mapping
 from typing import Final
 
@@ -21,7 +22,7 @@ from web.core.display.change_authors import describe_authors
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.forms.change_commands import register_change_command, register_value_kind, submit_change
 from web.core.forms.repair_fields import reason_problem
-from web.core.inputs import Action, Code, Parameter, Query
+from web.core.inputs import Action, Code, Flag, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import served_area_choices
@@ -51,12 +52,18 @@ from workflows.plans.documents.official_letters.added_fields import (
 )
 from workflows.plans.documents.rendering.layout import BOOK, fields_by_section
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.letter_layout import fields_by_letter, parse_letter_layout
+from workflows.plans.documents.rendering.letter_layout import (
+    ADDED_FIELD,
+    fields_by_letter,
+    parse_letter_layout,
+    with_added_field,
+)
 from workflows.plans.documents.rendering.pdf import read_font_family
 from workflows.plans.documents.rendering.style import (
     BUILTIN_FORMS_VERSION,
     BUNDLED_FONT,
     Digits,
+    DocumentStyle,
     MoneyUnit,
     shipped_book,
     shipped_layout,
@@ -102,6 +109,7 @@ class EditorAction(Action):
     """The requested preview, and the newest version that the editor showed."""
 
     sample = Code()
+    add_field = Flag()  # Only add the chosen field to the wording, and show the editor again.
     seen = Parameter(int)
 
 
@@ -151,9 +159,9 @@ def _from_stored_form(_read: Reading, stored_form: StoredForm) -> AddFormVersion
 
 
 def _normalize_fields(submitted: Mapping[str, str]) -> dict[str, str]:
-    defaults = {"letters": shipped_letters(), "letter": str(LetterKind.DATA_REQUEST)}
+    defaults = {"letters": shipped_letters(), **dict.fromkeys(("letter", "added_to"), str(LetterKind.DATA_REQUEST))}
     # "plan" and "letter" select a preview, and "seen" is the ID of the newest version that the page showed.
-    names = (*_FIELDS, "plan", "letter", "asked", "seen")
+    names = (*_FIELDS, "plan", "letter", "added_field", "added_to", "asked", "seen")
     return {name: submitted.get(name, defaults.get(name, "")).replace("\r\n", "\n") for name in names}
 
 
@@ -178,11 +186,22 @@ def save() -> Response:
     fields = _normalize_fields(request.form)
     sample = next((form for form in SAMPLES if EditorAction().sample == form), None)
     with reading() as read:
-        if problems := _problems(read, fields, needs_note=sample is None):
+        if problems := _problems(read, fields, needs_note=sample is None and not EditorAction().add_field):
             return make_response(_page(fields, problems), 422)
+        if fields["added_field"]:
+            letters = with_added_field(fields["letters"], LetterKind(fields["added_to"]), fields["added_field"])
+            fields |= {"letters": letters, "letter": fields["added_to"], "added_field": ""}
+        if EditorAction().add_field:
+            return make_response(_page(fields, {}))
         command = _command(fields)
         style = form_versions.load_style(read.session, command.template(read.now))
         day = day_of(read.now)
+    return _preview_or_submit(fields, command, style, sample, day)
+
+
+def _preview_or_submit(
+    fields: dict[str, str], command: AddFormVersion, style: DocumentStyle, sample: str | None, day: dt.date
+) -> Response:
     try:
         parse_letter_layout(style.letters)
         with reading() as read:
@@ -258,6 +277,8 @@ def _choices(read: Reading) -> dict[str, Mapping[str, object]]:
         **style_choices,
         "plan": plans_to_preview(read),
         "letter": LETTERS,
+        "added_field": {"": "—", **{name: name.removeprefix(ADDED_FIELD) for name in added_field_names(read)}},
+        "added_to": LETTERS,
     }
 
 
@@ -328,7 +349,7 @@ def _page(fields: Mapping[str, str], problems: Mapping[str, str], faulty_line: s
             for version in versions
         ]
         choices = _choices(read)
-        added = added_field_names(read)
+        added = [name for name in choices["added_field"] if name]
         cycles = form_versions.cycle_names_by_version(read.session, versions)
     return render_template(
         "papers/index.html",
@@ -339,6 +360,7 @@ def _page(fields: Mapping[str, str], problems: Mapping[str, str], faulty_line: s
         seen=fields["seen"] or max((version.id for version in versions), default=0),
         problems=problems,
         faulty=faulty_line,
+        printed_fields=[name.removeprefix(ADDED_FIELD) for name in added if f"{{{name}}}" in fields["letters"]],
         formats=SAMPLES,
         cycles=cycles,
         fields=fields_by_section(),

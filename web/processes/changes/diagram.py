@@ -57,11 +57,20 @@ class ChangeDescription:
 def describe_diagram_changes(
     changes: Sequence[Change], before: VersionDescriber, after: VersionDescriber
 ) -> list[ChangeDescription]:
-    """Describe each change in one sentence, using the names from the version that it refers to."""
+    """Describe each change in one sentence, using the names from the version that it refers to.
+
+    A new conditional step is one change, which includes its gateways and its condition.
+    """
+    guard_parts = {
+        part
+        for guard in after.new_guards(before).values()
+        for part in (*guard.element_ids, guard.applying_flow.id, guard.skipping_flow.id)
+    }
     real_changes = (
         change
         for change in (*_without_loop_details(changes, before, after), *after.paths_of_new_steps(before))
         if not _is_same_default_flow(change, before, after)
+        if change.kind is not ChangeKind.ADDED or change.element_id not in guard_parts
     )
     return [
         _describe_change(change, before, after)
@@ -144,7 +153,7 @@ def _describe_change(change: Change, before: VersionDescriber, after: VersionDes
         names = {
             "step": before.name(change.source),
             "to": before.name(change.target),
-            "over": after.name(inserted_step),
+            "over": after.name_in_path(inserted_step, before),
         }
         return ChangeDescription(ChangeKind.CHANGED, change.element_id, str(_REROUTED_MESSAGE) % names, nearest_step_id)
     element_id = "" if change.element_kind == "process" else change.element_id
@@ -169,7 +178,7 @@ def _change_text(change: Change, before: VersionDescriber, after: VersionDescrib
     """Return the sentence for a change of duration, a change of another setting, or an added or removed element."""
     version = before if change.kind is ChangeKind.REMOVED else after
     element_id = change.source or change.element_id
-    step = version.name(element_id)
+    step = version.name_in_path(element_id, before)
     old_duration = _parse_duration(change.before or "")
     new_duration = _parse_duration(change.after or "")
     if old_duration and new_duration:
@@ -182,7 +191,7 @@ def _change_text(change: Change, before: VersionDescriber, after: VersionDescrib
                 "before": old_length,
                 "after": describe_setting_value(change.after or ""),
             }
-    placeholders = {"step": step, "to": version.name(change.target)}
+    placeholders = {"step": step, "to": version.name_in_path(change.target, before)}
     if change.fact:
         placeholders |= {
             "what": setting_label(change.fact),
@@ -197,7 +206,9 @@ def _change_text(change: Change, before: VersionDescriber, after: VersionDescrib
     if change.kind is not ChangeKind.ADDED:
         return message
     details = version.describe_path_condition(change.element_id) if change.target else version.task(element_id)
-    return f"{message} · {details}" if details else message
+    guard = after.new_guards(before).get(change.element_id)
+    condition = after.describe_path_condition(guard.applying_flow.id) if guard else ""
+    return " · ".join(filter(None, [message, details, condition]))
 
 
 def _parse_duration(text: str) -> tuple[int, str, str] | None:

@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from flask import url_for
 from flask_babel import gettext as _
 
-from engine import Bundle, Process
+from engine import Bundle, Element, Process
 from web.core.composition import Reading
 from web.core.text.translated_names import translated
-from web.processes.roles import describe_role_vacancies
+from web.processes.roles import describe_role_shortage, describe_role_vacancies
+from workflows.organization.assignees import candidate_groups_of, has_task_per_role, list_items
 from workflows.organization.roles import is_custom_role
 from workflows.processes.deploy_rules.added_roles import roles_of
 from workflows.processes.deploy_rules.added_steps import Bypass, find_bypasses
+from workflows.processes.step_edits.assignees import first_role_in
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,38 +31,55 @@ class StepNote:
 def step_notes(read: Reading, bundles: Iterable[Bundle], *, only_step_id: str = "") -> list[StepNote]:
     """Return the notes on all new steps, or on one step.
 
-    Only roles that administrators added are checked for vacancies.
+    Only roles that administrators added are checked for vacancies, and those that must answer a step more than
+    once for a shortage of people.
     """
     notes = list[StepNote]()
     roles = set[str]()
     for process in (bundle.process for bundle in bundles):
         deployed = read.deployments.find(process_id=process.id, limit=1)
-        for bypass in find_bypasses(process, read.deployments.process(deployed[0].id) if deployed else None):
-            if only_step_id in ("", bypass.step.id):
-                notes += map(StepNote, _describe_bypass(bypass, process))
-        steps = (step for step in process.elements.values() if only_step_id in ("", step.id))
+        steps = [step for step in process.elements.values() if only_step_id in ("", step.id)]
+        notes += (note for step in steps for note in _shortage_notes(read, step))
+        bypasses = find_bypasses(process, read.deployments.process(deployed[0].id) if deployed else None)
+        selected = [bypass for bypass in bypasses if only_step_id in ("", bypass.step.id)]
+        notes += map(StepNote, _describe_bypasses(selected, process))
         roles.update(role for step in steps for role in roles_of(step) if is_custom_role(role))
     vacant = ((role, describe_role_vacancies(read, role)) for role in sorted(roles))
     return notes + [StepNote(message, url_for("processes.role", role=role)) for role, message in vacant if message]
 
 
-def _describe_bypass(bypass: Bypass, process: Process) -> Iterator[str]:
-    """Describe the bypasses that may be intended. The validation results list the others."""
+def _shortage_notes(read: Reading, step: Element) -> Iterator[StepNote]:
+    groups = candidate_groups_of(step) if has_task_per_role(step) else None
+    positions = list_items(groups.text) if groups else None
+    for position, needed in Counter(positions or ()).items():
+        if needed > 1 and (message := describe_role_shortage(read, first_role_in(position), needed)):
+            yield StepNote(f"“{translated(step.name)}”: {message}")
+
+
+def _describe_bypasses(bypasses: Sequence[Bypass], process: Process) -> Iterator[str]:
+    """Describe the bypasses that may be intended, once for each path. The validation results list the others."""
 
     def name(step: str) -> str:
         return translated(process.elements[step].name) or _("an unnamed step")
 
-    for source, target in bypass.branching:
+    branching = dict[tuple[str, str], list[str]]()
+    repeating = dict[tuple[str, str], list[str]]()
+    for bypass in bypasses:
+        for edge in bypass.branching:
+            branching.setdefault(edge, []).append(name(bypass.step.id))
+        for flow in bypass.repeating:
+            repeating.setdefault((flow.source, flow.target), []).append(name(bypass.step.id))
+    for (source, target), steps in branching.items():
         yield _(
             "A case that goes from “%(source)s” to “%(target)s” bypasses “%(step)s”.",
             source=name(source),
             target=name(target),
-            step=name(bypass.step.id),
+            step="”, “".join(steps),
         )
-    for flow in bypass.repeating:
+    for (source, target), steps in repeating.items():
         yield _(
             "A case that comes back from “%(source)s” to “%(target)s” does not repeat “%(step)s”.",
-            source=name(flow.source),
-            target=name(flow.target),
-            step=name(bypass.step.id),
+            source=name(source),
+            target=name(target),
+            step="”, “".join(steps),
         )

@@ -111,6 +111,8 @@ def group_steps_by_outlook(
     """Group the steps that a migration changes by outlook; `old` and `new` are the step names of both versions."""
     lines = {outlook: StepOutlookGroup(outlook, str(label), []) for outlook, label in _OUTLOOKS.items()}
     for change in verdict.changes:
+        if change.element_id.startswith("plan_facts"):  # Reading the total belongs to another step's condition.
+            continue
         # The step is inside a called process, so the name of the calling step comes first.
         if change.calls:
             name = f"{new[change.calls[0]]}: {translated(change.name)}"

@@ -34,12 +34,14 @@ from web.processes.text.step_names import element_kind_label
 from web.processes.text.step_order import steps_before
 from web.processes.text.word_lists import all_of, any_of, every_role
 from workflows.core.job_types import NOTIFY
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.install import CONTRACTS
 from workflows.organization.assignees import OFFICE_VARIABLE, candidate_groups_of, has_task_per_role, role_at_level
 from workflows.organization.roles import UnitKind, find_role
 from workflows.organization.safeguards.excluded_people import NOT_BY
 from workflows.processes import step_edits
 from workflows.processes.calendar_steps import CALENDAR_NAMES
+from workflows.processes.conditional_steps import Guard, guards_of
 from workflows.processes.contracts import ACTION
 from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
 
@@ -51,7 +53,7 @@ _SETTING_LABELS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"properties\.saanphaen:action", _l("what completing it records")),
     (r"properties\.saanphaen:stageName", _l("the stage that it begins")),
     (r"properties\.saanphaen:stage", _l("the stage of the plan")),
-    (r"properties\.saanphaen:ladder", _l("the reminders")),
+    (r"properties\.saanphaen:ladder", _l("the escalation policy")),
     (r"properties\.saanphaen:notBy", _l("who may not do it")),
     (r"work\.headers\.text", _l("the message")),
     (r"lane", _l("the lane")),
@@ -161,6 +163,21 @@ class VersionDescriber:
                 return first
         return ""
 
+    def new_guards(self, other: VersionDescriber) -> dict[str, Guard]:
+        """Return the gateways around each conditional step that the other version lacks, by the step's ID."""
+        old = other._process.elements.keys()
+        guards = guards_of(self._process)
+        return {step: guard for step, guard in guards.items() if old.isdisjoint([step, *guard.element_ids])}
+
+    def name_in_path(self, element_id: str, other: VersionDescriber) -> str:
+        """Name one end of a path. The gateways of a new conditional step are named after that step."""
+        for step, guard in self.new_guards(other).items():
+            if element_id == guard.merge.id:
+                return str(_("the end of %(step)s", step=self.name(step)))
+            if element_id in guard.element_ids:
+                return self.name(step)
+        return self.name(element_id)
+
     def paths_of_new_steps(self, other: VersionDescriber) -> list[Change]:
         """Return the paths to and from new steps, except those that only insert a step into an existing path."""
         old = other._process.elements
@@ -214,7 +231,7 @@ class VersionDescriber:
     def value(self, setting: str, text: str | None, element_id: str) -> str:
         """Describe the value of a setting of a step, or of a path that leaves the step."""
         if not text:
-            return str(_("nothing"))
+            return str(_("the default policy") if setting == "properties.saanphaen:ladder" else _("nothing"))
         if _CONDITIONS.fullmatch(setting):
             return describe_condition(text, self._known_values.at(element_id))
         if setting == "properties.saanphaen:notBy":
@@ -240,7 +257,14 @@ class VersionDescriber:
         if setting == "call.process_id":
             called = self._read.deployments.find(process_id=text, limit=1)
             return (translated(called[0].name)) if called else ""
-        return str(translated(CALENDAR_NAMES.get(text, ""))) if setting == "properties.saanphaen:stage" else ""
+        return str(translated(self._titles(setting).get(text, "")))
+
+    def _titles(self, setting: str) -> Mapping[str, str]:
+        """Return the titles of the escalation policies or stages that a setting can name, by code."""
+        if setting == "properties.saanphaen:ladder":
+            policies = read_escalation_policies(self._read.session).policies_by_name
+            return {name: policy.title for name, policy in policies.items()}
+        return CALENDAR_NAMES if setting == "properties.saanphaen:stage" else {}
 
     def _describe_excluded(self, step_ids: str) -> str:
         steps = [f"“{self.name(step.strip())}”" for step in step_ids.split(",")]

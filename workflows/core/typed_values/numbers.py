@@ -39,6 +39,9 @@ _UNIT_LIKE_A_NUMBER: Final = re.compile(r"[-−+\d., ]+")
 _BAHT_SPELLINGS: Final = (
     (re.compile(r"(?<![ก-๙])ลบ\.$|millions?(?: of)? (?:baht|thb)"), "ล้านบาท"),
     (re.compile(r"thousands?(?: of)? (?:baht|thb)"), "พันบาท"),
+    (re.compile(r"(?<=\d) ?thousand$"), "พัน"),
+    (re.compile(r"(?<=\d) ?million$"), "ล้าน"),
+    (re.compile(r"(?<=\d) ?billion\b"), "พันล้าน"),
     (re.compile(r"^([-−]?)(?:฿|thb) ?(.+?)(?: ?บาท)?$"), r"\1\2บาท"),
     (re.compile(r"(?:บาท|บ\.|฿|baht|thb)(?: ?ถ้วน| ?\.[-–]?)?$|(?<=[\dน]) ?ถ้วน$"), BAHT),
 )

@@ -87,6 +87,22 @@ def units_with_vacant_role(session: Session, role: str, at: dt.datetime, *, limi
     return session.scalars(units.order_by(Position.unit).limit(limit)).all()
 
 
+def units_with_too_few_people(session: Session, role: str, needed: int, at: dt.datetime) -> Sequence[str]:
+    """Return the served units at which fewer than `needed` different people hold or act in a role."""
+    appointments, orders = (
+        select(table.position, table.person_id)
+        .join(Person, Person.id == table.person_id)
+        .where(covers(table, at), or_(Person.left_at.is_(None), Person.left_at > at))
+        for table in (PositionAppointment, ActingOrder)
+    )
+    people = appointments.union(orders).subquery()
+    staffed = select(people.c.position).group_by(people.c.position).having(func.count() >= needed)
+    units = select(Position.unit).where(Position.role == role, Position.code.not_in(staffed))
+    if (served := served_units(session, at)) is not None:
+        units = units.where(Position.unit.in_({NATION, *served}))
+    return session.scalars(units.order_by(Position.unit)).all()
+
+
 def filter_existing_positions(session: Session, groups: Collection[str]) -> set[str]:
     """Return the candidate groups that are positions in the staff register."""
     return set(session.scalars(select(Position.code).where(Position.code.in_(set(groups)))))

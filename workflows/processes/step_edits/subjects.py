@@ -97,7 +97,8 @@ def _answers(task: Element, form: Form) -> Iterator[Subject]:
             continue
         has_time = kind == "date" and question.get("subtype", "date") != "date"
         if not has_time and (options or kind not in {"choice", "choices"}):
-            yield Subject(name, kind, str(question.get("label") or question["key"]), task.id, options)
+            label = question.get("label") or question.get("dateLabel") or question["key"]
+            yield Subject(name, kind, str(label), task.id, options)
 
 
 def _options(question: Form) -> dict[str, str]:

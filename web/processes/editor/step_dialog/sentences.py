@@ -6,8 +6,10 @@ from collections.abc import Iterator
 
 from flask_babel import gettext as _
 
+from web.core.composition import current_or_new_reading
 from web.core.text.escalation import role_display_name
 from web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
+from web.processes.roles import describe_role_shortage
 from web.processes.text.expressions.condition_form import describe_step_conditions
 from web.processes.text.versions import describe_due_dates
 from web.processes.text.word_lists import all_of, any_of, every_role
@@ -25,12 +27,20 @@ def describe_step(step: NewStep, choices: StepChoices, new_role_name: str = "") 
         condition = describe_step_conditions(step.only_if, choices.known_values)
         sentences.insert(0, _("This step takes place only if: %(condition)s.", condition=condition))
     if any(clause.subject == TOTAL for clause in step.only_if):
-        sentences.append(_("If a plan's total is unknown, the condition on the total counts as met."))
+        sentences.append(_("If a plan's total is unknown, the step is not skipped because of the total."))
     if step.notice is None and (step.due or step.unit_dues):
         sentences.append(_("Due: %(due)s.", due=describe_due_dates(step.due, step.unit_dues)))
     if step.approval:
         sentences += _describe_approval(step, choices)
+    if step.everyone:
+        sentences += filter(None, _describe_shortages(step, choices))
     return sentences
+
+
+def _describe_shortages(step: NewStep, choices: StepChoices) -> list[str]:
+    repeated = [role for role in choices.roles if step.roles.count(role) > 1]
+    with current_or_new_reading() as read:
+        return [describe_role_shortage(read, role, step.roles.count(role)) for role in repeated]
 
 
 def _describe_work(step: NewStep, roles: list[str]) -> str:

@@ -24,6 +24,7 @@ from web.core.text import labels
 from web.core.text.translated_names import translated
 from web.processes.tasks.assignees import MAX_NAMED, describe_task_holders, join_with_remaining_count
 from workflows.organization.bodies import DecisionOutcome
+from workflows.organization.safeguards.excluded_people import round_task_ids
 from workflows.plans.editions.edition_status import last_rejection
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import PLAN_MEETING_STEP
@@ -139,10 +140,13 @@ def _describe_objection_hearing(read: Reading, task: Task) -> str:
 
 
 def _describe_next_tasks(read: Reading, task: Task, ended_at: dt.datetime, open_tasks: Sequence[Task]) -> str:
-    """Describe the tasks that follow. A task that was already open is parallel work and is left out."""
+    """Describe the tasks that follow, or the answers that the step still awaits. Parallel work is left out."""
     following = follow_up_tasks(read, task)
     if following is None:
         following = [open_task for open_task in open_tasks if open_task.created_at >= ended_at]
+        if not following and any(other.element_id == task.element_id for other in open_tasks):
+            awaited = round_task_ids(read.session, task)
+            following = [other for other in open_tasks if other.id in awaited]
         if not following:
             return certain_next_step_name(read, task)
     holders = describe_task_holders(read, following[:MAX_NAMED], reader=present_user())

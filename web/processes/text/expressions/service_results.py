@@ -10,6 +10,7 @@ from flask_babel import lazy_gettext as _l
 RESULTS: Final[dict[str, tuple[LazyString, str]]] = {
     "needs_consultation": (_l("Public consultation is required"), "yes-no"),
     "consultation_owed": (_l("A consultation is needed and has not been held yet"), "yes-no"),
+    "has_call": (_l("The plan has a call for projects"), "yes-no"),
     "opinion_count": (_l("Number of opinions in the register"), "number"),
     "must_amend": (_l("The draft has to be changed after the consultation"), "yes-no"),
     "edition": (_l("Number of the edition"), "number"),

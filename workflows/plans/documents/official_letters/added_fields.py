@@ -133,7 +133,7 @@ def _added_fields(read: UnitOfWork, definition_id: int) -> Iterator[_AddedField]
             is_record = field.get("type") == "filepicker" or "reference" in mapping(field.get("saanphaen"))
             if is_record or field.get("readonly") or field["key"] in _shipped_keys(form_id):
                 continue
-            label = text(field, "label") or text(field, "key")
+            label = text(field, "label") or text(field, "dateLabel") or text(field, "timeLabel") or text(field, "key")
             yield _AddedField(step.id, _name(label), _name(f"{step.name or step.id}/{label}"), field)
 
 

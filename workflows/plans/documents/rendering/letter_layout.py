@@ -63,6 +63,8 @@ _CONTINUATION: Final = "+"
 _ADDRESS: Final = re.compile(
     r"((?:https?://|www\.|[a-z0-9._%+-]{0,64}@)\S+|[a-z0-9.-]{1,64}\.[a-z]{2,}(?:[/:?]\S*)?)", re.IGNORECASE
 )
+# The closing paragraph, which begins with "therefore", the signature or the footer.
+_CLOSING: Final = re.compile(rf"^[ \t]*(?:ย่อหน้า *= *จึง|(?:ลงชื่อ|{NOTE}) *=)", re.MULTILINE)
 _MAX_LINES: Final = 40
 _MAX_COLUMNS: Final = 8
 
@@ -129,6 +131,24 @@ def parse_letter_layout(source: str) -> Layout:
     """
     custom_sections = {name: section for name, section in parse_sections(source, _RULES).items() if section[IN_ORDER]}
     return {**parse_sections(shipped_letters(), _RULES), **custom_sections}
+
+
+def with_added_field(source: str, kind: LetterKind, name: str) -> str:
+    """Return a layout in which a letter prints an added field, with its label, before its closing.
+
+    A letter that the layout leaves out starts from the built-in wording. One that has the field stays as it is.
+    """
+    heading = f"[{LETTER_DEFINITIONS[kind].name}]"
+    pattern = re.compile(rf"^[ \t]*{re.escape(heading)}.*(?:\n(?![ \t]*\[).*)*", re.MULTILINE)
+    sections = [text for text in pattern.findall(source) if re.search(r"(?m)^[^#\n]*=", text)]
+    section: str = (sections or pattern.findall(shipped_letters()))[-1].rstrip()
+    if name in FIELD.findall(section):
+        return source
+    paragraph = f"ย่อหน้า = {name.removeprefix(ADDED_FIELD)}: {{{name}}}"
+    closing = _CLOSING.search(section)
+    end = closing.start() - 1 if closing else len(section)
+    extended = f"{section[:end]}\n{paragraph}{section[end:]}"
+    return source.replace(section, extended, 1) if sections else f"{source}\n{extended}\n"
 
 
 def fields_by_letter() -> dict[str, list[str]]:
