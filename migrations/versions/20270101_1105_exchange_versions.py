@@ -30,7 +30,8 @@ def downgrade() -> None:
     op.execute("UPDATE approval_request SET kind = 'cluster_letter' WHERE kind = 'sent_file'")
     connection = op.get_bind()
     update = sa.text("UPDATE plan_issued_file SET data = :data WHERE id = :id")
-    for serial, data in connection.execute(sa.text("SELECT id, data FROM plan_issued_file")).all():
+    packages = sa.text("SELECT id, data FROM plan_issued_file WHERE data LIKE '{%version%'")
+    for serial, data in connection.execute(packages).all():
         if (package := json.loads(data))["version"] > 1:
             connection.execute(update, {"id": serial, "data": json.dumps(_as_version_1(package), ensure_ascii=False)})
 

@@ -30,6 +30,14 @@ def has_layout_of(original, content):
     return not is_rearranged(DiagramParts(original, FILE, DEFAULT_LIMITS), DiagramParts(content, FILE, DEFAULT_LIMITS))
 
 
+def assert_only_widened(original, content):
+    """Assert that a drawing is unchanged, apart from one gap for the steps that later releases added."""
+    before, after = (board_of(diagram).drawing.shapes for diagram in (original, content))
+    shifts = {(after[key].x - shape.x, after[key].y - shape.y) for key, shape in before.items()}
+    assert len(shifts - {(0, 0)}) <= 1
+    assert faults(content) == []
+
+
 def changes(before, after):
     return {part.id for part in touched_parts(before, after) if not part.only_moved}
 
@@ -54,7 +62,7 @@ def test_an_office_that_rearranged_the_diagram_keeps_its_layout():
 
     merged = merge_diagrams(OLD, FILES[FILE], spread, own_wins=True)
 
-    assert board_of(merged.content).drawing == board_of(spread).drawing
+    assert_only_widened(spread, merged.content)
 
 
 def with_group(content, key):
@@ -68,7 +76,7 @@ def test_an_addition_that_cannot_be_placed_keeps_the_drawing_on_which_it_was_mad
 
     merged = merge_diagrams(OLD, FILES[FILE], customised, own_wins=False)
 
-    assert board_of(merged.content).drawing == board_of(customised).drawing
+    assert_only_widened(customised, merged.content)
 
 
 def test_the_diagram_is_laid_out_again_if_neither_drawing_takes_the_additions():

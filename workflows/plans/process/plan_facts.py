@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from decimal import Decimal
-
 from engine import HandlerContext
 from workflows.core.form_values import number, text
 from workflows.core.job_types import PLAN_TOTAL
+from workflows.core.money import to_baht
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import content_from_file
@@ -36,4 +35,4 @@ def read_plan_facts(context: HandlerContext) -> dict[str, object]:
         else:
             return {PLAN_TOTAL: None}
         satang = sum(project_budget(content, project.uid) for project in content.every(Project))
-    return {PLAN_TOTAL: Decimal(satang) / 100 if satang else None}
+    return {PLAN_TOTAL: to_baht(satang) if satang else None}
