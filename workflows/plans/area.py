@@ -31,7 +31,12 @@ from workflows.plans.content.linking.offices import apply_merges, link_offices
 from workflows.plans.content.live.draft_hash import follow_release, refresh_draft
 from workflows.plans.content.live.resolving import resolve_rows
 from workflows.plans.content.named_offices import offices_in_plans
-from workflows.plans.content.offers.follow_up import FOLLOW_UP_BINDING, ProposalsOfMovedPlans, follow_changed_money
+from workflows.plans.content.offers.follow_up import (
+    FOLLOW_UP_BINDING,
+    OFFERS_TO_SEND,
+    ProposalsOfMovedPlans,
+    follow_changed_money,
+)
 from workflows.plans.content.offers.sending import detach_offers
 from workflows.plans.content.projects.project_index import seal_and_index
 from workflows.plans.content.queries import changed_by
@@ -52,6 +57,7 @@ from workflows.plans.paper_records import external_decisions
 from workflows.plans.paper_records.before_adoption import RecordEarlierWork
 from workflows.plans.paper_records.exchange.importing import ImportSealedFile
 from workflows.plans.paper_records.exchange.issuing import RecordSentFile
+from workflows.plans.paper_records.exchange.unsent import offers_to_send
 from workflows.plans.paper_records.external_decisions import RecordDecisions
 from workflows.plans.paper_records.options import expire_requests
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
@@ -159,6 +165,7 @@ AREA: Final = PlanningArea(
     provides=(
         DETACH_OFFERS.provided_by(detach_offers),
         MONEY_LISTENER.provided_by(follow_changed_money),
+        OFFERS_TO_SEND.provided_by(offers_to_send),
         PLAN_AUTHORS.provided_by(partial(authors_among, changed_by=changed_by)),
         OFFICES_IN_PLANS.provided_by(offices_in_plans),
         OFFICE_LISTENER.provided_by(link_offices),

@@ -14,7 +14,10 @@ from sqlalchemy import select
 
 from tests.support.plans import seals
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
+from tests.support.plans.proposals import propose_for_office
 from tests.support.speedups.sampling import SEED, rounds
+from workflows.organization.roles import UnitKind
+from workflows.organization.structure.offices import add_office
 from workflows.plans.content.models import ProposalTask
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Item
@@ -268,3 +271,23 @@ def test_version_1_carries_what_it_can_and_version_2_completes_the_record(mail):
     assert province.positions() == cluster.positions()
     assert "returned" in province.tasks()
     assert [mail.send(side, 1) for side in Side] == [[], []]
+
+
+def test_tasks_ask_for_each_file_and_bring_a_declined_referral_back(mail):
+    province, cluster = mail.planners.values()
+    with province.office.engine.unit_of_work(province.actor) as uow:
+        agency = add_office(uow.session, "TH-52", kind=UnitKind.AGENCY, name_th="โครงการชลประทานลำปาง")
+        (offer_id,) = propose_for_office(uow, province.key, agency.code, ["ฝาย"])
+        record_offer_answer(uow, province.key, offer_id, OfferReply(outcome="referred", reason="ร่วม", to_cluster=True))
+    (uid,) = mail.send(Side.SENDER)
+    cluster.play("declined", uid)
+    (task,) = cluster.office.engine.tasks(element_id="settle_proposals")
+    assert "/exchange" in cluster.office.browser("planner").get(f"/tasks/{task.id}").text
+    mail.write(Side.RECEIVER)
+    assert cluster.tasks() == {}
+    office = province.office
+    seal = mail.keys[Side.RECEIVER].fingerprint
+    office.confirm(office.submit(ImportSealedFile(province.key, office.file(), mail.files[Side.RECEIVER][0], seal)))
+    assert list(province.tasks()) == ["disagreement"]
+    province.play("withdraw", uid)
+    assert "unsent" in province.tasks()

@@ -44,6 +44,7 @@ STATUSES: Final = {
     "closed": _l("Skipped: this office is closed"),
     "own_office": _l("Skipped: the provincial office is the host"),
     "not_editable": _l("Skipped: only its province can change this entry"),
+    "outside_cluster": _l("Skipped: its province is not in this cluster"),
     "no_sector": _l("To add, sector unknown"),
     "changed": _l("To update"),
     "new": _l("To add"),

@@ -26,7 +26,7 @@ from workflows.participation.stakeholders.queries import Stakeholder
 from workflows.participation.stakeholders.register import StakeholderRegister, validate
 
 # "own_office" is a row that names the provincial office itself. "not_editable" would change a province's entry.
-REJECTED: Final = ("invalid", "ambiguous", "closed", "own_office", "not_editable")
+REJECTED: Final = ("invalid", "ambiguous", "closed", "own_office", "not_editable", "outside_cluster")
 STATUSES: Final = (*REJECTED, "no_sector", "changed", "new", "repeated", "same")
 
 
@@ -139,7 +139,12 @@ class _ProvinceReview:
                     values["district"] = next(iter(districts))
                 else:
                     districts[district] = None
-        self.rows = [replace(self._review_row(*parsed_row), province=self._province) for parsed_row in parsed_rows]
+        self.rows = [
+            ReviewedRow(line.at, name, "outside_cluster", {}, province=outside)
+            if (outside := self._province_outside_cluster(line))
+            else replace(self._review_row(line, name, values), province=self._province)
+            for line, name, values in parsed_rows
+        ]
 
     def _resolve_name(self, raw_name: str) -> str:
         # Keep one character more than the limit, so that a long name is still rejected.
@@ -185,6 +190,10 @@ class _ProvinceReview:
                 is_kind = stated == "citizen" and not SECTORS.exact_match(text)
                 return (derived or "civil") if is_vague or is_mixed or is_kind else stated
         return derived
+
+    def _province_outside_cluster(self, line: StakeholderLine) -> str:
+        named = {code for code, province in provinces().items() if province.name_th in line.province}
+        return min(named) if named and self._province not in {self._unit, *named} else ""
 
     def _review_row(self, line: StakeholderLine, name: str, values: dict[str, str]) -> ReviewedRow:
         if not self._is_valid("name", name):

@@ -176,6 +176,44 @@ def test_a_referred_total_counts_once_and_follows_the_answer_and_the_withdrawal(
     assert (cluster.reads("//@data-position"), tasks(product)) == (["withdrawn"], [])
 
 
+@pytest.mark.parametrize("outcome", ["taken", "merged"])
+def test_an_offices_money_counts_once_on_its_way_to_the_cluster(product, cluster, lampang, outcome):
+    joint = cluster.write(ROAD, "5208", 5)
+    (proposal,) = propose(product, AGENCY, [FIRE])
+    lampang.answer(proposal, "taken")
+    uid = lampang.content().every(Project)[0].uid
+    offer = lampang.offer(uid)
+    cluster.answer(offer, outcome, into=joint)
+    remove(lampang, uid)
+    assert (lampang.reads("//@data-funding", proposal), tasks(product)) == (["cluster"], [])
+
+    lampang.answer(proposal, "referred", to_cluster="1")
+    assert cluster.reads("//@data-position") == ["revised"]
+    assert cluster.answer(offer + 1, outcome, into=joint)[0] == 303
+    assert (cluster.content().money(), tasks(product)) == ({2028: 100_500}, [])
+    remove(lampang, uid)
+    lampang.answer(proposal, "taken")
+    assert "funded_twice" in disagreements(cluster)
+
+
+def test_a_declined_referral_is_work_for_the_province_and_a_project_without_money_is_not(product, cluster, lampang):
+    lampang.answer(propose(product, AGENCY, [ROAD], baht=0)[0], "taken")
+    (proposal,) = propose(product, AGENCY, [FIRE])
+    lampang.answer(proposal, "referred", to_cluster="1")
+    assert tasks(product) == []
+    cluster.answer(cluster.reads("//@data-proposal")[0], "declined")
+    assert (disagreements(lampang), roles_with_tasks(product)) == (["not_funded_by_cluster"], ["province_strategy"])
+    agency = product.browser(product.holder(AGENCY).actor.id)
+    assert fetch_texts(agency, PROPOSALS, "//*[@data-group='disagreement']//@data-funding") == ["nobody"]
+    assert len(fetch_texts(agency, PROPOSALS, "//*[@data-act='relay']")) == 2
+
+    host = lampang.write("โครงการรวม", "5208", 5)
+    lampang.answer(proposal, "merged", into=host)
+    assert tasks(product) == []
+    lampang.offer(host)
+    assert lampang.answer(proposal, "referred", to_cluster="1")[0] == 422
+
+
 def test_the_lists_run_at_most_40_statements(product, cluster, lampang):
     for position in (AGENCY, LOCAL):
         propose(product, position, [f"โครงการที่ {number}" for number in range(rounds(50, 500))])

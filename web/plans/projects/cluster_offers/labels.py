@@ -36,6 +36,8 @@ FUNDING_LABELS: Final[Mapping[Funding, LazyString]] = {
     Funding.SENDER: _l("The sender's plan"),
     Funding.RECEIVER: _l("The receiver's plan"),
     Funding.THIRD_PARTY: _l("Another funder"),
+    Funding.CLUSTER: _l("Cluster"),
+    Funding.AWAITING_CLUSTER: _l("Depends on the cluster's answer"),
     Funding.BOTH: _l("Both plans"),
     Funding.NOBODY: _l("No plan requests it"),
     Funding.UNKNOWN: _l("Not known"),
@@ -44,6 +46,7 @@ DISAGREEMENT_LABELS: Final[Mapping[Disagreement, LazyString]] = {
     Disagreement.WITHDRAWN_BUT_ACCEPTED: _l("Withdrawn, but still accepted"),
     Disagreement.FUNDED_TWICE: _l("Both plans request the same money"),
     Disagreement.FUNDED_BY_NOBODY: _l("Accepted earlier, but no plan requests the money"),
+    Disagreement.NOT_FUNDED_BY_CLUSTER: _l("Passed on to the cluster, which does not fund it"),
     Disagreement.REVISED_AFTER_ACCEPTANCE: _l("Revised after it was accepted"),
 }
 REMEDIES: Final[Mapping[Disagreement, LazyString]] = {
@@ -54,6 +57,7 @@ REMEDIES: Final[Mapping[Disagreement, LazyString]] = {
     Disagreement.FUNDED_BY_NOBODY: _l(
         "One plan must request the money again, or the sender can withdraw the proposal."
     ),
+    Disagreement.NOT_FUNDED_BY_CLUSTER: _l("Fund it from the province's budget, refer it again or decline it."),
     Disagreement.REVISED_AFTER_ACCEPTANCE: _l("The plan has an earlier revision until the receiver accepts this one."),
 }
 REQUEST_LABELS: Final[Mapping[Requested, LazyString]] = {
@@ -73,6 +77,7 @@ ACT_LABELS: Final[Mapping[Act, LazyString]] = {
     Act.REFER: ANSWER_LABELS[OfferState.REFERRED],
     Act.DECLINE: ANSWER_LABELS[OfferState.DECLINED],
     Act.DEFER: ANSWER_LABELS[OfferState.KEPT],
+    Act.RELAY: _l("The cluster's answer"),
     Act.ACKNOWLEDGE: _l("Left as it is, with a reason"),
 }
 OUTCOME_LABELS: Final[Mapping[OfferState, LazyString]] = {

@@ -248,10 +248,10 @@ def single_offer_context(
 
 
 def _linked_proposal(read: Reading, proposal: Proposal) -> Proposal | None:
-    """Return the proposal to the cluster that a referral has started."""
-    if not proposal.linked_uid or (holder := find_offer_holder(read.session, proposal.holder, read.now)) is None:
+    """Return the proposal to the cluster that carries an office's project."""
+    if not proposal.relay or (holder := find_offer_holder(read.session, proposal.holder, read.now)) is None:
         return None
-    linked = load_proposals(read.session, holder, Offer.province == proposal.receiver, Offer.uid == proposal.linked_uid)
+    linked = load_proposals(read.session, holder, Offer.province == proposal.receiver, Offer.uid == proposal.listed_uid)
     return linked[0] if linked else None
 
 

@@ -18,11 +18,11 @@ from workflows.organization.units import unit_names
 from workflows.plans.content.models import ProposalEvent
 from workflows.plans.content.objects.kinds import Issue
 from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.offers.events import Act, Side
+from workflows.plans.content.offers.events import Act, Disagreement, Side
 from workflows.plans.content.offers.funding import PlanRequests
 from workflows.plans.content.offers.issues import issues_by_proposal
 from workflows.plans.content.offers.queries import OfferWithState, indexed_projects
-from workflows.plans.content.offers.record import Position, Proposal
+from workflows.plans.content.offers.record import Funding, Position, Proposal
 from workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
 from workflows.plans.content.storage.sealing import intact_files
 from workflows.plans.data_requests.inputs import is_signed
@@ -117,11 +117,12 @@ def record_context(read: Reading, workspace: Workspace, proposal: Proposal, side
 
 
 def _group_of(proposal: Proposal, side: Side) -> str:
-    if proposal.open_disagreements(side):
+    is_with_province = Disagreement.NOT_FUNDED_BY_CLUSTER in proposal.open_disagreements(Side.RECEIVER)
+    if proposal.open_disagreements(side) or is_with_province:
         return "disagreement"
     if proposal.open_return:
         return "returned"
-    return "waiting" if proposal.awaits_answer else "settled"
+    return "waiting" if proposal.awaits_answer or proposal.funding is Funding.AWAITING_CLUSTER else "settled"
 
 
 def _own_requests(read: Reading, workspace: Workspace) -> PlanRequests:

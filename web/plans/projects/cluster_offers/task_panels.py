@@ -91,7 +91,7 @@ def follow_up_slots(read: Reading, task: Task) -> Contribution | None:
     if record is None or not task.is_offered_to(current_user.person_id, current_user.actor.groups):
         return None
     lines = []
-    for proposal, side in proposals_of_task(read.session, record):
+    for proposal, side in proposals_of_task(read.session, record, read.now):
         returned = proposal.open_return if record.kind == TaskKind.RETURNED else None
         disagreements = " · ".join(str(DISAGREEMENT_LABELS[kind]) for kind in proposal.open_disagreements(side))
         lines.append(
@@ -102,7 +102,11 @@ def follow_up_slots(read: Reading, task: Task) -> Contribution | None:
                 "problem": returned.reason if returned else disagreements,
             }
         )
-    return Contribution("projects/slots/follow_up.html", {"lines": lines}) if lines else None
+    is_unsent = record.kind == TaskKind.UNSENT
+    exchange_url = url_for("plan_exchange.index", **plan_url_arguments(record.plan_key)) if is_unsent else ""
+    return (
+        Contribution("projects/slots/follow_up.html", {"lines": lines, "exchange_url": exchange_url}) if lines else None
+    )
 
 
 def offering_slots(read: Reading, task: Task) -> Contribution | None:

@@ -211,9 +211,10 @@ def add_detached(
     origin: ObjectOrigin,
     *,
     into: str | None = None,
+    uid: str = "",
     keeps_links: bool = False,
 ) -> str:
-    """Add a detached object and its parts under new uids, and return the object's new uid.
+    """Add a detached object and its parts under new uids, and return the object's uid, which `uid` can set.
 
     With `into`, only the parts are added, below that object. Parts that were copied there before are overwritten with
     the current version of their origin. With `keeps_links`, links to objects that the plan has are kept.
@@ -223,7 +224,7 @@ def add_detached(
     copy_uids = {
         existing.derived_from.uid: existing.uid for existing in existing_items if existing.derived_from is not None
     }
-    uids = {part.uid: copy_uids.get(part.uid) or new_uid() for part in parts} | {root.uid: into or new_uid()}
+    uids = {part.uid: copy_uids.get(part.uid) or new_uid() for part in parts} | {root.uid: into or uid or new_uid()}
     linked_uids = (link.uid for item in items for link in item.body.links if keeps_links and link.uid)
     uids = {uid: uid for uid in linked_uids if copy.can_edit(uid)} | uids
     for item in parts if into is not None else items:

@@ -27,6 +27,7 @@ from workflows.plans.content.offers.errors import (
     OfferChanged,
     OfferInThePlan,
     OfferNotAdmitted,
+    PartOfClusterOffer,
     ReturnDateMissing,
 )
 from workflows.plans.content.offers.events import (
@@ -49,6 +50,7 @@ from workflows.plans.content.offers.merged import (
     stray_parts_by_project,
     undo_merge,
 )
+from workflows.plans.content.offers.permissions import may_withdraw
 from workflows.plans.content.offers.queries import (
     OfferState,
     OfferWithState,
@@ -119,6 +121,7 @@ def answer_together(uow: UnitOfWork, plan_key: str, turns: Mapping[int, int], re
         InputTooLate: An offer is to go into the plan, but the plan is signed.
         OfferNotAdmitted: An offer is to go into the plan, but its addendum has not been accepted.
         OfferInThePlan: An offer's copy would have to go, but it was edited or has another offer merged into it.
+        PartOfClusterOffer: A merged proposal would move, although the cluster has it in the project it was merged into.
         NothingToMergeInto: The plan has no such project.
     """
     remnants = {}
@@ -162,7 +165,7 @@ def _proposals_to_answer(
 def possible_outcomes(proposal: Proposal) -> list[str]:
     """Return the answers that a proposal can get now. A withdrawn one can only be taken out of the plan."""
     if proposal.position is Position.WITHDRAWN:
-        is_listed = proposal.requested_by(Side.RECEIVER) is not Requested.ABSENT
+        is_listed = proposal.is_with_cluster or proposal.requested_by(Side.RECEIVER) is not Requested.ABSENT
         return [OfferState.DECLINED] if proposal.acceptance or is_listed else []
     if proposal.current.is_admitted and not is_signed(proposal.holder):
         return list(_ACT_BY_OUTCOME)
@@ -206,7 +209,7 @@ def _change_plan(
     if is_merge:
         into = reply.into
     if is_merge or has_own_copy:
-        _ensure_may_enter(proposal)
+        _ensure_may_enter(proposal, into)
         if not reply.funder and _repeats_answer(
             uow, content, offered, proposal.revisions, replace(reply, into=into or "")
         ):
@@ -225,18 +228,30 @@ def _change_plan(
         update_project_fields(uow.session, copy, copy_uid, proposal.revision_of(earlier).row, row)
     origin = ObjectOrigin(plan=source_plan_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256)
     uid = add_revision(
-        uow.session, copy, row, origin, proposal.revisions, into=into, with_parts=with_parts, funder=reply.funder
+        uow.session,
+        copy,
+        row,
+        origin,
+        proposal.revisions,
+        into=into,
+        with_parts=with_parts,
+        funder=reply.funder,
+        former_uid=proposal.copy_uid,
     )
     if has_own_copy:
         link_to_named_issue(copy, content, proposal, uid)
     return uid
 
 
-def _ensure_may_enter(proposal: Proposal) -> None:
+def _ensure_may_enter(proposal: Proposal, into: str | None) -> None:
     if is_signed(proposal.holder):
         raise InputTooLate
     if not proposal.current.is_admitted:
         raise OfferNotAdmitted
+    merge = proposal.acceptance
+    is_offered = proposal.is_with_cluster and proposal.relay and proposal.relay.target != OfferState.WITHDRAWN
+    if is_offered and merge and (merge.act, merge.scope) == (Act.MERGE, Scope.WHOLE) and merge.target != into:
+        raise PartOfClusterOffer
 
 
 def _remove_copy(uow: UnitOfWork, copy: WorkingCopy, proposal: Proposal, uid: str, into: str | None) -> None:
@@ -270,15 +285,20 @@ def _project_with_remnants(uow: UnitOfWork, copy: WorkingCopy, before: Proposal,
 def _update_linked_proposals(
     uow: UnitOfWork, plan: Document, before: Sequence[Proposal], answers: Sequence[ProposalEvent], reply: OfferReply
 ) -> None:
-    """Propose to the cluster what was referred to it, and withdraw what no longer is."""
+    """Propose to the cluster what was referred to it, and withdraw the offers that the new answer contradicts."""
     if reply.to_cluster:
         offer_projects(uow, plan.plan_key, [answer.target for answer in answers], note=reply.reason)
         return
     if reply.outcome == OfferState.RETURNED or (holder := find_offer_holder(uow.session, plan, uow.now)) is None:
         return
-    uids = [proposal.linked_uid for proposal in before if proposal.linked_uid]
+    uids = [
+        proposal.linked_uid if answer.act == Act.ACCEPT else proposal.copy_uid
+        for proposal, answer in zip(before, answers, strict=True)
+        if answer.scope != Scope.REVISION_ONLY
+    ]
     for linked in load_proposals(uow.session, holder, Offer.province == plan.unit, Offer.uid.in_(uids)):
-        withdraw(uow, plan.plan_key, linked.current.row.id, reply.reason)
+        if may_withdraw(linked, Side.SENDER):
+            withdraw(uow, plan.plan_key, linked.current.row.id, reply.reason)
     if holder is not plan:
         reconcile(uow, holder)
 

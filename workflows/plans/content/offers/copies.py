@@ -42,17 +42,19 @@ def add_revision(
     into: str | None,
     with_parts: bool = True,
     funder: str = "",
+    former_uid: str = "",
 ) -> str:
     """Create a project from a revision, or add its parts to the project `into`, and return the project's uid.
 
     The revision's provinces are added to those that the project serves. With `funder`, all money is listed under it.
+    A project that is created again gets its `former_uid`.
     """
     if into is not None and not isinstance(getattr(copy.find(into), "body", None), Project):
         raise NothingToMergeInto(field="into")
     project, *parts = (_funded_by(item, funder) for item in offered_content(session, row).subtree(row.uid))
     keeps_links = is_from_office(copy.document, row.province)
     if into is None:
-        into = add_detached(copy, [project, *parts], origin, keeps_links=keeps_links)
+        into = add_detached(copy, [project, *parts], origin, uid=former_uid, keeps_links=keeps_links)
     elif with_parts:
         parts = [with_project_defaults(project.body, part) for part in parts]
         add_detached(copy, [project, *parts], origin, into=into, keeps_links=keeps_links)

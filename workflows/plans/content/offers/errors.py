@@ -64,7 +64,19 @@ class OfferInThePlan(DomainError):
     """Expected an offer without a project, but its project is in the plan; remove that first."""
 
     code = "offer_in_the_plan"
-    user_message = N_("The project created from this offer is still in the plan. Remove it first.")
+    user_message = N_(
+        "The project created from this offer was edited, or other proposals are merged into it. "
+        "Change their answers, or remove the project first."
+    )
+
+
+class PartOfClusterOffer(DomainError):
+    """Expected a proposal that can move, but its money is in a project that was offered to the cluster."""
+
+    code = "part_of_cluster_offer"
+    user_message = N_(
+        "This proposal is merged into a project that was offered to the cluster. Withdraw that offer first."
+    )
 
 
 class NothingToMergeInto(DomainError):

@@ -30,6 +30,7 @@ class Act(StrEnum):
     DECLINE = "decline"
     DEFER = "defer"
     REPORT = "report"  # the side's plan has changed; the target is a `Requested`
+    RELAY = "relay"  # a province's record of the cluster's answer to an office's project
     ACKNOWLEDGE = "acknowledge"  # the side explains why a disagreement stands; the target is a `Disagreement`
 
 
@@ -57,6 +58,7 @@ class Disagreement(StrEnum):
     WITHDRAWN_BUT_ACCEPTED = "withdrawn_but_accepted"
     FUNDED_TWICE = "funded_twice"
     FUNDED_BY_NOBODY = "funded_by_nobody"
+    NOT_FUNDED_BY_CLUSTER = "not_funded_by_cluster"
     REVISED_AFTER_ACCEPTANCE = "revised_after_acceptance"
 
 

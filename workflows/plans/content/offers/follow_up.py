@@ -1,13 +1,13 @@
 """Keeps the funding reports and the tasks of proposals in step with the facts.
 
-Each unit has at most one task for the proposals that were returned to it, and one for its disagreements. A task ends
-by itself when nothing is left. Completing it records why the rest stays as it is.
+Each unit has at most one task for the proposals that were returned to it, one for its disagreements, and one for
+changes that await a file. A task ends by itself when nothing is left. Completing it records why the rest stays.
 """
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from enum import StrEnum
 from functools import partial
@@ -21,6 +21,7 @@ from engine import Prepared, UnitOfWork
 from workflows.core.calendar import day_of
 from workflows.core.database.handler_context import ActorContext
 from workflows.core.database.read_cache import once_per_reading
+from workflows.core.hooks import Hook
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.assignees import PROPOSAL_FOLLOW_UP
 from workflows.organization.positions.capacities import holders_of_any
@@ -31,7 +32,7 @@ from workflows.plans.content.offers.events import ANSWER_ACTS, Act, Requested, S
 from workflows.plans.content.offers.funding import PlanRequests
 from workflows.plans.content.offers.later_plans import find_later_plan, is_carried_into
 from workflows.plans.content.offers.permissions import acting_side
-from workflows.plans.content.offers.queries import OfferState
+from workflows.plans.content.offers.queries import OfferState, find_offer_holder
 from workflows.plans.content.offers.record import (
     OpenDisagreement,
     Position,
@@ -44,6 +45,7 @@ from workflows.plans.content.offers.record import (
     proposals_in_period,
 )
 from workflows.plans.content.offers.recording import add_event, update_revisions
+from workflows.plans.content.offers.relays import missing_relays
 from workflows.plans.content.offers.texts import required_reason
 from workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
 from workflows.plans.content.storage.removed_offers import OfferFate
@@ -59,8 +61,11 @@ class TaskKind(StrEnum):
 
     RETURNED = "returned"
     DISAGREEMENT = "disagreement"
+    UNSENT = "unsent"
 
 
+OFFERS_TO_SEND: Final = Hook[Callable[[Session, Document, dt.datetime], set[int]]]("offers to send")
+"""Returns the IDs of the offers about which a plan owes another installation a file."""
 SETTLE: Final = Action("proposal.settle", "settle_proposals")
 TIME_TO_SETTLE: Final = dt.timedelta(days=14)
 _BATCH_SIZE: Final = 5
@@ -69,6 +74,7 @@ _ABANDONED_STATES: Final = frozenset({DocumentState.REJECTED, *VOID_STATES})
 _SUBJECTS: Final[Mapping[str, str]] = {
     TaskKind.RETURNED: "ข้อเสนอโครงการที่ส่งกลับให้แก้ไข",
     TaskKind.DISAGREEMENT: "ข้อเสนอโครงการที่สองฝ่ายยังไม่ตรงกัน",
+    TaskKind.UNSENT: "ส่งไฟล์แจ้งการเปลี่ยนแปลงข้อเสนอโครงการ",
 }
 _SETTLED_REASON: Final = "ไม่มีข้อเสนอโครงการที่ต้องดำเนินการแล้ว"
 _NEW_DATE_REASON: Final = "มีงานใหม่แทน เนื่องจากวันครบกำหนดเปลี่ยนไป"
@@ -99,7 +105,10 @@ def reconcile(uow: UnitOfWork, holder: Document) -> None:
             proposals[index] = _with_new_reports(uow, proposal, source, requests[source])
     for proposal in proposals:
         update_revisions(proposal)
+    proposals = _with_new_relays(uow, holder, proposals)
     _update_tasks(uow, holder, proposals, plans)
+    for key in sorted(keys & plans.keys()):
+        _relay_to_province(uow, holder, plans[key], proposals)
     uow.session.flush()
 
 
@@ -183,11 +192,13 @@ def get_locked_proposal(session: Session, plan: Document, offer_id: int) -> Prop
     return get_proposal(session, plan, offer_id)
 
 
-def proposals_of_task(session: Session, task: ProposalTask) -> list[tuple[Proposal, Side]]:
+def proposals_of_task(session: Session, task: ProposalTask, now: dt.datetime) -> list[tuple[Proposal, Side]]:
     """Return what a task lists, each proposal with the side of the task's unit."""
     holder = session.get_one(Document, task.document_id)
     conditions = () if task.unit == holder.unit else (Offer.province == task.unit,)
-    return _open_work(load_proposals(session, holder, *conditions)).get((task.unit, task.kind), [])
+    return _open_work(session, holder, load_proposals(session, holder, *conditions), now).get(
+        (task.unit, task.kind), []
+    )
 
 
 def _lock(session: Session, holder: Document) -> None:
@@ -220,6 +231,28 @@ def _with_new_reports(uow: UnitOfWork, proposal: Proposal, plan: Document, reque
     return replace(proposal, events=[*proposal.events, *events]) if events else proposal
 
 
+def _with_new_relays(uow: UnitOfWork, province: Document, proposals: list[Proposal]) -> list[Proposal]:
+    has_listed = any(proposal.listed_uid for proposal in proposals)
+    if not has_listed or (holder := find_offer_holder(uow.session, province, uow.now)) is None:
+        return proposals
+    offers = proposals if holder is province else load_proposals(uow.session, holder, Offer.province == province.unit)
+    updated = {}
+    for proposal, columns in missing_relays(proposals, offers):
+        relay = add_event(uow, proposal.current.row, Side.RECEIVER, Act.RELAY, **columns)
+        updated[proposal] = replace(proposal, events=[*proposal.events, relay])
+    return [updated.get(proposal, proposal) for proposal in proposals]
+
+
+def _relay_to_province(uow: UnitOfWork, cluster: Document, province: Document, offers: Sequence[Proposal]) -> None:
+    """Update a province's own proposals. Waiting for its lock could deadlock, so the scheduled job retries instead."""
+    if not any(missing_relays(load_proposals(uow.session, province), offers)):
+        return
+    if uow.session.scalar(select(Document.id).filter_by(id=province.id).with_for_update(skip_locked=True)):
+        reconcile(uow, province)
+    else:
+        uow.session.get_one(ProposalTask, (cluster.id, province.unit, TaskKind.DISAGREEMENT)).plan_state = ""
+
+
 def _notify_of_import(
     uow: UnitOfWork, holder: Document, added: set[ProposalEvent], states: Mapping[tuple[str, str], OfferState]
 ) -> None:
@@ -241,10 +274,16 @@ def _notify_of_import(
         notify(proposed)
 
 
-def _open_work(proposals: Sequence[Proposal]) -> dict[tuple[str, str], list[tuple[Proposal, Side]]]:
+def _open_work(
+    session: Session, holder: Document, proposals: Sequence[Proposal], now: dt.datetime
+) -> dict[tuple[str, str], list[tuple[Proposal, Side]]]:
     """Group the proposals that need attention by unit and kind of task."""
     work: dict[tuple[str, str], list[tuple[Proposal, Side]]] = {}
+    unsent = OFFERS_TO_SEND.get()(session, holder, now) if proposals else set()
     for proposal in proposals:
+        if proposal.current.row.id in unsent:
+            own_side = Side.SENDER if proposal.sender == holder.unit else Side.RECEIVER
+            work.setdefault((holder.unit, TaskKind.UNSENT), []).append((proposal, own_side))
         if proposal.open_return and not (proposal.is_from_office and proposal.holder.state in FINAL_STATES):
             work.setdefault((proposal.sender, TaskKind.RETURNED), []).append((proposal, Side.SENDER))
         for side in Side:
@@ -259,7 +298,7 @@ def _update_tasks(
     stored = select(ProposalTask).filter_by(document_id=holder.id).execution_options(populate_existing=True)
     uow.session.flush()
     tasks = {(task.unit, task.kind): task for task in uow.session.scalars(stored)}
-    work = _open_work(proposals)
+    work = _open_work(uow.session, holder, proposals, uow.now)
     plan_keys = {key: proposal.plan_key_of(side) for key, ((proposal, side), *_others) in work.items()}
     # Every plan gets a row even without a task, so that the scheduled job notices when its state changes.
     for plan in plans.values() if proposals else ():
@@ -323,7 +362,10 @@ def _leave_unchanged(context: ActorContext, task: ProposalTask, event: engine.ev
     holder = session.get_one(Document, task.document_id)
     _lock(session, holder)
     reason = required_reason(str(event.variables.get("reason") or ""))
-    for proposal, side in proposals_of_task(session, task):
+    if task.kind == TaskKind.UNSENT:  # The next change asks for a file again.
+        task.run = ""
+        return
+    for proposal, side in proposals_of_task(session, task, context.now):
         if task.kind == TaskKind.DISAGREEMENT:
             _add_acknowledgements(context, proposal, side, reason)
             continue

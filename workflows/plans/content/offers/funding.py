@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Iterable
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable
 
 from sqlalchemy.orm import Session
 
@@ -12,7 +12,7 @@ from workflows.plans.content.new_plan.copying import copies_by_origin
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Money
+from workflows.plans.content.objects.values import Money, Stage
 from workflows.plans.content.offers.events import Requested, Scope, Side
 from workflows.plans.content.offers.queries import last_sealed_edition
 from workflows.plans.content.offers.record import Proposal
@@ -51,7 +51,22 @@ class PlanRequests:
 
     def satang(self, proposal: Proposal, side: Side) -> int:
         """Return the money that the plan requests for a proposal from its own budget."""
-        return sum(amount.satang for amount in self._amounts(proposal, side) if self._is_own(amount))
+        return sum(amount.satang for amount in self._amounts(proposal, side) if self._is_own(amount.source))
+
+    def totals(self, uids: Collection[str]) -> tuple[int, int]:
+        """Return the satang that some projects request from the plan's own budget, and from other funders."""
+        by_source: Counter[str] = Counter()
+        without_years = set(uids)
+        for activity in self.content.every(Activity):
+            for amount in activity.body.money if activity.parent in uids else ():
+                if amount.satang and amount.stage is Stage.ASKED:
+                    by_source[amount.source] += amount.satang
+                    without_years.discard(activity.parent or "")
+        for uid in without_years:
+            for amount in self._stated_total(uid):
+                by_source[amount.source] += amount.satang
+        own = sum(satang for source, satang in by_source.items() if self._is_own(source))
+        return own, by_source.total() - own
 
     def requested(self, proposal: Proposal, side: Side) -> Requested:
         """Classify the request. A proposal merged without its money is funded as the project that absorbed it is."""
@@ -61,7 +76,7 @@ class PlanRequests:
             uid = acceptance.target
             if acceptance.scope == Scope.WITHOUT_PARTS:
                 amounts += self._project_amounts(uid)
-        if any(map(self._is_own, amounts)):
+        if any(self._is_own(amount.source) for amount in amounts):
             return Requested.OWN
         # A province that names the cluster's budget relies on the receiver, and not on a third party.
         if any(
@@ -97,11 +112,9 @@ class PlanRequests:
             return []
         return [Money(year=self.content.frame.first_year, satang=total, source=source_of_total(item.body))]
 
-    def _is_own(self, amount: Money) -> bool:
+    def _is_own(self, source: str) -> bool:
         """Accept the province's budget in a cluster's plan too, because a copy keeps its original's source."""
-        return any(
-            funder_of(amount.source, level) is Funder.OWN for level in (self.content.frame.level, PlanLevel.PROVINCE)
-        )
+        return any(funder_of(source, level) is Funder.OWN for level in (self.content.frame.level, PlanLevel.PROVINCE))
 
 
 def _amounts_of(activities: Iterable[Item[Activity]]) -> list[Money]:

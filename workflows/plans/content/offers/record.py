@@ -50,6 +50,8 @@ class Funding(StrEnum):
     SENDER = "sender"
     RECEIVER = "receiver"
     THIRD_PARTY = "third_party"
+    CLUSTER = "cluster"  # the province has passed an office's project on
+    AWAITING_CLUSTER = "awaiting_cluster"
     BOTH = "both"
     NOBODY = "nobody"
     UNKNOWN = "unknown"
@@ -213,9 +215,44 @@ class Proposal:
         return referral.target if referral and referral.target_name == CLUSTER_SOURCE else ""
 
     @property
+    def listed_uid(self) -> str:
+        """The uid of the project into which a province's answer has put an office's proposal."""
+        listing = self.acceptance or self.referral
+        return listing.target if listing and self.is_from_office else ""
+
+    @property
+    def copy_uid(self) -> str:
+        """The uid of a province's copy of an office's project. The cluster knows it by this uid, so it is reused."""
+        copied = self.last(Side.RECEIVER, Act.ACCEPT, Act.REFER)
+        return copied.target if copied and self.is_from_office else ""
+
+    @property
+    def relay(self) -> ProposalEvent | None:
+        """The cluster's latest answer, if the province has passed this proposal on."""
+        relay = self.last(Side.RECEIVER, Act.RELAY)
+        return relay if relay and relay.basis == self.listed_uid else None
+
+    @property
+    def is_with_cluster(self) -> bool:
+        """Whether the cluster funds an office's project, or still considers it."""
+        return self.relay is not None and self.relay.target_name in (Funding.CLUSTER, Funding.AWAITING_CLUSTER)
+
+    @property
+    def is_accepted_without_money(self) -> bool:
+        """Whether the receiver's plan has the whole project, for which no plan has ever had an amount."""
+        reports = {event.target for side in Side for event in self.events_of(side) if event.act == Act.REPORT}
+        return (
+            self.acceptance is not None
+            and self.acceptance.scope == Scope.WHOLE
+            and self.requested_by(Side.RECEIVER) is Requested.NOTHING
+            and reports.isdisjoint({Requested.OWN, Requested.OTHER})
+        )
+
+    @property
     def is_removed(self) -> bool:
-        """Whether the receiver has removed the project that it accepted, without answering again."""
-        return self.acceptance is not None and self.requested_by(Side.RECEIVER) is Requested.ABSENT
+        """Whether the receiver has removed the project that it accepted, without answering again or passing it on."""
+        is_absent = self.requested_by(Side.RECEIVER) is Requested.ABSENT
+        return self.acceptance is not None and is_absent and not self.is_with_cluster
 
     @cached_property
     def state(self) -> OfferState:
@@ -260,6 +297,8 @@ class Proposal:
             return Funding.BOTH if sender is Requested.OWN else Funding.RECEIVER
         if sender is Requested.OWN:
             return Funding.SENDER
+        if self.relay:
+            return Funding(self.relay.target_name)
         if Requested.OTHER in (sender, receiver):
             return Funding.THIRD_PARTY
         is_unknown = None in (sender, receiver) or self.state is OfferState.REFERRED
@@ -272,11 +311,14 @@ class Proposal:
         accepted = self.revision_of(self.acceptance).row if self.acceptance and not self.is_removed else None
         was_accepted = self.last(Side.RECEIVER, *ACCEPTING_ACTS) is not None
         is_revised = accepted is not None and accepted.sha256 != self.current.row.sha256
-        is_listed = self.referral is not None and self.requested_by(Side.RECEIVER) is not Requested.ABSENT
+        is_in_a_plan = self.is_with_cluster or self.requested_by(Side.RECEIVER) is not Requested.ABSENT
+        is_listed = self.referral is not None and is_in_a_plan
+        is_unfunded = self.funding is Funding.NOBODY and not is_withdrawn and not self.is_accepted_without_money
         applies = {
             Disagreement.WITHDRAWN_BUT_ACCEPTED: is_withdrawn and (accepted is not None or is_listed),
             Disagreement.FUNDED_TWICE: self.funding is Funding.BOTH,
-            Disagreement.FUNDED_BY_NOBODY: self.funding is Funding.NOBODY and was_accepted and not is_withdrawn,
+            Disagreement.FUNDED_BY_NOBODY: is_unfunded and was_accepted and self.relay is None,
+            Disagreement.NOT_FUNDED_BY_CLUSTER: is_unfunded and self.relay is not None and not self.open_return,
             Disagreement.REVISED_AFTER_ACCEPTANCE: is_revised and self.awaits_answer,
         }
         return [kind for kind, is_found in applies.items() if is_found]
@@ -284,12 +326,14 @@ class Proposal:
     @cached_property
     def basis(self) -> str:
         """A hash of the current facts. An acknowledgement lapses when they change."""
-        return basis_of(self._last_position, self.answer, *(self.last(side, Act.REPORT) for side in Side))
+        return basis_of(self._last_position, self.answer, self.relay, *(self.last(side, Act.REPORT) for side in Side))
 
     def open_disagreements(self, side: Side) -> list[Disagreement]:
         """Return the disagreements that a side has not acknowledged. A province's explanation covers its office too."""
         events = self.events if self.is_from_office and side is Side.SENDER else self.events_of(side)
         explained = {event.target for event in events if event.act == Act.ACKNOWLEDGE and event.basis == self.basis}
+        if side is Side.SENDER:  # Only the province can find another funder.
+            explained.add(Disagreement.NOT_FUNDED_BY_CLUSTER)
         return [kind for kind in self.disagreements if kind not in explained]
 
 

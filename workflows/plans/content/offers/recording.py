@@ -19,7 +19,7 @@ def add_event(
     context: UnitOfWork | ActorContext, offer: Offer, side: Side, act: Act, **columns: object
 ) -> ProposalEvent:
     """Record an act. Its reference is random, so that a restored backup cannot reuse one."""
-    author = None if act in (Act.REPORT, Act.DEFER) else context.actor.id
+    author = None if act in (Act.REPORT, Act.RELAY, Act.DEFER) else context.actor.id
     event = new_event(offer, side, act, at=context.now, reference=uuid.uuid4().hex, author=author, **columns)
     context.session.add(event)
     return event

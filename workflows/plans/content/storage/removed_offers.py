@@ -72,6 +72,8 @@ class OfferRemovalTracker:
                     if (version.province, version.uid) == (offer.province, offer.uid)
                 }
                 fate = self._determine_fate(offer, hashes, rows)
+                if fate is OfferFate.REMOVED and _is_passed_on(uow, cluster, offer):
+                    continue
                 if fate and (province := find_source_plan(uow.session, cluster, offer)):
                     notify_of_offers(uow.session, province, [offer], now=uow.now, fate=fate)
 
@@ -85,6 +87,12 @@ class OfferRemovalTracker:
         if not parts or _source_offer_hash(rows[offer.into]) in hashes:
             return None
         return OfferFate.RESTORED if all(uid in rows for uid in parts) else OfferFate.PARTS_REMOVED
+
+
+def _is_passed_on(uow: UnitOfWork, plan: Document, offer: Offer) -> bool:
+    """Return whether the cluster has accepted the project that a province made of an office's proposal."""
+    accepted = select(Offer.id).where(Offer.province == plan.unit, Offer.uid == offer.into, Offer.into != "")
+    return plan.level == PlanLevel.PROVINCE and uow.session.scalar(accepted.limit(1)) is not None
 
 
 def _sources(money: object) -> set[tuple[str, str]]:

@@ -146,6 +146,7 @@ def issue_file(
     uow.session.flush()
     issued.data = write_package(_build_package(uow, document, issued)).decode()
     ExchangePrinter.enqueue(uow, PrintOrder(issued.id), key=str(issued.id))
+    reconcile(uow, document)  # This ends the task that asked for the file.
     return issued.id
 
 

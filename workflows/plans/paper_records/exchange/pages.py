@@ -103,7 +103,10 @@ def build_package_report(package: ExchangePackage, *, version: int, code: str) -
 def _cover_rows(package: ExchangePackage, code: str) -> Iterator[list[Value]]:
     yield ["จาก", _unit_name(package.sender)]
     yield ["ถึง", "ทุกจังหวัดในกลุ่มจังหวัด" if package.call else _unit_name(package.recipient)]
-    yield ["ส่งพร้อมหนังสือ", f"ที่ {package.letter_number} ลงวันที่ {_STYLE.day(package.letter_date)}"]
+    yield [
+        "ส่งพร้อมหนังสือ",
+        f"ที่ {package.letter_number.removeprefix('ที่').strip()} ลงวันที่ {_STYLE.day(package.letter_date)}",
+    ]
     if package.edition:
         signer = package.edition.signer
         yield ["แผน", f"ฉบับที่ {package.edition.number}"]

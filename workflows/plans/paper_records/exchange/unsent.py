@@ -43,6 +43,17 @@ def has_outdated_offers(session: Session, province: Document, letter_number: str
 @once_per_reading
 def unsent_offers(session: Session, document_id: int, now: dt.datetime) -> set[int]:
     """Return the ids of the offers that were made, withdrawn or answered after the last file for their recipient."""
+    return _unsent_offers(session, document_id, now)
+
+
+def offers_to_send(session: Session, document: Document, now: dt.datetime) -> set[int]:
+    """Return the unsent offers that need a task. A province that has never issued its offers may work on paper."""
+    unsent = _unsent_offers(session, document.id, now)
+    files = select(IssuedFile.id).filter_by(document_id=document.id, kind=PackageKind.OFFERS).limit(1)
+    return unsent if unsent and (own_side(document) is Side.RECEIVER or session.scalar(files)) else set()
+
+
+def _unsent_offers(session: Session, document_id: int, now: dt.datetime) -> set[int]:
     # In a national installation, all provinces and clusters work online.
     if served_unit_code(session) == NATION:
         return set()
