@@ -334,7 +334,8 @@ def test_a_received_edition_is_searched_for_duplicates(install):
     (link,) = texts(cluster.page("/offers/1"), "//*[@data-duplicate]//a/@href")
     page = cluster.planner.get(link)
     assert texts(page, "//*[@id='projects']/details[@open]/@id") == [f"object-{other}"]
-    assert cluster.planner.get(texts(page, "//*[@data-book]/@href")[0]).data.startswith(b"%PDF")
+    with cluster.planner.get(texts(page, "//*[@data-book]/@href")[0]) as book:
+        assert book.data.startswith(b"%PDF")
 
 
 def test_a_signed_action_plan_travels_without_its_evidence(install):

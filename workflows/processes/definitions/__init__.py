@@ -127,5 +127,5 @@ def _tree(name: str, folder: Path = _FOLDER) -> etree._ElementTree:
 @cache
 def task_ids(process_id: str) -> frozenset[str]:
     """Return the IDs of the user tasks of any shipped process."""
-    diagram = etree.fromstring(bundle(process_id)[f"{process_id}.bpmn"])
+    diagram = etree.fromstring(bundle(process_id)[f"{process_id}.bpmn"], etree.XMLParser(resolve_entities=False))
     return frozenset(str(task.get("id")) for task in diagram.iter(f"{_BPMN}userTask"))

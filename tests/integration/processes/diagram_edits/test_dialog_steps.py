@@ -17,8 +17,8 @@ REVIEW = NewStep(
     approval=True,
     other_roles=("province_office_head",),
     everyone=True,
-    # These plans have no budget, so their total is unknown.
-    only_if=(Condition(TOTAL, ">", ("100 ล้านบาท",)), Condition(UNIT, "in", (PROVINCE,))),
+    # The action plan exceeds this total. The development plan has no budget, so its total is unknown.
+    only_if=(Condition(TOTAL, ">", ("1,000 บาท",)), Condition(UNIT, "in", (PROVINCE,))),
     unit_dues=(UnitDue((PROVINCE,), ""),),
 )
 ELSEWHERE = replace(REVIEW, name="Elsewhere", only_if=(Condition(UNIT, "in", (NEIGHBOUR,)),))
