@@ -69,10 +69,8 @@ def test_offers_keep_their_answers_and_exchange_files_import(released, open_offi
     assert records.import_files(office, files) == expected["results"]["imported"][name]
     if name == "cluster":
         before = expected["results"]["cluster_plan"]
-        # The release had no task for the disagreements in this plan, or for its unsent answers.
-        assert records.continue_cluster_plan(office) == before | {
-            "tasks": [*before["tasks"], *["settle_proposals"] * 2]
-        }
+        # The release had no task for the disagreements in this plan.
+        assert records.continue_cluster_plan(office) == before | {"tasks": [*before["tasks"], "settle_proposals"]}
     assert_sound(office)
 
 
