@@ -22,7 +22,7 @@ EDITS = {
     "approval with a correction": lambda files: insert_step(files, FILE, REVIEW, before="announce"),
     "in a sub-process": lambda files: insert_step(files, FILE, NewStep("พิมพ์"), after="return_data"),
     "on a return": lambda files: insert_step(files, FILE, NewStep("พิมพ์"), after="correct"),
-    "removal": lambda files: remove_step(files, FILE, "survey"),
+    "removal": lambda files: remove_step(files, FILE, "analysis"),
 }
 
 
