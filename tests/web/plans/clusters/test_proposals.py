@@ -214,6 +214,19 @@ def test_a_declined_referral_is_work_for_the_province_and_a_project_without_mone
     assert lampang.answer(proposal, "referred", to_cluster="1")[0] == 422
 
 
+def test_a_declined_referral_is_funded_by_the_cluster_until_it_declines_too(product, cluster, lampang):
+    (proposal,) = propose(product, AGENCY, [FIRE])
+    lampang.answer(proposal, "referred", to_cluster="1")
+    (linked,) = cluster.reads("//@data-proposal")
+    cluster.answer(linked, "taken")
+    with product.engine.unit_of_work(product.holder(AGENCY).actor) as uow:
+        withdraw(uow, LAMPANG, proposal, "ได้งบกรมแล้ว")
+    assert lampang.answer(proposal, "declined")[0] == 303
+    assert lampang.reads("//@data-funding", proposal) == ["cluster"]
+    cluster.answer(linked, "declined")
+    assert (lampang.reads("//@data-funding", proposal), tasks(product)) == (["nobody"], [])
+
+
 def test_the_lists_run_at_most_40_statements(product, cluster, lampang):
     for position in (AGENCY, LOCAL):
         propose(product, position, [f"โครงการที่ {number}" for number in range(rounds(50, 500))])

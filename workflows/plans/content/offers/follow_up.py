@@ -232,8 +232,8 @@ def _with_new_reports(uow: UnitOfWork, proposal: Proposal, plan: Document, reque
 
 
 def _with_new_relays(uow: UnitOfWork, province: Document, proposals: list[Proposal]) -> list[Proposal]:
-    has_listed = any(proposal.listed_uid for proposal in proposals)
-    if not has_listed or (holder := find_offer_holder(uow.session, province, uow.now)) is None:
+    has_followed = any(proposal.followed_uid for proposal in proposals)
+    if not has_followed or (holder := find_offer_holder(uow.session, province, uow.now)) is None:
         return proposals
     offers = proposals if holder is province else load_proposals(uow.session, holder, Offer.province == province.unit)
     updated = {}

@@ -233,6 +233,17 @@ class Proposal:
         return relay if relay and relay.basis == self.listed_uid else None
 
     @property
+    def relay_after_decline(self) -> ProposalEvent | None:
+        """The cluster's latest answer about a copy that the province passed on and has since declined."""
+        relay = self.last(Side.RECEIVER, Act.RELAY)
+        return relay if relay and not self.listed_uid and relay.basis == self.copy_uid else None
+
+    @property
+    def followed_uid(self) -> str:
+        """The uid of the project whose answers are relayed. The cluster may still fund a declined one."""
+        return self.copy_uid if self.relay_after_decline else self.listed_uid
+
+    @property
     def is_with_cluster(self) -> bool:
         """Whether the cluster funds an office's project, or still considers it."""
         return self.relay is not None and self.relay.target_name in (Funding.CLUSTER, Funding.AWAITING_CLUSTER)
@@ -299,6 +310,8 @@ class Proposal:
             return Funding.SENDER
         if self.relay:
             return Funding(self.relay.target_name)
+        if self.relay_after_decline and self.relay_after_decline.target_name == Funding.CLUSTER:
+            return Funding.CLUSTER
         if Requested.OTHER in (sender, receiver):
             return Funding.THIRD_PARTY
         is_unknown = None in (sender, receiver) or self.state is OfferState.REFERRED

@@ -19,12 +19,12 @@ def missing_relays(
     """Yield each office's proposal that lags behind its province's offer, with the columns of the new relay."""
     offers_by_key = {offer.key: offer for offer in offers}
     for proposal in proposals:
-        offer = offers_by_key.get((proposal.receiver, proposal.listed_uid))
+        offer = offers_by_key.get((proposal.receiver, proposal.followed_uid))
         if offer is None or _was_merged_later(proposal, offer):
             continue
         state = OfferState.WITHDRAWN if offer.position is Position.WITHDRAWN else offer.state
         funding = _funding(offer)
-        relay = proposal.relay
+        relay = proposal.relay or proposal.relay_after_decline
         if relay is None or (relay.target, relay.target_name) != (state, funding):
             yield proposal, {"target": state, "target_name": funding, "basis": offer.uid}
 
