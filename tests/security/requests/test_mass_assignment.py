@@ -237,12 +237,13 @@ def test_a_step_of_the_plan_takes_its_own_fields_and_no_others(permission_site: 
     permission_site.product.engine.claim(task.id, Actor("wall-home-province_strategy"))
     address, typed = f"/tasks/{task.id}/complete", honest[element]
     token = {"csrf_token": permission_site.tokens["home-province_strategy"]}
+    own = {*typed, "v:calls_for_projects"} if element == "survey" else set(typed)
     foreign = {f"v:{key}": EVIL for key in keys_of_all_steps() if f"v:{key}" not in typed}
 
     with permission_site.starting_here():
         status, plain = after(permission_site, "home-province_strategy", address, typed | token)
         for added in (foreign, *poisons(), {"outcome": "approve", "v:outcome": "approve", "v:approved": EVIL}):
-            data = {name: value for name, value in added.items() if name not in typed}
+            data = {name: value for name, value in added.items() if name not in own}
             poisoned, found = after(permission_site, "home-province_strategy", address, data | typed | token)
             assert (status, poisoned) == (303, 303)
             assert differing(plain, found) == {}

@@ -322,5 +322,5 @@ def test_a_total_can_be_typed_in_english():
 
 def test_one_holder_is_too_few_for_two_answers(product):
     with product.engine.reading() as read:
-        assert "TH-52" in units_with_too_few_people(read.session, "governor", 2, read.now)
-        assert "TH-52" not in units_with_too_few_people(read.session, "governor", 1, read.now)
+        assert "TH-52" in units_with_too_few_people(read.session, "province_office_head", 2, read.now)
+        assert "TH-52" not in units_with_too_few_people(read.session, "province_office_head", 1, read.now)

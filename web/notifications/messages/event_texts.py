@@ -157,21 +157,21 @@ def _describe_proposal_act(facts: Mapping[str, object]) -> str:
         "into": text(facts, "into"),
         "sender": office or area_name(text(facts, "province")),
     }
-    sentences = {
-        "return": _("“%(name)s” has been returned for revision.", **values),
-        "refer": _("“%(name)s” has been referred to another funder: %(into)s", **values),
-        "keep": _("%(sender)s has confirmed “%(name)s” without changes.", **values),
+    sentences: dict[str, LazyString | str] = {
+        "return": _l("“%(name)s” has been returned for revision.", **values),
+        "refer": _l("“%(name)s” has been referred to another funder: %(into)s", **values),
+        "keep": _l("%(sender)s has confirmed “%(name)s” without changes.", **values),
         "withdraw": str(_OFFER_TEXTS[OfferState.WITHDRAWN]) % {**values, "province": values["sender"]},
     }
     if office:
         sentences |= {
-            "withdraw": _("%(sender)s has withdrawn “%(name)s”.", **values),
-            "accept": _("The province has accepted “%(name)s” into its plan.", **values),
-            "merge": _("The province has merged “%(name)s” into its project “%(into)s”.", **values),
-            "decline": _("The province has declined “%(name)s”.", **values),
-            "": _("Proposals from %(sender)s: %(count)s", count=number(facts, "count"), **values)
+            "withdraw": _l("%(sender)s has withdrawn “%(name)s”.", **values),
+            "accept": _l("The province has accepted “%(name)s” into its plan.", **values),
+            "merge": _l("The province has merged “%(name)s” into its project “%(into)s”.", **values),
+            "decline": _l("The province has declined “%(name)s”.", **values),
+            "": _l("Proposals from %(sender)s: %(count)s", count=number(facts, "count"), **values)
             if text(facts, "how") == OfferState.OPEN
-            else _("The province has changed what its plan includes of “%(name)s”.", **values),
+            else _l("The province has changed what its plan includes of “%(name)s”.", **values),
         }
     return str(sentences.get(text(facts, "act"), ""))
 

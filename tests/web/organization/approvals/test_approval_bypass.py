@@ -154,23 +154,40 @@ def test_the_forms_of_a_head_say_alone_only_where_a_second_person_is_missing(two
 
     def hints() -> list[int]:
         pages = [governor.get(f"{page}?term={holding}") for page, holding in terms]
-        pages += [governor.get(f"/take-back/appointment/{holding}") for _page, holding in terms]
+        for kind in ("term_end", "appointment"):
+            pages += [governor.get(f"/take-back/{kind}/{holding}") for _page, holding in terms]
+        assert {page.status_code for page in pages} == {200}
         return [
             one.text.count(ALONE) for one in (*pages, *(who.get(f"/positions/{AGENCY}") for who in (governor, head)))
         ]
 
-    assert hints() == [0, 0, 0, 0, 0, 0]
+    assert hints() == [0, 0, 0, 0, 0, 0, 0, 0]
     with two.engine.unit_of_work() as uow:
         for holding in uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == SECOND)):
             holding.valid_to = uow.now
-    assert hints() == [2, 0, 1, 0, 2, 3], (
-        "days and end outside, not inside; undoing outside, not inside; appointing, ending; the head's order"
+    assert hints() == [1, 0, 1, 0, 1, 0, 2, 3], (
+        "dates, undoing the end and the appointment: each only outside; appointing, ending; the head's order"
     )
     governor.post(terms[0][0], {"act": "go_on", "which": str(terms[0][1])})
     assert days(two, terms[0][1]) == (FIRST_DAY, LAST_DAY)
     with two.engine.reading() as read:
         newest = find_changes(read.session, waiting=False)[0]
     assert (newest.act, newest.asked_by, newest.was_alone) == ("appoint", GOVERNOR, True)
+
+
+def test_withdrawing_the_end_of_a_term_waits_for_a_second_person(two: Product, second: Browser) -> None:
+    governor = two.browser(GOVERNOR)
+    _page, holding = placed(two)
+    governor.post(f"/positions/{AGENCY}", {"act": "end", "which": f"holding:{holding}", "v:reason": "ย้าย"})
+    approve(two, second, "dismiss")
+    ended = days(two, holding)
+    assert ended != (FIRST_DAY, LAST_DAY)
+
+    assert governor.post(f"/take-back/term_end/{holding}", {"reason": "บันทึกผิดคน"}).status_code == 303
+
+    assert days(two, holding) == ended
+    approve(two, second, "appoint")
+    assert days(two, holding) == (FIRST_DAY, LAST_DAY)
 
 
 def test_a_day_off_is_not_given_to_one_province_after_the_other(two: Product, first: Browser, second: Browser) -> None:

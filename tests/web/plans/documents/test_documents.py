@@ -102,7 +102,8 @@ def test_a_version_is_tried_and_approved_first_and_prints_in_the_font_of_an_offi
     form["layout"] = shipped_layout() + "[หน้าโครงการ]\nแถว = 12. รหัส | {รหัส}"
 
     refused = admin.post("/forms", form | {"layout": "[หน้าโครงการ]\r\nแถว = ก | {ผิด}"})
-    assert (refused.status_code, "รูปแบบบรรทัดที่ 2" in refused.text, refused.text.count("{ผิด}")) == (422, True, 2)
+    assert (refused.status_code, "รูปแบบบรรทัดที่ 2" in refused.text, refused.text.count("| {ผิด}")) == (422, True, 2)
+    assert refused.text.count("“{ผิด}”") == 2, "the summary and the field's error name the placeholder"
     with zipfile.ZipFile(io.BytesIO(admin.post("/forms", form | {"sample": "docx"}).data)) as word:
         assert ("12. รหัส" in word.read("word/document.xml").decode(), b"TH Test" in word.read("word/styles.xml")) == (
             True,

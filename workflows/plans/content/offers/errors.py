@@ -65,8 +65,8 @@ class OfferInThePlan(DomainError):
 
     code = "offer_in_the_plan"
     user_message = N_(
-        "The project created from this offer was edited, or other proposals are merged into it. "
-        "Change their answers, or remove the project first."
+        "The project created from this offer is still in the plan. "
+        "Remove it first, or change the answers to any proposals that are merged into it."
     )
 
 

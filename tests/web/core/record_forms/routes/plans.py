@@ -59,9 +59,13 @@ ROUTES = {
     "projects.answer_offer": NoOverwrite(
         "The command refuses an offer whose turn is not the one that the page showed."
     ),
+    "projects.answer_proposals": NoOverwrite("The command refuses all proposals if one changed since it was shown."),
     "projects.assign_set": Versioned(AssignmentForm, "test_an_older_form_does_not_replace_a_colleagues_assignment"),
     "projects.change_many": OwnVersion("token", "test_a_preview_is_applied_once_and_only_while_it_is_current"),
     "projects.change_set": OwnVersion("revision", "test_an_older_form_does_not_rename_a_set_again"),
+    "projects.end_call": NoOverwrite("It ends the offices' tasks, and keeps their drafts and proposals."),
+    "projects.explain_disagreement": ADDS,
+    "projects.invite_offices": NoOverwrite("It starts new tasks, and a replaced task stays in the history."),
     "projects.list_map": NoOverwrite("It changes how a preview reads its file, and nothing in the plan."),
     "projects.list_submit": READS,
     "projects.list_take": OwnVersion(
@@ -74,6 +78,8 @@ ROUTES = {
     "projects.send_offers": NoOverwrite(
         "It seals the present projects as new offers, and earlier offers stay on record."
     ),
+    "projects.send_to_call": NoOverwrite("It seals drafts as new revisions, and earlier revisions stay on record."),
+    "projects.start_intake": ADDS,
     "projects.text_submit": READS,
     "projects.text_take": OwnVersion("seen", "test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed"),
     "projects.withdraw_offer": CHANGES_STATE,
