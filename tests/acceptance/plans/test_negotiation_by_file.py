@@ -15,7 +15,7 @@ from sqlalchemy import select
 from tests.support.plans import seals
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from tests.support.plans.proposals import propose_for_office
-from tests.support.speedups.sampling import SEED, rounds
+from tests.support.speedups.sampling import rounds
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
 from workflows.plans.content.models import ProposalTask
@@ -204,7 +204,7 @@ def mail(install):
 
 @pytest.mark.parametrize("game", range(rounds(1, 12)))
 def test_random_negotiations_end_the_same_on_two_servers_as_on_one(install, mail, game):
-    chance = random.Random(f"{SEED} {game}")
+    chance = random.Random(game)
     office = install("NU1", member="TH-52")
     shared = {Side.SENDER: Planner(office, Side.SENDER, "member"), Side.RECEIVER: Planner(office, Side.RECEIVER)}
     separate = mail.planners
