@@ -224,7 +224,8 @@ def describe_step_conditions(conditions: Sequence[StepCondition], values: KnownV
 def operator_label(operator: str, kind: str) -> str:
     """Return the words for an operator of the step dialog, which depend on the kind of value."""
     special = {"date": _DATE_OPERATORS, "choices": _LIST_OPERATORS}.get(kind, {})
-    return str(special.get(operator) or _(COMPARISONS[{"in": "=", "not in": "!="}.get(operator, operator)]))
+    comparison = {"in": "=", "not in": "!="}.get(operator, operator)
+    return str(special.get(operator) or _(COMPARISONS[comparison]))
 
 
 def value_label(value: str, known: KnownValue) -> str:
