@@ -50,7 +50,7 @@ def test_parallel_paths_need_a_join(merge, count):
         ("=amount > 5", {"groups": '="governor@" + area'}, "area"),
         ("=amount > 5", {"due": "=deadline"}, "deadline"),
         ("=amount > 5", {"outputs": {"request": "={amount: amount}"}}, "amount"),
-        ("=request.amout > request.amount", {"outputs": {"request": "={amount: amount}"}}, "request.amout"),
+        ("=request.amount_x > request.amount", {"outputs": {"request": "={amount: amount}"}}, "request.amount_x"),
     ],
 )
 def test_a_name_that_nothing_sets_is_a_warning(condition, settings, name):

@@ -208,7 +208,7 @@ def test_a_condition_is_true_or_false_even_without_an_answer(condition):
     [
         ("role", {"other_roles": ()}),
         ("role", {"role": ""}),
-        ("role", {"other_roles": ("govenor",)}),
+        ("role", {"other_roles": ("governr",)}),
         ("due", {"due": "cycle:draft"}),
         ("return_to", {"return_to": "end"}),
         ("unit_dues", {"unit_dues": (UnitDue(("Lampang",), ""),)}),
@@ -235,9 +235,9 @@ def test_a_bad_setting_is_refused_at_its_field(field, settings):
     ("roles", "groups", "rule"),
     [
         ("[]", "=role", "nobody_may_take_it"),
-        ('["govenor@" + unit]', "=role", "unknown_role"),
+        ('["governr@" + unit]', "=role", "unknown_role"),
         ('["governor", "governor@" + unit]', "=role", "unknown_role"),
-        ('["governor", "govenor"]', '=role + "@" + unit', "unknown_role"),
+        ('["governor", "governr"]', '=role + "@" + unit', "unknown_role"),
         ('["added_province_0123abcd@" + unit]', "=role", "unknown_role"),
         ('["cluster_head@" + unit]', "=role", "role_not_there"),
     ],

@@ -230,7 +230,7 @@ def test_one_person_may_do_every_task_of_a_loop_that_the_office_drew(product):
     assert answer(product, second) == []
 
 
-@pytest.mark.parametrize("roles", [[], ["govenor@TH-52"]])
+@pytest.mark.parametrize("roles", [[], ["governr@TH-52"]])
 def test_a_faulty_list_of_roles_deploys_but_approves_nothing(product, roles):
     key = f"faulty{len(roles)}"
     request(product, key, PLANNER, roles)
@@ -256,7 +256,7 @@ def test_a_withdrawn_approver_is_notified_and_keeps_the_draft(product):
         (files("p", HEAD, [GOVERNOR, HEAD], not_by=""), {"own_request"}),
         (files("p", HEAD, [GOVERNOR, HEAD]), set()),
         (files("p", HEAD, [GOVERNOR], not_by=""), set()),
-        (files("p", HEAD, [HEAD], not_by="aks"), {"not_by_unknown_step"}),
+        (files("p", HEAD, [HEAD], not_by="askk"), {"not_by_unknown_step"}),
         (process("p").start().service_task("x", "saanphaen.notify").end().file(), {"notice_incomplete"}),
         (process("p").start().service_task("x", "saanphaen.plan_facts").end().file(), {"total_without_plan"}),
     ],
