@@ -121,15 +121,15 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
             assert (label["width"] > 50) == (width == 360), "where the table has no headings, each row has labels"
             assert said.nth(9).locator("select").evaluate(WHOLE), "the longest sector is not cut"
             assert overflow(page) <= 0
-        assert complaints.serious() == []
+        # Stop the automatic saves, because a refused one would renew the token before the form is sent.
+        page.evaluate("document.addEventListener('htmx:beforeRequest', event => event.preventDefault())")
+        expect(page.locator(".htmx-request")).to_have_count(0)
         page.context.clear_cookies()  # and signed in again elsewhere: the page's token is stale
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
         with page.expect_navigation():
             page.get_by_role("button", name="บันทึกรายงานการประชุม").press("Enter")
         expect(page.locator("[data-refused]")).to_contain_text("เข้าสู่ระบบใหม่ในอีกหน้าต่าง")
         assert SAID in page.locator("#refused-typed").input_value()
-        # A pending automatic save may also have been refused for its stale token.
-        complaints.lines[:] = [line for line in complaints.lines if "/draft" not in line]
         assert_accessible(page, "stale")
         with page.expect_navigation():
             page.get_by_role("button", name="ส่งอีกครั้ง").press("Enter")
