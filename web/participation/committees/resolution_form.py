@@ -20,7 +20,7 @@ from web.core.task_forms.bound_form import Control
 from web.core.task_forms.schema import FieldType
 from web.core.task_forms.values import MAX_TEXTAREA
 from web.core.text.years import reader_year
-from web.processes.tasks.page import read_form
+from web.processes.tasks.form_loading import read_form
 from workflows.participation.committees.models import Meeting
 from workflows.participation.committees.pending_items import PendingItem
 from workflows.participation.committees.resolutions import supplied_answers

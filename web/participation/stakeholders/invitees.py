@@ -26,7 +26,7 @@ from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.participation.stakeholders.layout import unit_frame, writable_frame
 from web.processes.tasks.form_drafts.store import StaleDraft, find_draft, save_draft
-from web.processes.tasks.page import read_form
+from web.processes.tasks.form_loading import read_form
 from workflows.core.database.ids import MAX_ID
 from workflows.core.form_values import mapping, rows, text
 from workflows.core.thai import tidy

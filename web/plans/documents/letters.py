@@ -41,7 +41,7 @@ from web.plans.plan_page.page import may_draft, visible_document
 from web.plans.seals.office_seal import office_seal
 from web.plans.working_copy import plan_url_arguments
 from web.processes.tasks.form_drafts.store import find_draft
-from web.processes.tasks.page import read_form
+from web.processes.tasks.form_loading import read_form
 from web.processes.tasks.page_sections.missing_minutes import minutes_advice
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents.errors import NotPrinted

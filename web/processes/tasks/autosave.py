@@ -26,7 +26,7 @@ from web.processes.tasks.form_drafts.unsent_answers import (
     save_unsent_answers,
     was_submitted_with_task,
 )
-from web.processes.tasks.page import read_form
+from web.processes.tasks.form_loading import read_form
 from web.processes.tasks.submission import TaskSubmission
 from web.processes.tasks.views import blueprint
 from workflows.processes.claiming import claim_for_work

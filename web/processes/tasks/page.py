@@ -17,47 +17,41 @@ from flask_babel import gettext as _
 from markupsafe import Markup
 
 from engine import EngineError, InstanceState, NotAuthorized, Task, TaskAlreadyClaimed, TaskFilter, TaskState
-from web.core.composition import Reading, composition, directory, evaluate
+from web.core.composition import Reading, composition, directory
 from web.core.display.acting_orders import describe_acting_assignee
 from web.core.display.diagrams import Step, steps_of
 from web.core.forms import people_picker
-from web.core.forms.form_dates import task_reference_dates
 from web.core.help.task_guides import guide_url
 from web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, partner_mask_for
 from web.core.permissions.visibility import visibility_of_user
-from web.core.task_forms import BoundForm, FormSchemaError, Option, TaskForm, parse_form, told
+from web.core.task_forms import BoundForm, FormSchemaError, Option
 from web.core.task_forms.record_search import Lookup
-from web.core.task_forms.translation import translated_form
 from web.core.task_panels.registry import TaskSubject
 from web.core.task_panels.slots import Contribution, Slots, fill_slots
-from web.core.text.formatting import bangkok_date
 from web.core.users.current_user import Capacity, SignedIn
 from web.processes.tasks.assignees import describe_task_holders
 from web.processes.tasks.form_drafts.merging import merge_base_of_form
-from web.processes.tasks.form_drafts.others_drafts import OthersDraft, describe_others_draft, is_others_decision_draft
-from web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
-from web.processes.tasks.form_drafts.rows import EarlierDraft, earlier_draft, restore_row_answers, unrestored_row_names
-from web.processes.tasks.form_drafts.store import Draft, find_draft
-from web.processes.tasks.form_drafts.unsent_answers import is_unsent, submitted_variables, unrecorded_answers
+from web.processes.tasks.form_drafts.others_drafts import OthersDraft
+from web.processes.tasks.form_drafts.rows import EarlierDraft, earlier_draft, unrestored_row_names
+from web.processes.tasks.form_drafts.store import Draft
+from web.processes.tasks.form_loading import (
+    add_row_notes,
+    load_answers,
+    load_drafts,
+    open_form,
+    read_form_or_none,
+    unsent_answers,
+)
 from web.processes.tasks.forms import ReassignForm
 from web.processes.tasks.inbox_page.other_positions import offered_position, position_for
-from web.processes.tasks.page_sections.answers import Answers, describe_form_answers
+from web.processes.tasks.page_sections.answers import Answers
 from web.processes.tasks.page_sections.case_numbers import case_numbers_of
-from web.processes.tasks.page_sections.handover_forms import adapt_handover_form
 from web.processes.tasks.page_sections.history_and_diagram import own_slots
 from web.processes.tasks.page_sections.newer_drafts import NewerDraft, newer_draft_for_task, with_new_editions
-from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
 from web.processes.tasks.page_sections.other_signers import describe_other_signers, own_work_elsewhere, own_work_warning
-from web.processes.tasks.page_sections.panel_answers import (
-    keys_answered_before,
-    with_own_last_answers,
-    without_others_comments,
-    without_parallel_answers,
-)
 from web.processes.tasks.page_sections.recorded_decisions import RecordedInTask, decisions_recorded_by
 from web.processes.tasks.page_sections.required_files import EditionCheck, check_task_edition, find_edition_control
 from web.processes.tasks.page_sections.round_answers import RoundAnswer, other_answers_in_round
-from web.processes.tasks.page_sections.substance_question import with_substance_question
 from web.processes.tasks.page_sections.withdrawn import advice_after_skip, why_withdrawn
 from workflows.core.calendar import late_from
 from workflows.core.lazy_property import lazy_property
@@ -70,7 +64,6 @@ from workflows.organization.safeguards.excluded_people import (
     excluded_people,
 )
 from workflows.plans.access.edition_access import Reader, classify_reader
-from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.access.partner_masking import PartnerMask
 from workflows.plans.data_requests.reply_corrections import find_first_reply
 from workflows.plans.editions.lifecycle import find_document
@@ -85,7 +78,6 @@ from workflows.plans.records import STEPS
 from workflows.plans.rules.paper_source import is_from_paper
 
 log = structlog.get_logger("web.tasks")
-FormInputs = Mapping[str, Sequence[str]]
 
 
 class TaskPageView:
@@ -197,7 +189,7 @@ class TaskPageView:
     @lazy_property
     def _drafts(self) -> tuple[Draft | None, OthersDraft | None]:
         """The saved drafts. A user who only waits for the task may not read them."""
-        return _load_drafts(self._read, self.task, self._user) if self._is_candidate else (None, None)
+        return load_drafts(self._read, self.task, self._user) if self._is_candidate else (None, None)
 
     @property
     def draft(self) -> Draft | None:
@@ -218,7 +210,7 @@ class TaskPageView:
     def unrecorded_answers(self) -> list[tuple[str, str]]:
         """The user's draft answers that were not recorded when the task ended."""
         is_own = self.draft is not None and self.draft.person_id == self._user.person_id
-        return _unsent_answers(self._read, self.task, self.draft) if self.draft and is_own else []
+        return unsent_answers(self._read, self.task, self.draft) if self.draft and is_own else []
 
     @lazy_property
     def _earlier(self) -> EarlierDraft | None:
@@ -247,14 +239,14 @@ class TaskPageView:
         form = self._bound
         if form is None and self.is_open and self._may_see_form:
             try:
-                form = _open_form(
+                form = open_form(
                     read, task, self.draft, self._preselected_records, self._earlier, masked=not self._is_candidate
                 )
             except FormSchemaError:
                 log.exception("form_unreadable", form_id=task.form_id, definition_id=task.definition_id)
                 return None, True
         if form is not None and self.is_open:
-            _add_row_notes(read, task, form)
+            add_row_notes(read, task, form)
         return form, False
 
     @property
@@ -270,7 +262,7 @@ class TaskPageView:
     @property
     def explained_choices(self) -> list[Option]:
         """The outcomes that have an explanation. The form is bound only if it has outcomes."""
-        declared = _read_form_or_none(self._read, self.task)
+        declared = read_form_or_none(self._read, self.task)
         control = self.form.outcome_control if declared and declared.schema.outcome and self.form else None
         return [option for option in control.options if option.explain] if control else []
 
@@ -414,7 +406,7 @@ class TaskPageView:
         """The completed task's answers, which its candidates and the plan's unit may read."""
         if self.recorded_decisions or not (self._is_candidate or _may_read_answers(self._read, self._user, self.task)):
             return None
-        return _load_answers(self._read, self.task, masked=not self._is_candidate)
+        return load_answers(self._read, self.task, masked=not self._is_candidate)
 
     @lazy_property
     def reopenable_minutes_task(self) -> Task | None:
@@ -453,33 +445,6 @@ class TaskPageView:
         return merge_base_of_form(self.form) if self.submitted_merge_base is None else self.submitted_merge_base
 
 
-def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm | None:
-    """Return the form of a task, or None if its step has none.
-
-    The page asks whether the plan's substance has changed as an explicit yes or no. Without `for_page`, that question
-    stays the checkbox that other clients submit.
-
-    Raises:
-        FormSchemaError: The stored form cannot be shown.
-    """
-    if not task.form_id:
-        return None
-    schema = translated_form(
-        upgraded_form_schema(task.form_id, read.deployments.form(task.definition_id, task.form_id))
-    )
-    schema = adapt_handover_form(read, task, schema, for_page=for_page)
-    panels = composition().panels
-    return TaskForm(
-        with_substance_question(schema) if for_page else schema,
-        evaluate=evaluate,
-        today=bangkok_date(read.now),
-        references=lambda kind: panels.references(read, task, kind),
-        widgets=lambda kind: panels.widget(read, task, kind),
-        days=task_reference_dates(read, task),
-        answered_before=lambda: keys_answered_before(read, task),
-    )
-
-
 def build_page(
     read: Reading,
     user: SignedIn,
@@ -507,54 +472,12 @@ def _masked(contribution: Contribution, mask: PartnerMask) -> Contribution:
     return replace(mask.mask_view(contribution), load=lambda: mask.mask_view(dict(contribution.load())))
 
 
-def _load_drafts(read: Reading, task: Task, user: SignedIn) -> tuple[Draft | None, OthersDraft | None]:
-    """Return either the draft that fills in the form, or a colleague's draft that is only offered."""
-    draft = find_draft(read.session, task.id)
-    draft = draft_in_current_version(read, task, draft) if draft else None
-    if draft is None or draft.person_id == user.person_id or task.ended_at is not None:
-        return draft, None
-    form = _read_form_or_none(read, task)
-    if form is not None and is_others_decision_draft(read, task, form, draft, user.person_id):
-        return None, describe_others_draft(read, task, form, draft)
-    return draft, None
-
-
-def _add_row_notes(read: Reading, task: Task, form: BoundForm) -> None:
-    """Add the notes that features supply for each plan to that plan's row in the form."""
-    rows = [control for control in form.walk() if control.row and control.base.get("plan_key")]
-    notes = composition().panels.row_notes(read, task) if rows else {}
-    for row in rows:
-        row.note = notes.get(str(row.base["plan_key"]), "")
-
-
 def _may_read_answers(read: Reading, user: SignedIn, task: Task) -> bool:
     """Return whether the user completed the task or belongs to the plan's unit, which may read everything."""
     if task.completed_by in {None, user.person_id}:
         return task.completed_by is not None
     document = find_document(read.session, task.business_key or "")
     return document is not None and classify_reader(user.actor.capacity, document) is Reader.OWN
-
-
-def _load_answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
-    submitted = submitted_variables(read, task)
-    form = _read_form_or_none(read, task) if submitted is not None else None
-    variables = {**task.variables, **(submitted or {})}
-    if not form:
-        return None
-    return describe_form_answers(form.answered(masked_variables(task.process_id, variables) if masked else variables))
-
-
-def _unsent_answers(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
-    form = _read_form_or_none(read, task) if is_unsent(task, draft) else None
-    return unrecorded_answers(read, task, form, draft) if form else []
-
-
-def _read_form_or_none(read: Reading, task: Task) -> TaskForm | None:
-    try:
-        return read_form(read, task)
-    except FormSchemaError:
-        log.exception("form_unreadable", form_id=task.form_id, definition_id=task.definition_id)
-        return None
 
 
 def _can_reopen(read: Reading, user: SignedIn, task: Task) -> bool:
@@ -609,56 +532,12 @@ def _other_position(user: SignedIn, task: Task, error: EngineError | None) -> Ca
     return next((capacity for capacity in user.capacities if task.is_offered_to(user.person_id, capacity.groups)), None)
 
 
-def describe_form_inputs(
-    form: TaskForm, variables: Mapping[str, object], inputs: FormInputs | None
-) -> list[tuple[str, str]]:
-    """Return the input as pairs of label and text, for display and comparison."""
-    return told(form.open(variables, inputs))
-
-
 def back_fields(back: Mapping[str, str]) -> Markup:
     """Return the hidden fields that remember from which list the task was opened."""
     parts = [
         Markup('<input type="hidden" name="back_{}" value="{}">').format(name, value) for name, value in back.items()
     ]
     return Markup("").join(parts)
-
-
-def _open_form(
-    read: Reading,
-    task: Task,
-    draft: Draft | None,
-    chosen: Mapping[str, str] | None,
-    earlier: EarlierDraft | None,
-    *,
-    masked: bool,
-) -> BoundForm | None:
-    """Bind a task's form to its draft, or else to an earlier task's rows."""
-    form = read_form(read, task)
-    if form is None:
-        return _empty_form()
-    proposed = composition().panels.proposed(read, task)
-    variables = form.without_decision(without_parallel_answers(read, task, composition().panels.variables(read, task)))
-    variables = without_others_comments(read, task, form.written_keys(), variables)
-    variables = (
-        masked_variables(task.process_id, variables) if masked else with_own_last_answers(read, task, form, variables)
-    )
-    inputs: FormInputs | None = draft.typed if draft else None
-    if inputs is None and earlier is not None:
-        fresh = form.open(variables, chosen=chosen, proposed=proposed)
-        restored = restore_row_answers(fresh, earlier)
-        inputs = {**fresh.controls[0].shown, **restored} if restored else None
-    opened = form.open(variables, inputs, chosen=chosen, proposed=proposed)
-    shown_inputs = inputs or (opened.controls[0].shown if opened.controls else {})
-    # A feature may supply inputs from its own records, which take precedence.
-    if not masked and (recorded := composition().panels.inputs(read, task, shown_inputs)):
-        return form.open(variables, {**shown_inputs, **recorded}, chosen=chosen, proposed=proposed)
-    return opened
-
-
-def _empty_form() -> BoundForm:
-    """Return the form of a step without fields, which has only the submit button."""
-    return BoundForm(parse_form('{"id": "", "components": []}'), ())
 
 
 def _find_diagram_step(read: Reading, task: Task) -> Step | None:

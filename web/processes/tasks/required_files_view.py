@@ -11,7 +11,8 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
-from web.processes.tasks.page import build_page, read_form
+from web.processes.tasks.form_loading import read_form
+from web.processes.tasks.page import build_page
 from web.processes.tasks.submission import TaskPreviewQuery
 from web.processes.tasks.views import blueprint
 

@@ -55,11 +55,8 @@ from web.processes.tasks.form_drafts.unsent_answers import (
     save_unsent_answers,
     was_submitted_with_task,
 )
-from web.processes.tasks.page import (
-    TaskPageView,
-    build_page,
-    read_form,
-)
+from web.processes.tasks.form_loading import read_form
+from web.processes.tasks.page import TaskPageView, build_page
 from web.processes.tasks.page_sections.newer_drafts import (
     NewerDraftUntold,
     ensure_newer_draft_unchanged,

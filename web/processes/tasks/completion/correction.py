@@ -30,7 +30,7 @@ from web.core.task_forms.decisions import is_decision
 from web.core.text import labels
 from web.core.text.translated_names import translated
 from web.processes.tasks.completion.correction_forms import CorrectionForm, WithdrawalForm
-from web.processes.tasks.page import read_form
+from web.processes.tasks.form_loading import read_form
 from web.processes.tasks.views import blueprint
 from workflows.organization.authority import CORRECT_ACTION
 from workflows.plans.errors import NotCorrectable

@@ -23,7 +23,7 @@ from web.core.withdrawals.kinds import Entry, Withdrawable
 from web.processes.tasks.completion.reopen_refusals import explain_refusal, later_open_tasks
 from web.processes.tasks.form_drafts import store
 from web.processes.tasks.form_drafts.unsent_answers import submitted_variables
-from web.processes.tasks.page import read_form
+from web.processes.tasks.form_loading import read_form
 from web.processes.tasks.views import blueprint
 from workflows.participation.opinions.process.handlers import discard_written_opinions
 from workflows.plans.data_requests.reply_corrections import ask_again, find_first_reply

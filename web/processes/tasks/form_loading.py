@@ -1,0 +1,150 @@
+"""Loads a task's form and fills it with the draft or the submitted answers."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+import structlog
+
+from engine import Task
+from web.core.composition import Reading, composition, evaluate
+from web.core.forms.form_dates import task_reference_dates
+from web.core.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
+from web.core.task_forms.translation import translated_form
+from web.core.text.formatting import bangkok_date
+from web.core.users.current_user import SignedIn
+from web.processes.tasks.form_drafts.others_drafts import OthersDraft, describe_others_draft, is_others_decision_draft
+from web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
+from web.processes.tasks.form_drafts.rows import EarlierDraft, restore_row_answers
+from web.processes.tasks.form_drafts.store import Draft, find_draft
+from web.processes.tasks.form_drafts.unsent_answers import is_unsent, submitted_variables, unrecorded_answers
+from web.processes.tasks.page_sections.answers import Answers, describe_form_answers
+from web.processes.tasks.page_sections.handover_forms import adapt_handover_form
+from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
+from web.processes.tasks.page_sections.panel_answers import (
+    keys_answered_before,
+    with_own_last_answers,
+    without_others_comments,
+    without_parallel_answers,
+)
+from web.processes.tasks.page_sections.substance_question import with_substance_question
+from workflows.plans.access.masked_variables import masked_variables
+
+log = structlog.get_logger("web.tasks")
+FormInputs = Mapping[str, Sequence[str]]
+
+
+def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm | None:
+    """Return the form of a task, or None if its step has none.
+
+    The page asks whether the plan's substance has changed as an explicit yes or no. Without `for_page`, that question
+    stays the checkbox that other clients submit.
+
+    Raises:
+        FormSchemaError: The stored form cannot be shown.
+    """
+    if not task.form_id:
+        return None
+    schema = translated_form(
+        upgraded_form_schema(task.form_id, read.deployments.form(task.definition_id, task.form_id))
+    )
+    schema = adapt_handover_form(read, task, schema, for_page=for_page)
+    panels = composition().panels
+    return TaskForm(
+        with_substance_question(schema) if for_page else schema,
+        evaluate=evaluate,
+        today=bangkok_date(read.now),
+        references=lambda kind: panels.references(read, task, kind),
+        widgets=lambda kind: panels.widget(read, task, kind),
+        days=task_reference_dates(read, task),
+        answered_before=lambda: keys_answered_before(read, task),
+    )
+
+
+def read_form_or_none(read: Reading, task: Task) -> TaskForm | None:
+    """Return the form as `read_form` does, but log an unreadable one and return None."""
+    try:
+        return read_form(read, task)
+    except FormSchemaError:
+        log.exception("form_unreadable", form_id=task.form_id, definition_id=task.definition_id)
+        return None
+
+
+def open_form(
+    read: Reading,
+    task: Task,
+    draft: Draft | None,
+    chosen: Mapping[str, str] | None,
+    earlier: EarlierDraft | None,
+    *,
+    masked: bool,
+) -> BoundForm | None:
+    """Bind a task's form to its draft, or else to an earlier task's rows."""
+    form = read_form(read, task)
+    if form is None:
+        return _empty_form()
+    proposed = composition().panels.proposed(read, task)
+    variables = form.without_decision(without_parallel_answers(read, task, composition().panels.variables(read, task)))
+    variables = without_others_comments(read, task, form.written_keys(), variables)
+    variables = (
+        masked_variables(task.process_id, variables) if masked else with_own_last_answers(read, task, form, variables)
+    )
+    inputs: FormInputs | None = draft.typed if draft else None
+    if inputs is None and earlier is not None:
+        fresh = form.open(variables, chosen=chosen, proposed=proposed)
+        restored = restore_row_answers(fresh, earlier)
+        inputs = {**fresh.controls[0].shown, **restored} if restored else None
+    opened = form.open(variables, inputs, chosen=chosen, proposed=proposed)
+    shown_inputs = inputs or (opened.controls[0].shown if opened.controls else {})
+    # A feature may supply inputs from its own records, which take precedence.
+    if not masked and (recorded := composition().panels.inputs(read, task, shown_inputs)):
+        return form.open(variables, {**shown_inputs, **recorded}, chosen=chosen, proposed=proposed)
+    return opened
+
+
+def _empty_form() -> BoundForm:
+    """Return the form of a step without fields, which has only the submit button."""
+    return BoundForm(parse_form('{"id": "", "components": []}'), ())
+
+
+def add_row_notes(read: Reading, task: Task, form: BoundForm) -> None:
+    """Add the notes that features supply for each plan to that plan's row in the form."""
+    rows = [control for control in form.walk() if control.row and control.base.get("plan_key")]
+    notes = composition().panels.row_notes(read, task) if rows else {}
+    for row in rows:
+        row.note = notes.get(str(row.base["plan_key"]), "")
+
+
+def load_drafts(read: Reading, task: Task, user: SignedIn) -> tuple[Draft | None, OthersDraft | None]:
+    """Return either the draft that fills in the form, or a colleague's draft that is only offered."""
+    draft = find_draft(read.session, task.id)
+    draft = draft_in_current_version(read, task, draft) if draft else None
+    if draft is None or draft.person_id == user.person_id or task.ended_at is not None:
+        return draft, None
+    form = read_form_or_none(read, task)
+    if form is not None and is_others_decision_draft(read, task, form, draft, user.person_id):
+        return None, describe_others_draft(read, task, form, draft)
+    return draft, None
+
+
+def load_answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
+    """Return the answers with which the task was completed, for display."""
+    submitted = submitted_variables(read, task)
+    form = read_form_or_none(read, task) if submitted is not None else None
+    variables = {**task.variables, **(submitted or {})}
+    if not form:
+        return None
+    return describe_form_answers(form.answered(masked_variables(task.process_id, variables) if masked else variables))
+
+
+def unsent_answers(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
+    """Return the labels and texts of a draft's answers that were never submitted."""
+    form = read_form_or_none(read, task) if is_unsent(task, draft) else None
+    return unrecorded_answers(read, task, form, draft) if form else []
+
+
+def describe_form_inputs(
+    form: TaskForm, variables: Mapping[str, object], inputs: FormInputs | None
+) -> list[tuple[str, str]]:
+    """Return the input as pairs of label and text, for display and comparison."""
+    return told(form.open(variables, inputs))
