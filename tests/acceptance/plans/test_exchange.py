@@ -361,7 +361,10 @@ def test_a_newer_edition_outdates_the_file_and_asks_for_another_or_for_a_reason(
     office.play_to("record_letter")
     (task,) = tasks()
     assert "data-outdated" in nan.page("/exchange").text
-    assert "Send the newest edition" in nan.planner.get(f"/tasks/{task.id}").text
+    page = nan.planner.get(f"/tasks/{task.id}")
+    assert task.name == "ส่งไฟล์แผนฉบับใหม่"
+    for expected in ("Send the newer edition", "Send the cluster a file", "Send the newest edition"):
+        assert expected in page.text
 
     if sends:
         nan.order("edition:NU2:2")

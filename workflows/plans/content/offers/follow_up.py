@@ -341,12 +341,10 @@ def _update_tasks(
 
 def _update_task(uow: UnitOfWork, task: ProposalTask, plan: Document, listed: Sequence[Proposal]) -> None:
     """Start or end one task. The planners get the returns of an office that has no account."""
-    if task.kind == TaskKind.UNSENT and task.run:
-        explanation = FOLLOW_UP_BINDING.completed_task(uow, task, SETTLE)
-        if listed and explanation and explanation.ended_at and not _has_acted_since(task, listed, explanation.ended_at):
-            return
-        if explanation or not FOLLOW_UP_BINDING.is_running(uow, task):
-            task.run = ""
+    if task.kind == TaskKind.UNSENT and _keep_explanation(
+        uow, task, is_outdated=lambda at: not listed or _has_acted_since(task, listed, at)
+    ):
+        return
     due = _due_date(task, listed, day_of(uow.now))
     if task.run and (not listed or due != task.due):
         _stop_task(uow, task, _NEW_DATE_REASON if listed else _SETTLED_REASON)
@@ -357,17 +355,27 @@ def _update_task(uow: UnitOfWork, task: ProposalTask, plan: Document, listed: Se
 def _update_edition_task(uow: UnitOfWork, task: ProposalTask, plan: Document) -> None:
     """Start or end the task to send a newer edition. A reason for not sending holds until another edition is sealed."""
     edition = None if plan.state in _ABANDONED_STATES else EDITION_TO_SEND.get()(uow.session, plan, uow.now)
-    if task.run:
-        explanation = FOLLOW_UP_BINDING.completed_task(uow, task, SETTLE)
-        explained_at = explanation.ended_at if explanation else None
-        if edition and explained_at and (edition.sealed_at is None or edition.sealed_at <= explained_at):
-            return
-        if explanation or not FOLLOW_UP_BINDING.is_running(uow, task):
-            task.run = ""
+    if _keep_explanation(uow, task, is_outdated=lambda at: edition is None or (edition.sealed_at or at) > at):
+        return
     if task.run and not edition:
         _stop_task(uow, task, _NO_EDITION_REASON)
     if edition and not task.run:
         _start_task(uow, task, plan, day_of(uow.now) + TIME_TO_SETTLE)
+
+
+def _keep_explanation(uow: UnitOfWork, task: ProposalTask, *, is_outdated: Callable[[dt.datetime], bool]) -> bool:
+    """Return whether a reason for not sending still holds. If not, detach any ended case so that another can start.
+
+    `is_outdated` receives the time at which the reason was given.
+    """
+    if not task.run:
+        return False
+    explanation = FOLLOW_UP_BINDING.completed_task(uow, task, SETTLE)
+    if explanation and explanation.ended_at and not is_outdated(explanation.ended_at):
+        return True
+    if explanation or not FOLLOW_UP_BINDING.is_running(uow, task):
+        task.run = ""
+    return False
 
 
 def _stop_task(uow: UnitOfWork, task: ProposalTask, reason: str) -> None:
