@@ -116,7 +116,7 @@ def test_the_signer_and_the_letter_get_a_note_on_the_resolution(office):
     assert letter.index(NOTE) < letter.index("จึงเรียนมา")
 
 
-def test_only_a_later_letter_has_the_note_and_names_the_approved_edition(database_url, tmp_path):
+def test_a_note_reaches_the_planner_the_slip_and_only_later_letters(database_url, tmp_path):
     with closing(Product(database_url, tmp_path)) as product:
         story = ReviewStory(product, tmp_path / "files")
         story.open_cycle("TH-52")
@@ -125,15 +125,23 @@ def test_only_a_later_letter_has_the_note_and_names_the_approved_edition(databas
             resolution = read.session.scalar(
                 select(Decision).filter_by(body=DecisionBody.PROVINCE_COMMITTEE, subject="plan")
             )
+            plan = read.session.get_one(Document, resolution.document_id)
+            earlier_slip = list_plan_letters(read, plan, LetterKind.RESOLUTION)[-1]
         product.clock.advance(minutes=1)
         with product.engine.unit_of_work(product.holder(resolution.capacity).actor) as uow:
             add_correction(uow, "completed_task", resolution.task_id, NOTE)
             task = uow.tasks.get(resolution.task_id)
         page = story.page(task).text
         assert ("data-recorded" in page, f"/tasks/{task.id}/take-back" in page) == (True, False)
+        notices = product.browser(product.holder("province_strategy@TH-52").actor.id).get("/notifications").text
+        assert "มีหมายเหตุแก้ไขมติของคณะกรรมการ" in notices
+        assert NOTE in notices
 
         with product.engine.reading() as read:
             plan = read.session.get_one(Document, resolution.document_id)
+            slip = list_plan_letters(read, plan, LetterKind.RESOLUTION)[-1]
+            assert NOTE in build_letter_order(read, slip).facts.notes[0]
+            assert slip.mark != earlier_slip.mark
             (signed,) = list_plan_letters(read, plan, LetterKind.SUBMISSION)
             assert build_letter_order(read, signed).facts.notes == ()
             facts = build_letter_order(read, replace(signed, at=read.now, form_values={"edition": 9})).facts

@@ -20,6 +20,7 @@ from web.core.text.years import format_year
 from web.notifications.messages.new_task_texts import format_reason_note, shorten_to_line
 from workflows.core.form_values import day, number, rows, text
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
+from workflows.plans.rules.correction_notes import CORRECTION_ADDED
 from workflows.plans.states import DocumentState, InputState
 from workflows.plans.tracking.decision_notifications import MissedCutoff, NextAction, RelatedPlanAction
 
@@ -28,6 +29,7 @@ _WITHOUT_A_BODY: dict[str, LazyString] = {
     DocumentState.UNCHANGED: _l("The plan of %(unit)s will not be revised this year."),
     DocumentState.REJECTED: _l("The plan of %(unit)s was not approved, and ends in this cycle."),
     DecisionOutcome.OBJECT: _l("%(unit)s has asked for the decision not to approve its plan to be reconsidered."),
+    CORRECTION_ADDED: _l("A correction note was added to the committee's resolution on the plan of %(unit)s."),
     InputState.ACCEPTED: _l("%(unit)s has accepted your province's late input for this edition."),
     InputState.CARRIED_OVER: _l("%(unit)s keeps the input of your province for an addendum or the next edition."),
     MissedCutoff.INPUTS: _l("%(unit)s has closed input collection without your province's input."),
@@ -55,6 +57,7 @@ _NEXT_STEP_TEXTS: dict[str, LazyString] = {
     NextAction.NEXT_BUNDLE: _l(
         "The plan will join a later batch once it is handed in and screened. Its due dates do not change."
     ),
+    NextAction.FORWARD_NOTE: _l("If you have already sent the resolution to anyone, please send them the note too."),
     NextAction.NOTHING: _l("No action is needed."),
 }
 _RELATED_PLAN_TEXTS: dict[str, LazyString] = {

@@ -17,6 +17,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.core.database.entry_notes.models import EntryNote
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.notifications.muting import withdraw
@@ -38,6 +39,7 @@ from workflows.plans.models import (
     PaperRecord,
     PaperRecordKind,
 )
+from workflows.plans.rules.correction_notes import CORRECTION_ADDED, original_of_decision, plans_of_original
 from workflows.plans.states import NATIONAL_BODIES, CarriedBy, DecisionSubject, DocumentState, InputState, PlanLevel
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
@@ -63,6 +65,7 @@ class NextAction(StrEnum):
     OFFERS_ANSWERED = "offers_answered"
     # Wait for the next batch of the national review.
     NEXT_BUNDLE = "next_bundle"
+    FORWARD_NOTE = "forward_note"  # send a correction note to those who have the resolution
     NOTHING = "nothing"
 
 
@@ -147,6 +150,26 @@ def notify_decision(
         )
         if notify_related:
             _notify_related_planners(session, document, decision, _related_planners(session, document))
+
+
+def notify_correction_note(session: Session, note: EntryNote) -> None:
+    """Notify a plan's planners if a note corrects a resolution of their unit's committee."""
+    committees = (DecisionBody.PROVINCE_COMMITTEE, DecisionBody.CLUSTER_COMMITTEE)
+    for document in plans_of_original(session, note.kind, note.entry_key):
+        resolutions = select(Decision).where(Decision.document_id == document.id, Decision.body.in_(committees))
+        for decision in session.scalars(resolutions).all():
+            kind, key = original_of_decision(session, decision)
+            if (kind, str(key)) == (note.kind, note.entry_key):
+                _notify_positions(
+                    session,
+                    document.plan_key,
+                    [planner_group_of(document)],
+                    {"outcome": CORRECTION_ADDED, "reason": note.reason, "next": NextAction.FORWARD_NOTE},
+                    key=f"note:{note.id}:{document.id}",
+                    actor_id=note.author,
+                    now=note.at,
+                )
+                break
 
 
 def notify_meeting_results(session: Session, cycle: Cycle, decided: Sequence[tuple[Document, Decision]]) -> None:

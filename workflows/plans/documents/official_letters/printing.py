@@ -33,6 +33,7 @@ from workflows.plans.documents.official_letters.added_fields import (
 from workflows.plans.documents.official_letters.context import LetterContext, letter_edition_number
 from workflows.plans.documents.official_letters.facts import collect_letter_facts
 from workflows.plans.documents.official_letters.letterheads import default_letterhead, letterhead_of
+from workflows.plans.documents.official_letters.resolution_notes import slip_corrections
 from workflows.plans.documents.print_data import render_with_fallback
 from workflows.plans.documents.rendering.letter_kinds import (
     INVITATION_ATTACHMENTS,
@@ -216,7 +217,13 @@ def letters_of_task(
                 at=decision.at,
                 mark=f"{completion.seq}.{decision.id}",
             )
-    yield from (replace(letter, kind=kind) for kind in kinds)
+    yield from (_with_note_in_mark(read, replace(letter, kind=kind)) for kind in kinds)
+
+
+def _with_note_in_mark(read: UnitOfWork, letter: LetterContext) -> LetterContext:
+    """Add a slip's last correction note to its mark, so that a print without that note is outdated."""
+    notes = slip_corrections(read, letter)
+    return replace(letter, mark=f"{letter.mark}.{notes[-1].id}") if notes else letter
 
 
 def _needs_answer_letter(session: Session, document: Document, task: Task) -> bool:

@@ -1,7 +1,8 @@
-"""Words what a signed letter must add about the resolution that it cites: its edition and its correction notes."""
+"""Words what a letter or slip must add about the resolution that it cites: its edition and its correction notes."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
 
 from workflows.core.calendar import day_of
@@ -25,7 +26,9 @@ _KINDS: Final = frozenset({LetterKind.SUBMISSION, LetterKind.UNCHANGED})
 
 
 def resolution_notes(read: UnitOfWork, letter: LetterContext) -> tuple[str, ...]:
-    """Return a paragraph for each note. A correction that was added after the signature is left out."""
+    """Return a paragraph for each note. A signed letter leaves out the corrections that followed its signature."""
+    if letter.kind is LetterKind.RESOLUTION:
+        return tuple(map(_describe_correction, slip_corrections(read, letter)))
     if letter.kind not in _KINDS or (decision := find_cited_decision(read, letter)) is None:
         return ()
     corrections = corrections_for(read.session, *original_of_decision(read.session, decision))
@@ -37,6 +40,16 @@ def resolution_notes(read: UnitOfWork, letter: LetterContext) -> tuple[str, ...]
             0, f"ทั้งนี้ มติของคณะกรรมการเป็นมติต่อแผนฉบับที่ {decision.edition_number} ส่วนแผนที่ส่งมาด้วยเป็นฉบับที่ {enclosed}"
         )
     return tuple(paragraphs) if paragraphs and not _predates_notes(read, letter) else ()
+
+
+def slip_corrections(read: UnitOfWork, letter: LetterContext) -> Sequence[EntryNote]:
+    """Return the notes that a resolution slip prints, oldest first.
+
+    A national body's slip prints none, because a note on its task may concern another plan of the same meeting.
+    """
+    if letter.kind is not LetterKind.RESOLUTION or letter.decision is None or letter.is_national:
+        return ()
+    return corrections_for(read.session, *original_of_decision(read.session, letter.decision))
 
 
 def _predates_notes(read: UnitOfWork, letter: LetterContext) -> bool:

@@ -17,6 +17,7 @@ from workflows.organization.approvals.queries import get_request
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
 from workflows.plans.process.correction_notes.originals import PAPER_CORRECTION, Original, correctable_original
 from workflows.plans.rules.correction_notes import CORRECTION_ADDED, OriginalKind, corrections_for
+from workflows.plans.tracking.decision_notifications import notify_correction_note
 
 MAX_CORRECTION_LENGTH: Final = 500
 MAX_NUMBER_LENGTH: Final = 100
@@ -87,6 +88,7 @@ def _store(uow: UnitOfWork, original: Original, text: str, letter_number: str, *
     if earlier and (earlier[-1].reason, earlier[-1].value) == (text.strip(), letter_number):
         return
     note = add_note(uow, original.kind, original.key, NoteAction.CORRECTED, text, value=letter_number)
+    notify_correction_note(uow.session, note)
     if instance_id:
         details = {"original": f"{original.kind}:{original.key}", "comment": note.reason, "number": letter_number}
         uow.history.attest(instance_id, CORRECTION_ADDED, {**details, **confirmation}, element_id=None)
