@@ -59,6 +59,8 @@ class AnchorSeries:
         self._complete_at: dt.datetime | None = None
         self.findings: list[AnchorFinding] = []
         self.count = 0
+        # By key ID, the highest sequence number among the accepted anchors that name the key.
+        self.last_sequence_by_key: dict[str, int] = {}
 
     def __enter__(self) -> Self:
         return self
@@ -124,6 +126,7 @@ class AnchorSeries:
             self._add_finding(number, reason)
         self._last_anchor = signed
         self._last_sequence = number
+        self.last_sequence_by_key[anchor.key] = max(number, self.last_sequence_by_key.get(anchor.key, 0))
         self._hashes[number] = signed.hash
         if self._complete_at is not None:
             self._earliest_time_by_anchor[number] = format_audit_timestamp(self._complete_at - GRACE)

@@ -126,6 +126,13 @@ def test_one_button_verifies_chains_and_the_anchors_kept_outside(drafting: Produ
     auditor.post("/audit/check")
     assert all(part in proof(auditor) for part in ("ไม่พบการแก้ไขประวัติ", "หลักฐานยืนยันประวัติ 1 ฉบับจากที่เก็บนอกฐานข้อมูล"))
     assert "ไม่ได้ตรวจลายมือชื่อ" not in proof(auditor)
+    assert key.id not in proof(auditor)
+
+    (tmp_path / "next.pem.pub").write_bytes(SigningKey.create(tmp_path / "next.pem").public.pem)
+    settings = dataclasses.replace(settings, audit_key=tmp_path / "next.pem")
+    drafting.app.extensions[EXTENSION] = dataclasses.replace(parts, settings=settings)
+    auditor.post("/audit/check")
+    assert all(part in proof(auditor) for part in ("อาศัยกุญแจอื่น", key.id, "ถึงฉบับที่ 1 "))
 
     with drafting.engine.unit_of_work() as uow:
         run = uow.session.scalar(text("SELECT process_instance_id FROM plan_document WHERE unit = 'TH-52'"))

@@ -11,7 +11,7 @@ import json
 import logging
 import os
 from collections.abc import Iterator
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from typing import Final
 
 from sqlalchemy import select, update
@@ -53,6 +53,8 @@ class VerificationResult:
     anchor_findings: list[tuple[int, str]]
     last_anchor: str = ""  # the last anchor's time; empty if there is none, and in older results
     unanchored: int = 0  # the number of entries that no anchor covers
+    # by the ID of each key other than the current one, the number of the last anchor that it signed
+    other_keys: dict[str, int] = field(default_factory=dict)
 
     @property
     def anchored_at(self) -> dt.datetime | None:
@@ -109,6 +111,15 @@ def public_keys(settings: Settings) -> list[PublicKey]:
     return keys
 
 
+def _current_key_id(settings: Settings) -> str | None:
+    """Return the ID of the signing key, or None if its public key file cannot be read."""
+    path = settings.audit_key
+    try:
+        return PublicKey.read(path.with_name(f"{path.name}.pub")).id if path else None
+    except (EngineError, OSError):
+        return None
+
+
 @dataclass(frozen=True, slots=True)
 class VerifyAudit:
     """The payload of a verification job."""
@@ -136,6 +147,7 @@ class Verifier(QueueRunner[VerifyAudit]):
 
     def _verify(self, progress: Progress) -> VerificationResult:
         keys = public_keys(self._settings)
+        other_ids = {key.id for key in keys} - {_current_key_id(self._settings)}
         with AnchorSeries(keys) as series:
             last_exported = self._add_exported_anchors(series)
             exported_count = series.count
@@ -156,6 +168,7 @@ class Verifier(QueueRunner[VerifyAudit]):
             anchor_findings=[(finding.sequence, finding.reason) for finding in report.anchor_findings[:MAX_FINDINGS]],
             last_anchor=last_at.isoformat() if last_at is not None else "",
             unanchored=max(0, report.entries - covered),
+            other_keys={key: last for key, last in series.last_sequence_by_key.items() if key in other_ids},
         )
 
     def _add_exported_anchors(self, series: AnchorSeries) -> int:
