@@ -356,7 +356,7 @@ def _sample_facts(read: Reading, kind: MessageKind) -> dict[str, object]:
     note = _("Time for a second reading")
     if kind in PROCESS_MESSAGE_KINDS:
         step = _("Hold the public hearing")
-        return {"name": _("Preparing a provincial plan"), "note": note, "result": "approved", "step": step}
+        return {"name": _("Preparing a provincial plan"), "note": note, "result": "approved", "step": step, "count": 2}
     if kind in ACCOUNT_MESSAGE_KINDS:
         return {"account": current_user.login, "until": due, "by": user_id}
     if kind in DELEGATION_KINDS:

@@ -27,9 +27,9 @@ class MessageKind(StrEnum):
 
     Messages about a process change have `draft` (its ID), `name`, `note`, `result`, `effective` (when it takes effect,
     if that is in the future) and `group`. Instead of `draft`, a repair has `request`, and any other two-person approval
-    has `act`. `draft_comment` adds `step`, and its `result` is `asked` or `answered`. After a migration,
-    `proposal_decided` has only `batch`, `definition` (the old version's ID), `name`, `group` and the `count` of cases
-    that stayed.
+    has `act`. `draft_comment` adds `step`, and its `result` is `asked` or `answered`.
+
+    `not_migrated` has `batch`, `definition` (the old version's ID), `name`, `group` and the `count` of cases.
 
     `left_out` has `name`, `business_key`, `element_id`, `group`, `reason` and `basis` (the rule under which the
     decision was skipped).
@@ -109,6 +109,7 @@ class MessageKind(StrEnum):
     PROPOSAL_WAITS = "proposal_waits"  # a change of a process, or a repair, waits for this person's approval
     PROPOSAL_DECIDED = "proposal_decided"  # the recipient's proposal was approved, returned or took effect
     DRAFT_COMMENT = "draft_comment"  # the recipient's draft got a comment, or their comment got an answer
+    NOT_MIGRATED = "not_migrated"  # a migration that the recipient requested left cases on their version
     LEFT_OUT = "left_out"  # a plan skipped a decision that the recipient could have made
     NOBODYS_TASK = "nobodys_task"  # a task is waiting for a vacant position that the recipient can fill
     STUCK = "stuck"  # an incident has stopped an instance until an administrator fixes it
@@ -169,13 +170,18 @@ class AccountChangeKind(StrEnum):
     DISMISSED = "dismissed"  # the owner's appointment to the position `group` was ended or undone
 
 
+def kind_of_stored(kind: str, facts: Mapping[str, object]) -> MessageKind:
+    """Return the kind of a stored message. Older `not_migrated` messages are stored as `proposal_decided`."""
+    return MessageKind.NOT_MIGRATED if kind == MessageKind.PROPOSAL_DECIDED and "batch" in facts else MessageKind(kind)
+
+
 def is_sent_after_departure(kind: MessageKind, facts: Mapping[str, object]) -> bool:
     """Return whether a message is sent even after the recipient has left. Only the departure notice is."""
     return kind is MessageKind.WAY_IN and facts.get("what") == AccountChangeKind.LEFT
 
 
 PROCESS_MESSAGE_KINDS: Final = frozenset(
-    {MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED, MessageKind.DRAFT_COMMENT}
+    {MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED, MessageKind.DRAFT_COMMENT, MessageKind.NOT_MIGRATED}
 )
 """The kinds that are meant only for administrators."""
 

@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared
 from workflows.notifications.grouping import find_open_groups, is_newest
-from workflows.notifications.kinds import MessageKind, NewTaskCause, is_sent_after_departure
+from workflows.notifications.kinds import MessageKind, NewTaskCause, is_sent_after_departure, kind_of_stored
 from workflows.notifications.models import UNREAD_NEW_TASK, Delivery, Notification
 from workflows.notifications.preferences import IN_APP_ONLY, NewTaskTiming, RecipientSettings, load_recipient_settings
 from workflows.notifications.scheduling import schedule_deliveries
@@ -225,8 +225,8 @@ def _fetch_messages(session: Session, statement: Select[Any]) -> list[Notificati
     return [
         NotificationMessage(
             id=row.id,
-            kind=MessageKind(row.kind),
-            facts=orjson.loads(row.facts),
+            facts=(facts := orjson.loads(row.facts)),
+            kind=kind_of_stored(row.kind, facts),
             created_at=row.created_at,
             read_at=row.read_at,
             gathered_at=row.gathered_at,

@@ -8,8 +8,9 @@ from functools import partial
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.notifications.approval_requests import notify_of_proposal
 from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
+from workflows.organization.roles import ADMIN
 
 
 class MigrationJob:
@@ -32,12 +33,11 @@ def _notify_requester(uow: engine.UnitOfWork, batch: engine.MigrationBatch) -> N
     if not count or batch.undoes is not None:
         return
     source = uow.deployments.get(batch.source)
-    notify_of_proposal(
-        uow.session,
-        MessageKind.PROPOSAL_DECIDED,
-        [batch.asked_by],
-        {"batch": batch.id, "definition": source.id, "name": source.name or source.key, "count": count},
-        key_prefix=f"migration:{batch.id}:",
-        key_suffix="ended",
-        now=uow.now,
+    name = source.name or source.key
+    notice = Notice(
+        person_id=batch.asked_by,
+        kind=MessageKind.NOT_MIGRATED,
+        key=f"migration:{batch.id}:ended",
+        facts={"batch": batch.id, "definition": source.id, "name": name, "count": count, "group": ADMIN},
     )
+    notify(uow.session, [notice], now=uow.now)

@@ -17,6 +17,7 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import list_notifications
+from workflows.notifications.models import Notification
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.roles import ADMIN
 
@@ -129,6 +130,12 @@ def test_the_requester_is_notified_only_of_a_migration_that_leaves_a_case_behind
     results = browser.get(f"/notifications/{message.id}").location
     assert results == f"/processes/{source.id}/moved?batch={batch.id}&state=stays"
     assert f"only={staying}" in browser.get(results).text
+
+    with product.engine.unit_of_work() as uow:
+        stored = uow.session.get_one(Notification, message.id)
+        assert stored.kind == MessageKind.NOT_MIGRATED
+        stored.kind = MessageKind.PROPOSAL_DECIDED
+    assert "ไม่ได้ย้าย 1 เรื่อง" in browser.get("/notifications").text
 
 
 def test_what_is_taken_back_and_proposed_again_is_told_again(product: Product, administrators: tuple[str, str]) -> None:

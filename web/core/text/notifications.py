@@ -18,6 +18,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.PROPOSAL_WAITS: _l("A request is waiting for your approval"),
     MessageKind.PROPOSAL_DECIDED: _l("Your proposal has been decided"),
     MessageKind.DRAFT_COMMENT: _l("A comment at a step of a draft, or its answer"),
+    MessageKind.NOT_MIGRATED: _l("A migration that you requested has left cases behind"),
     MessageKind.LEFT_OUT: _l("A plan continues without your decision"),
     MessageKind.NOBODYS_TASK: _l("A task is waiting for a vacant position"),
     MessageKind.STUCK: _l("A step is stuck, and you can fix it"),

@@ -318,6 +318,7 @@ def _explain_recipient(read: Reading, message: NotificationMessage) -> str:
         MessageKind.DRAFT_COMMENT: _(
             "You are receiving this because you have worked on this draft, or commented on it."
         ),
+        MessageKind.NOT_MIGRATED: _("You are receiving this because you requested this migration."),
         MessageKind.NOBODYS_TASK: _("You are receiving this because you can appoint people to this position."),
         MessageKind.STUCK: _("You are receiving this because administrators resolve incidents."),
         MessageKind.PLAN_RESULT: _("You are receiving this because your office takes part in this plan."),

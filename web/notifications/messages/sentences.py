@@ -280,7 +280,7 @@ def _proposal_waits(facts: Mapping[str, object], _unit: str) -> str:
     return str(_("A change to the process “%(process)s” is waiting for your approval: %(note)s", **placeholders))
 
 
-def _unmigrated_cases(facts: Mapping[str, object]) -> str:
+def _unmigrated_cases(facts: Mapping[str, object], _unit: str) -> str:
     return str(
         ngettext(
             "%(num)d case of “%(process)s” was not migrated. See the reason and preview the migration again.",
@@ -292,8 +292,6 @@ def _unmigrated_cases(facts: Mapping[str, object]) -> str:
 
 
 def _proposal_decided(facts: Mapping[str, object], _unit: str) -> str:
-    if "batch" in facts:
-        return _unmigrated_cases(facts)
     effective, result, note = (_text(facts, name) for name in ("effective", "result", "note"))
     if "confirmation" in facts:
         return str(_CONFIRMATIONS[result]) % {"plan": _text(facts, "name"), "reason": note}
@@ -458,6 +456,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.PROPOSAL_WAITS: _proposal_waits,
     MessageKind.PROPOSAL_DECIDED: _proposal_decided,
     MessageKind.DRAFT_COMMENT: describe_draft_comment,
+    MessageKind.NOT_MIGRATED: _unmigrated_cases,
     MessageKind.LEFT_OUT: _skipped_decision,
     MessageKind.NOBODYS_TASK: _blocked_task,
     MessageKind.PLAN_RESULT: describe_plan_result,

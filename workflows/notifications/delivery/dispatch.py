@@ -32,7 +32,7 @@ from workflows.notifications.delivery.digests import (
     postpone_for_quiet_hours,
     postpone_to_working_morning,
 )
-from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, OFFICE_HOUR_KINDS, MessageKind
+from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, OFFICE_HOUR_KINDS, MessageKind, kind_of_stored
 from workflows.notifications.messages import NotificationMessage
 from workflows.notifications.models import WAITING, Delivery, Notification, Preference
 from workflows.notifications.preferences import NotificationPreferences, parse_preferences
@@ -287,8 +287,8 @@ def _build_parcel(
         messages=tuple(
             NotificationMessage(
                 id=row.notification_id,
-                kind=MessageKind(row.kind),
-                facts=json.loads(row.facts),
+                facts=(facts := json.loads(row.facts)),
+                kind=kind_of_stored(row.kind, facts),
                 created_at=row.created_at,
                 read_at=row.read_at,
             )
