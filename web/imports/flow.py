@@ -20,6 +20,7 @@ from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import describe_form_refusal, specific_error_message
+from web.core.http.uploads import scan_problem
 from web.core.inputs import Action, Parameter
 from web.core.text.typed_text import TooMuchText, too_long_message
 from web.imports.importer import IMPORTERS, Importer, TableImporter, current_user_office
@@ -96,6 +97,8 @@ def store_file(importer: Importer, file: tuple[str, IO[bytes]] | None) -> int:
     name = clean_content_text(file[0])[:MAX_FILE_NAME_LENGTH]
     try:
         content = load_file(file[1])
+        if problem := scan_problem(name, content):
+            raise ReadingRefused(problem)
         with reading() as read:
             parsed = importer.read(read, name, content)
     except FileUnreadable as error:

@@ -24,6 +24,9 @@ from tests.support.servers.clamd import clamd_at
 from tests.support.web import Browser
 from web.core.composition import EXTENSION, Composition, file_store
 from web.core.config.settings import Settings
+from web.imports.flow import ReadingRefused, store_file
+from web.processes.drafts.uploads import read_upload
+from workflows.core.files.errors import ScannerUnavailable
 from workflows.core.files.kinds import KIND_OF_TYPE, PDF
 from workflows.core.files.names import MAX_NAME_LENGTH, clean_name
 from workflows.core.files.store import DirectoryStore
@@ -327,6 +330,22 @@ def test_what_a_scanner_would_pass_without_looking_is_refused_in_words(drafting:
     assert (below.status_code, above.status_code) == (303, 422)
     assert "ใหญ่เกิน 1 kB" in words(above.text)
     assert "ไฟล์ละไม่เกิน 1 kB" in words(above.text)
+
+
+def test_lists_and_diagrams_are_scanned(drafting, tmp_path):
+    path = tmp_path / "clamd"
+    scanned_by(drafting, tmp_path, f"unix://{path}")
+
+    with drafting.app.test_request_context(method="POST", data={"files": (io.BytesIO(b"<a/>"), "a.bpmn")}):
+        with pytest.raises(ScannerUnavailable):
+            parts_of(drafting).files.put_opaque(io.BytesIO(b"a,b"))
+        with pytest.raises(ReadingRefused, match="ไวรัส"):
+            store_file(None, ("list.csv", io.BytesIO(b"a,b")))
+        with scanner(str(path), b"stream: OK\0") as heard:
+            upload = read_upload(newest_seen_id=0, config=drafting.engine.config)
+
+    assert heard[1] == upload.files["a.bpmn"] == b"<a/>"
+    assert on_disk(tmp_path) == []
 
 
 def test_a_scanner_that_cannot_be_reached_lets_nothing_through(drafting: Product, tmp_path: Path) -> None:

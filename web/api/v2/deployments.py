@@ -18,6 +18,7 @@ from web.api.v2.keys import KeyKind, derived_key, encode_key
 from web.api.v2.responses import json_response
 from web.api.v2.search import definition_fields
 from web.api.v2.visibility import checked_tenant
+from web.core.composition import composition
 
 _MAX_FILES: Final = 100
 _UNUSED: Final = "No executable process uses {}. Send each form together with its diagram."
@@ -63,6 +64,7 @@ def _uploaded_files() -> dict[str, bytes]:
         if not name or len(name) > MAX_NAME or "\0" in name or name in files:
             raise invalid(f"Each resource needs its own file name of at most {MAX_NAME} characters.")
         files[name] = upload.read()
+        composition().files.scan(files[name])
     return files
 
 

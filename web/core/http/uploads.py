@@ -188,13 +188,28 @@ def receiving(
                 message = describe_file_refusal(refusal, name, photographs=photographs)
                 received.problems.append(UploadProblem("upload-file", message))
             except (ScannerUnavailable, StoreFull) as error:
-                log.warning("upload_not_possible", code=error.code)
-                received.problems.append(UploadProblem("upload-file", str(_UNAVAILABLE[error.code])))
+                received.problems.append(UploadProblem("upload-file", _report_unavailable(error)))
                 received.unavailable = True
                 break
         yield received
     finally:
         received.end()
+
+
+def scan_problem(name: str, content: bytes) -> str:
+    """Scan an upload that does not enter the file store. Return why it is refused, or an empty text."""
+    try:
+        composition().files.scan(content)
+    except FileRefused as refusal:
+        return describe_file_refusal(refusal, name)
+    except (ScannerUnavailable, StoreFull) as error:
+        return _report_unavailable(error)
+    return ""
+
+
+def _report_unavailable(error: ScannerUnavailable | StoreFull) -> str:
+    log.warning("upload_not_possible", code=error.code)
+    return str(_UNAVAILABLE[error.code])
 
 
 def describe_accepted_types(*, photographs: bool = False) -> str:

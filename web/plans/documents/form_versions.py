@@ -22,6 +22,7 @@ from web.core.display.change_authors import describe_authors
 from web.core.error_pages.field_errors import specific_error_message
 from web.core.forms.change_commands import register_change_command, register_value_kind, submit_change
 from web.core.forms.repair_fields import reason_problem
+from web.core.http.uploads import scan_problem
 from web.core.inputs import Action, Code, Flag, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -247,17 +248,19 @@ def _template_error_response(fields: Mapping[str, str], name: str, error: NotPri
 @describe_route(_l("Add a font file"), expect.ADMINS.checked, heading="administration")
 def add_font() -> Response:
     """Store a font file, so that a version can use it."""
+    upload = request.files.get("file")
+    body = upload.read(form_versions.MAX_FONT_BYTES + 1) if upload is not None else b""
+    if upload is not None and (problem := scan_problem(upload.filename or "", body)):
+        return make_response(_page(_initial_fields(), {"file": problem}), 422)
     try:
-        family = _store_font()
+        family = _store_font(body)
     except FontRefused as refused:
         return make_response(_page(_initial_fields(), {"file": specific_error_message(refused)}), 422)
     flash(_("The font “%(name)s” can now be chosen for a new version.", name=family), "done")
     return redirect(url_for("papers.index"), code=303)
 
 
-def _store_font() -> str:
-    upload = request.files.get("file")
-    body = upload.read(form_versions.MAX_FONT_BYTES + 1) if upload is not None else b""
+def _store_font(body: bytes) -> str:
     if not 0 < len(body) <= form_versions.MAX_FONT_BYTES:
         raise FontRefused
     with RENDERING_LOCK:

@@ -12,6 +12,7 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.error_pages.field_errors import specific_error_message
+from web.core.http.uploads import scan_problem
 from web.core.record_forms import Checkbox, Choice, EditForm, LongText, Text
 from web.core.record_forms.field_set import DisplayText, FieldOptions
 from web.plans.documents.reports import RENDERING_LOCK
@@ -115,6 +116,8 @@ class LetterheadForm(EditForm[Letterhead]):
         """Read an uploaded emblem, and return why it cannot be printed, or an empty text."""
         if upload := request.files.get("emblem"):
             self.picture = upload.read(MAX_EMBLEM_BYTES + 1)
+            if problem := scan_problem(upload.filename or "", self.picture):
+                return problem
             try:
                 with RENDERING_LOCK:
                     check_emblem(self.picture, self.today)

@@ -34,7 +34,7 @@ from web.plans.registration.labels import describe_registration_error, list_labe
 from web.plans.registration.page import describe_registration, registration_view
 from web.plans.registration.questions import ListQuestions
 from workflows.core.errors import DomainError
-from workflows.core.files.errors import FileGone, FileRefused, StoreFull
+from workflows.core.files.errors import FileGone, FileRefused, ScannerUnavailable, StoreFull
 from workflows.core.files.store import OPAQUE, StoredFile
 from workflows.core.thai import tidy
 from workflows.imports.errors import QuestionsOpen
@@ -82,7 +82,7 @@ class ListField(FileField):
             self.value = Attachment(name, file_store(composition().settings).put_opaque(upload.stream))
         except FileRefused as error:
             self.error = describe_file_refusal(error, name)
-        except StoreFull as error:
+        except (ScannerUnavailable, StoreFull) as error:
             self.error = describe_registration_error(error)
 
 

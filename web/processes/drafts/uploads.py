@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 from werkzeug.datastructures import FileStorage
 
 from engine import EngineConfig, in_utf_8, with_layout
+from web.core.http.uploads import scan_problem
 from web.core.task_forms import FormError
 from web.processes.drafts.archives import SUFFIX, UnreadableArchive, unpack_archive
 from web.processes.text.diagrams import diagrams_in
@@ -78,6 +79,9 @@ def _iter_uploaded_files(
             continue
         content = storage.stream.read(max_bytes + 1)
         storage.close()
+        if problem := scan_problem(name, content):
+            upload.errors.append(_upload_error(problem))
+            return
         if not name.lower().endswith(SUFFIX):
             yield name, content
             continue

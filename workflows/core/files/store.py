@@ -6,6 +6,7 @@ import errno
 import fcntl
 import filecmp
 import hashlib
+import io
 import os
 import tempfile
 from collections.abc import Callable, Collection, Iterator, Sequence
@@ -114,10 +115,19 @@ class DirectoryStore:
         return self._receive(source, inspect)
 
     def put_opaque(self, source: IO[bytes]) -> StoredFile:
-        """Store bytes that only a parser will read. Only their size is checked, so they must never be served."""
-        incoming = self._receive(source, lambda _path: OPAQUE)
+        """Store bytes that only a parser will read. Their type is not checked, so they must never be served."""
+        incoming = self._receive(source, self._inspect_opaque)
         incoming.keep()
         return incoming.stored
+
+    def scan(self, content: bytes) -> None:
+        """Scan an upload that does not enter the store, if a scanner is set. This raises the errors of `receive`."""
+        if not isinstance(self._scanner, NoScanner):
+            self._receive(io.BytesIO(content), self._inspect_opaque).drop()
+
+    def _inspect_opaque(self, path: Path) -> str:
+        self._scanner.check(path)
+        return OPAQUE
 
     def _receive(self, source: IO[bytes], inspect: Callable[[Path], str]) -> IncomingFile:
         with _open_temporary_file(self._root) as target:
