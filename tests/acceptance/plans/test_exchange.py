@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import hashlib
 import io
 import re
 import shutil
@@ -44,7 +45,7 @@ from workflows.plans.content.offers.answering import OfferReply, record_offer_an
 from workflows.plans.content.offers.follow_up import ProposalsOfMovedPlans
 from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import ClusterInput, IssuedFile, PackageKind, PaperRecord, ReceivedFile
+from workflows.plans.models import ClusterInput, FileRead, IssuedFile, PackageKind, PaperRecord, ReceivedFile
 from workflows.plans.models.exchange import MAX_EMAIL_ATTACHMENT_BYTES
 from workflows.plans.paper_records.exchange.errors import NothingToIssue
 from workflows.plans.paper_records.exchange.issuing import Dispatch, issue_file
@@ -567,3 +568,13 @@ def test_a_file_without_a_warning_fits_into_an_email_of_25_mb():
     message.add_attachment(bytes(MAX_EMAIL_ATTACHMENT_BYTES // 100), "application", "pdf")
 
     assert 240_000 < len(message.as_bytes()) < 250_000
+
+
+def test_the_download_of_a_sealed_file_is_logged(install):
+    lampang = install("TH-52")
+    offer_sample_projects(lampang, 1)
+
+    pdf = lampang.issue(OFFERS)
+
+    (read,) = lampang.office.rows(FileRead)
+    assert (read.person_id, read.sha256) == (lampang.office.actor("planner").id, hashlib.sha256(pdf).hexdigest())

@@ -6,6 +6,7 @@ cluster's plan, the cluster's answers, or an edition (version) of a plan. A seco
 
 from __future__ import annotations
 
+import hashlib
 from contextlib import suppress
 from typing import Any
 
@@ -29,6 +30,7 @@ from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import background, signed_in
 from web.core.text.exchange_files import incoming_label, outgoing_label, recipient_label
 from web.organization.approvals.forms import send_for_confirmation
+from web.plans.attachments.files import log_file_access
 from web.plans.exchange.forms import ImportForm, IssueForm
 from web.plans.exchange.preview import describe_import, import_choices
 from web.plans.plan_page.page import visible_document
@@ -36,9 +38,10 @@ from workflows.core.calendar import day_of
 from workflows.core.files.kinds import PDF
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.approvals.requests import rehearse, submit
+from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.models import Offer
 from workflows.plans.editions.lifecycle import get_document, includes_planner_group
-from workflows.plans.models import Document
+from workflows.plans.models import Document, PlanFile
 from workflows.plans.paper_records.exchange import issuing, queries
 from workflows.plans.paper_records.exchange.errors import NoOfficeKey, PackageTooLarge
 from workflows.plans.paper_records.exchange.importing import received_call
@@ -138,13 +141,18 @@ def progress(cycle: str, unit: str) -> str:
 
 @blueprint.get("/file")
 @signed_in
-@describe_route(_l("Sealed PDF file"), expect.RUNNING_PLAN_DRAFTERS.not_found)
+@describe_route(_l("Sealed PDF file"), expect.RUNNING_PLAN_DRAFTERS.not_found, trace=_l("File access is logged."))
 def download_file(cycle: str, unit: str) -> ResponseReturnValue:
-    """Send an issued file."""
+    """Send an issued file, and log the access."""
     with reading() as read:
         document = _authorised_plan(read, cycle, unit, as_planner=True)
         issued = queries.get_issued(read.session, document, FileSelection().serial)
-        return download(issued.pdf, issuing.file_name(document, issued), PDF)
+        pdf = issued.pdf
+        name = issuing.file_name(document, issued)
+    # The ID 0 keeps the log from confusing this file with one of the plan's attachments.
+    file = PlanFile(id=0, document_id=document.id, name=name, sha256=hashlib.sha256(pdf).hexdigest())
+    log_file_access(file, FileAccessMethod.SAVED, is_continuation=False)
+    return download(pdf, name, PDF)
 
 
 @blueprint.post("/sent")
