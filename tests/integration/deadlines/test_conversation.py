@@ -15,12 +15,12 @@ from tests.support.plans.editions import at_once
 from tests.support.product import Product
 from tests.support.security.identities import HOME
 from web.administration.privacy.anonymisation import anonymise
-from web.administration.privacy.person import named_subject
+from web.administration.privacy.person import find_subject, named_subject
 from workflows.core.calendar import day_of
 from workflows.deadlines.conversation import commands, errors, queries, time_requests
 from workflows.deadlines.conversation.commands import add_comment, answer_question, ask_colleague
 from workflows.deadlines.conversation.listener import close_unanswered_notes
-from workflows.deadlines.conversation.models import CaseNote
+from workflows.deadlines.conversation.models import CaseFile, CaseNote
 from workflows.deadlines.conversation.permissions import TASK_SIDE, participant_in
 from workflows.deadlines.conversation.time_requests import decline_time, extend_by_order, grant_time, request_time
 from workflows.deadlines.conversation.time_rules import Extension, time_rule_for
@@ -32,6 +32,7 @@ from workflows.deadlines.overview import Cause
 from workflows.deadlines.recalculation.notifications import notify_rescheduled_owners
 from workflows.notifications.models import Notification
 from workflows.organization.directory.position_holders import CachedPositions, OrganizationPositions
+from workflows.organization.models import Person
 from workflows.organization.roles import ROLES, group
 
 LATER = dt.date(2026, 3, 20)
@@ -256,6 +257,21 @@ def test_anonymisation_replaces_a_name_in_notes(product):
 
     with product.engine.reading() as read:
         assert read.session.get(CaseNote, note).text == f"Ask {reference} first"
+
+
+def test_anonymisation_deletes_files_in_notes_and_keeps_files_in_forms(product):
+    task = give_task(product)
+    note = act(product, AGENCY, add_comment, task.id, "See the file")
+    file = {"author": "retired", "name": "Somsak Invented.pdf", "sha256": "0" * 64, "size": 1, "media_type": ""}
+
+    with product.engine.unit_of_work() as uow:
+        uow.session.add(Person(id="retired", name="Somsak Invented"))
+        uow.session.add_all([CaseFile(note_id=note, **file), CaseFile(task_id=int(task.id), **file)])
+        uow.session.flush()
+        reference = anonymise(uow, find_subject(uow.session, "retired"), reason="On request").reference
+        kept = uow.session.execute(select(CaseFile.task_id, CaseFile.name)).all()
+
+    assert kept == [(int(task.id), f"{reference}.pdf")]
 
 
 def test_a_local_task_that_names_a_person_escalates_within_their_province(product):

@@ -9,7 +9,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import Table, UniqueConstraint, delete, func, or_, select, update
+from sqlalchemy import ColumnElement, Table, UniqueConstraint, delete, func, or_, select, update
 from sqlalchemy.orm import Session
 
 from engine import TaskFilter, distinct_replacement
@@ -217,9 +217,7 @@ def _count_affected_rows(session: Session, description: TableDescription, subjec
     if description.treatment in (Treatment.REPLACED, Treatment.ATTESTED):
         # The person ID reveals nothing, so it stays.
         return rows.counts(session, [(description, mentions_name)])
-    conditions = [
-        condition for condition in (rows.belongs_to(description, subject), mentions_name) if condition is not None
-    ]
+    conditions = [condition for condition in (_own_rows(description, subject), mentions_name) if condition is not None]
     if description.table == "org_person" and subject.is_erased:
         return {}
     if description.table == "web_account":
@@ -285,9 +283,17 @@ def _replace_in_json(document: str, name: str, reference: str) -> str:
     return _JSON_STRING.sub(replace_string, document)
 
 
+def _own_rows(description: TableDescription, subject: DataSubject) -> ColumnElement[bool] | None:
+    """Select the person's own rows. A file in a task form is evidence, so it belongs to its case instead."""
+    condition = rows.belongs_to(description, subject)
+    if condition is not None and description.table == "case_file":
+        return condition & rows.table_of(description).c.note_id.is_not(None)
+    return condition
+
+
 def _delete_rows(session: Session, description: TableDescription, subject: DataSubject, reference: str) -> None:
     """Delete the person's own rows, and replace their name in other people's rows."""
-    condition = rows.belongs_to(description, subject)
+    condition = _own_rows(description, subject)
     if condition is not None and description.table not in _SIGN_IN_TABLES:
         session.execute(delete(rows.table_of(description)).where(condition))
     _replace_names(session, description, subject, reference)

@@ -25,7 +25,7 @@ _FILES: Final = (
     "files in notes and task forms",
     PUBLIC_TASK,
     "the readers of each note or form",
-    "as long as the case",
+    "as long as the case; anonymisation deletes only the files in notes",
 )
 
 TABLES: Final = (
