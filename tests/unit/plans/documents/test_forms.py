@@ -188,3 +188,10 @@ def test_a_total_that_begins_a_page_takes_the_last_row_with_it() -> None:
     file = as_file(plan(*(Item(uid=f"p{one}", body=kinds.Project(name="ถนน")) for one in range(15))))
 
     assert render_forms(Format.SUMMARY, file, SEALED, DocumentStyle(source=marks + shipped_source() + asks))
+
+
+def test_forms_have_no_qr_code_without_a_site_url():
+    forms = fill_forms(FILE, replace(SEALED, address="/check/ab12"), DocumentStyle())
+
+    assert not forms.has_qr
+    assert forms.foot[-1].endswith("/check/ab12")

@@ -123,7 +123,7 @@ class Imprint:
     edition: int
     day: dt.date
     code: str = ""  # the verification code of a submitted edition; a draft has none
-    address: str = ""  # The URL of the verification page.
+    address: str = ""  # The URL of the verification page, or only its path if the site's URL is not set.
     signature: tuple[str, ...] = ()  # the lines on the cover of a book that was signed online
 
 
@@ -145,4 +145,4 @@ class Forms:
     @property
     def has_qr(self) -> bool:
         """Whether the forms have a verification page for a QR code to link to."""
-        return not self.is_draft and bool(self.imprint.address)
+        return not self.is_draft and bool(self.imprint.address) and not self.imprint.address.startswith("/")
