@@ -255,3 +255,17 @@ def test_what_is_no_anchor_is_refused_in_one_line(installation: Installation, tm
 
     assert answer.exit_code == 1
     assert "Expected" in answer.output
+
+
+def test_an_interrupted_anchor_is_completed_without_renaming_or_deleting(engine, key, tmp_path, monkeypatch):
+    work(engine, 1)
+    (signed,) = engine.take_anchors(key)
+
+    with monkeypatch.context() as append_only:
+        for operation in ("rename", "replace", "unlink"):
+            append_only.delattr(f"os.{operation}")
+        write_anchor(tmp_path, signed).write_bytes(signed.text[:20])
+        write_anchor(tmp_path, signed)
+    (tmp_path / "anchor-0000000002-00000000.txt").touch()
+
+    assert list(read_anchors(tmp_path)) == [signed]
