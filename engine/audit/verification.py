@@ -241,10 +241,8 @@ class _ChainWalk:
                 head = row[8]
             elif row[5] == ERASED:
                 self._record_erasure(seq, row[7])
-            if earliest_allowed:
-                if str(row[2]) < earliest_allowed:
-                    return f"Expected line {seq} in the anchors of its day, but it was written later than it says."
-                earliest_allowed = ""
+            if earliest_allowed and str(row[2]) < earliest_allowed:
+                return f"Expected line {seq} in the anchors of its day, but it was written later than it says."
             while mark is not None and mark.lines == seq:
                 if mark.head != head:
                     return f"Expected line {seq} as anchor {mark.anchor} holds it, but the chain was rewritten."

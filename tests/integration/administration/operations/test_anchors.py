@@ -269,3 +269,15 @@ def test_an_interrupted_anchor_is_completed_without_renaming_or_deleting(engine,
     (tmp_path / "anchor-0000000002-00000000.txt").touch()
 
     assert list(read_anchors(tmp_path)) == [signed]
+
+
+@pytest.mark.parametrize(("hours_back", "verified"), [(23, True), (25, False)])
+def test_a_backdated_entry_is_found_after_a_correctly_dated_one(engine, key, clock, hours_back, verified):
+    (run,) = work(engine, 1)
+    anchors = engine.take_anchors(key)
+    go_on(engine, run)
+    clock.set(clock.now() - dt.timedelta(hours=hours_back))
+    go_on(engine, run)
+
+    with series(anchors, key) as known:
+        assert engine.verify_audit(anchors=known).verified is verified
