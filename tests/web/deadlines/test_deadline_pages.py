@@ -108,6 +108,15 @@ def test_who_only_looks_reminds_nobody(product: Product) -> None:
     assert auditor.post(f"/deadlines/{clock}/cause", {"cause": "quorum"}).status_code == 403
 
 
+def test_only_the_late_office_is_invited_to_add_a_cause(product):
+    link = f"/{clock_of(product, 'TH-52')}#cause"
+    planner, above = browser(product, PLANNER), browser(product, NESDC)
+
+    for page in ("/deadlines", "/deadlines/causes?cause="):
+        assert link in planner.get(page).text
+        assert link not in above.get(page).text
+
+
 def test_a_cause_is_kept_with_its_note_and_counted(product: Product) -> None:
     planner, path = browser(product, PLANNER), f"/deadlines/{clock_of(product, 'TH-52')}"
 

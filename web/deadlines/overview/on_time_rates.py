@@ -13,7 +13,7 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import cluster_name, region_name
 from web.core.text.labels import COUNTED_CAUSES
-from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
+from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, may_act, unit_holidays_lookup
 from web.deadlines.overview.labels import RateCellFormatter
 from web.deadlines.overview.list_rows import build_deadline_rows
 from web.deadlines.overview.views import area_filter_choices, blueprint, place_name, place_title
@@ -99,5 +99,6 @@ def causes() -> str:
             found=work_page,
             pagination=UncountedPage("page", work_page.page, work_page.more),
             lines=build_deadline_rows(read, work_page.items, with_last_action=False),
+            may_explain=may_act(read, "explain"),
             now=read.now,
         )

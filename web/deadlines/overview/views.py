@@ -103,6 +103,7 @@ def index() -> str:
             unit_url_prefix=_unit_url_prefix(filters),
             place_title=place_title,
             may_act=may_act(read),
+            may_explain=may_act(read, "explain"),
             min_units_for_board=MIN_UNITS_FOR_BOARD,
             address_of=deadline_url_prefix(),
         )
