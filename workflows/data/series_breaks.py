@@ -3,7 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Collection
 from typing import Literal, NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
 
 from workflows.data.areas import SPLITS
 from workflows.data.models import Measure, Series
@@ -25,6 +29,16 @@ def breaks_of(measure: Measure, series: Series) -> list[Break]:
     if measure.method_since is not None:
         breaks.append(Break(measure.method_since, "method"))
     return sorted(breaks)
+
+
+def load_breaks(session: Session, series_ids: Collection[int]) -> dict[int, list[Break]]:
+    """Return the breaks of those series that have any, by series ID."""
+    if not series_ids:
+        return {}
+    split_areas = {area for split in SPLITS for area in (split.new, split.old)}
+    query = select(Measure, Series).join_from(Series, Measure).where(Series.id.in_(series_ids))
+    query = query.where(Measure.method_since.is_not(None) | Series.area.in_(split_areas))
+    return {series.id: breaks_of(measure, series) for measure, series in session.execute(query)}
 
 
 def comparable(measure: Measure, series: Series, period: str, other: str) -> bool:

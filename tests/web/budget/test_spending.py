@@ -19,6 +19,7 @@ from workflows.budget.monitoring.indicators import IndicatorPoint, IndicatorStat
 from workflows.budget.monitoring.national.commands import record_report, set_targets
 from workflows.budget.monitoring.national.figures import SpendingFigures, latest_reports, national_spending_history
 from workflows.budget.monitoring.national.targets import load_spending_targets
+from workflows.data.models import Measure
 from workflows.data.observations import Observation, ObservationOrigin
 from workflows.data.recording import record
 from workflows.data.states import Channel
@@ -191,6 +192,20 @@ def test_a_planner_records_values_for_a_registered_plan(office):
     (form,) = html.fromstring(jump.text).xpath("//main//form")
     planner.post(form.action, dict(form.form_values()))
     assert income(office).actual == IndicatorPoint(2025, Decimal("1300.5"), "สสช.")
+
+
+def test_an_indicators_pace_starts_after_a_change_of_method(office):
+    open_year(office)
+    with office.engine.unit_of_work() as uow:
+        numbers = {"2024": 125, "2025": 127}
+        values = [Observation(year, Decimal(numbers[year]), "รายได้", "พันบาท", "TH-55", fiscal=True) for year in numbers]
+        record(uow.session, "TH-55", values, ObservationOrigin(Channel.IMPORT), actor=uow.actor, now=uow.now)
+    register_indicators(office, measure=MeasureLink(catalogue="TH-55", id=1, series=1, name="รายได้"))
+
+    for since, pace in ((dt.date(2023, 10, 1), 2), (dt.date(2024, 1, 1), None), (dt.date(2025, 10, 1), 9)):
+        with office.engine.unit_of_work() as uow:
+            uow.session.get(Measure, 1).method_since = since
+        assert income(office).achieved_pace == pace
 
 
 def test_a_linked_indicator_follows_and_extends_its_series(office):

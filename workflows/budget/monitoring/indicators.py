@@ -6,6 +6,7 @@ era, and all other years in the Common Era. Callers check who may read a unit's 
 
 from __future__ import annotations
 
+import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
@@ -19,12 +20,14 @@ from sqlalchemy.orm import Session
 
 from engine import Cache
 from workflows.core.fiscal_years import to_common_year
+from workflows.data.calculations.formulas import Formula
 from workflows.data.calculations.queries import calculate_figures
 from workflows.data.measures import name_key
 from workflows.data.models import Batch, Measure, MeasureName, Series, SeriesValue, is_current
-from workflows.data.periods import YEARLY
+from workflows.data.periods import YEARLY, first_day, last_day
 from workflows.data.releases.models import ReleasedValue
 from workflows.data.releases.queries import find_release
+from workflows.data.series_breaks import load_breaks
 from workflows.data.states import Status
 from workflows.plans.content.baselines.catalogue import catalogues_for, formula_of
 from workflows.plans.content.linking.issues import placed_under_issue
@@ -79,6 +82,8 @@ class IndicatorStatus:
     series_id: int | None = None
     measure_direction: str = ""
     shorter_series_id: int | None = None  # The series of quarterly, monthly or daily values, if any.
+    # The day of each change of method or boundary, with the kind of year that its series uses.
+    breaks: Collection[tuple[dt.date, str]] = ()
 
     @cached_property
     def targets(self) -> dict[int, Decimal]:
@@ -129,8 +134,16 @@ class IndicatorStatus:
 
     @property
     def achieved_pace(self) -> Decimal | None:
-        """The yearly change from `start` to `actual`."""
-        return _pace(self.start, self.actual)
+        """The yearly change from `start`, or from the first value after a later break, to `actual`."""
+        start = self.start
+        actual = self.actual
+        if start is None or actual is None:
+            return None
+        points = (start, *(point for point in self.actuals if point.year > start.year))
+        return _pace(next((point for point in points if not self._spans_break(point, actual)), None), actual)
+
+    def _spans_break(self, start: IndicatorPoint, end: IndicatorPoint) -> bool:
+        return any(first_day(str(start.year), kind) < day <= last_day(str(end.year), kind) for day, kind in self.breaks)
 
     @property
     def needed_pace(self) -> Decimal | None:
@@ -187,7 +200,11 @@ class _Series(NamedTuple):
     measure_id: int
     catalogue: str
     direction: str
-    is_yearly: bool
+    period_kind: str
+
+    @property
+    def is_yearly(self) -> bool:
+        return self.period_kind in YEARLY
 
 
 _PLANNED_INDICATOR_CACHE: Final = Cache[str, list[_PlannedIndicator]](50_000, weigh=lambda rows: 1 + len(rows))
@@ -235,7 +252,9 @@ def indicators_of_plans(
     values = (
         _released_values(session, yearly) if released else _current_values(session, {source.id for source in yearly})
     )
-    calculated = _calculated_values(session, planned, released=released)
+    formulas = _find_formulas(planned)
+    calculated = _calculated_values(session, formulas, released=released)
+    breaks = _find_breaks(session, series, formulas)
     year = to_common_year(fiscal_year)
     statuses: dict[int, list[IndicatorStatus]] = {plan.id: [] for plan in plans}
     for plan, rows in planned.items():
@@ -266,6 +285,7 @@ def indicators_of_plans(
                     series_id=sources[-1].id if sources else None,
                     measure_direction=direction,
                     shorter_series_id=subannual.id if subannual else None,
+                    breaks=breaks[plan.id, row.uid],
                 )
             )
     return statuses
@@ -316,9 +336,8 @@ def _find_series(
 ) -> dict[tuple[int, str], list[_Series]]:
     """Return each indicator's series: one with the same name, unit and area, then the linked one."""
     rows = [(plan, row) for plan, plan_rows in planned.items() for row in plan_rows]
-    is_yearly = Series.period_kind.in_(YEARLY)
-    query = select(Series.id, Measure.id, Measure.catalogue, Measure.direction, is_yearly).join_from(Series, Measure)
-    query = query.where(is_yearly | Series.latest_period.is_not(None))
+    query = select(Series.id, Measure.id, Measure.catalogue, Measure.direction, Series.period_kind)
+    query = query.join_from(Series, Measure).where(Series.period_kind.in_(YEARLY) | Series.latest_period.is_not(None))
     links = {row.body.measure.series for _, row in rows if row.body.measure}
     linked = {series_row[0]: _Series(*series_row) for series_row in session.execute(query.where(Series.id.in_(links)))}
     by_name = (
@@ -329,10 +348,10 @@ def _find_series(
         .where((Series.area == Measure.catalogue) | Series.area.in_({row.body.area for _, row in rows} - {""}))
         .order_by(Series.latest_period.nulls_first(), Series.id)
     )
-    # The first five columns are the fields of `_Series`, of which the last is `is_yearly`.
+    # The first five columns are the fields of `_Series`.
     named = {
-        (series_row.catalogue, series_row.key, series_row.area, series_row[4]): _Series(*series_row[:5])
-        for series_row in session.execute(by_name)
+        (match.catalogue, match.key, match.area, match.period_kind in YEARLY): _Series(*match[:5])
+        for match in session.execute(by_name)
     }
     series_by_indicator = {}
     for plan, row in rows:
@@ -347,16 +366,36 @@ def _find_series(
     return series_by_indicator
 
 
-def _calculated_values(
-    session: Session, planned: Mapping[Document, list[_PlannedIndicator]], *, released: bool
-) -> dict[tuple[int, str], list[IndicatorPoint]]:
-    """Return the values of the indicators that a formula calculates, for complete years only."""
-    formulas = {
+def _find_formulas(planned: Mapping[Document, list[_PlannedIndicator]]) -> dict[tuple[int, str], Formula]:
+    return {
         (plan.id, row.uid): formula
         for plan, rows in planned.items()
         for row in rows
         if (link := row.body.measure) and link.catalogue in catalogues_for(plan.unit) and (formula := formula_of(link))
     }
+
+
+def _find_breaks(
+    session: Session, series: Mapping[tuple[int, str], list[_Series]], formulas: Mapping[tuple[int, str], Formula]
+) -> dict[tuple[int, str], list[tuple[dt.date, str]]]:
+    """Return the breaks of all series from which each indicator takes its values."""
+    year_kinds = {
+        key: {source.id: source.period_kind for source in sources if source.is_yearly}
+        for key, sources in series.items()
+    }
+    for key, formula in formulas.items():
+        year_kinds[key] |= dict.fromkeys(filter(None, (formula.series_id, formula.population_id)), formula.year_kind)
+    breaks = load_breaks(session, {series_id for kinds in year_kinds.values() for series_id in kinds})
+    return {
+        key: [(change.on, kind) for series_id, kind in kinds.items() for change in breaks.get(series_id, ())]
+        for key, kinds in year_kinds.items()
+    }
+
+
+def _calculated_values(
+    session: Session, formulas: Mapping[tuple[int, str], Formula], *, released: bool
+) -> dict[tuple[int, str], list[IndicatorPoint]]:
+    """Return the values of the indicators that a formula calculates, for complete years only."""
     figures = calculate_figures(session, set(formulas.values()), released=released)
     return {
         key: [
