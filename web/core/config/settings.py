@@ -59,7 +59,7 @@ class Settings:
     `saanphaen secret` generates one."""
     site_url: str = ""
     """The site's public URL, used for links in notifications and QR codes on printed forms. Without it, notifications
-    have no links."""
+    have no links and forms have no QR code."""
     host: str = "127.0.0.1"
     """The address on which the web server listens."""
     port: int = 8000
@@ -70,7 +70,8 @@ class Settings:
     """The maximum number of threads per web process."""
     cookie_secure: bool = False
     """With `1`, the session cookie is always marked `Secure`. With `0`, it is marked only for HTTPS requests. Set it
-    wherever the site uses HTTPS."""
+    wherever the site uses HTTPS. If `SAANPHAEN_SITE_URL` uses HTTPS, `1` also redirects browsers there when they
+    bypass the proxy over HTTP."""
     trusted_proxies: int = 0
     """The number of [reverse proxies](docs/administration/installation.md#nginx) that add `X-Forwarded-*` headers."""
     api: bool = False
@@ -141,7 +142,8 @@ class Settings:
 
     # --- Substantial changes to a plan
     substance_kinds: tuple[str, ...] = ("target", "issue", "indicator", "project_set")
-    """The kinds of plan content in which any change is substantial."""
+    """The kinds of plan content in which a change is substantial. Baselines, actual values, sources, owners, links and
+    the indicators of projects do not count."""
     substance_money: int = 10
     """A change is substantial if projects gain or lose more than this percentage of the plan's budget."""
     substance_projects: int = 10
@@ -149,8 +151,8 @@ class Settings:
 
     # --- Uploads
     upload_limit: int = 50 * 1024 * 1024
-    """The maximum size in bytes of a request with files. Task forms are limited to 32 MB, and other requests to 4
-    MB."""
+    """The maximum size in bytes of a request with files, including a task form. Task forms without files are limited
+    to 32 MB, and other requests to 4 MB."""
     file_limit: int = 50 * 1024 * 1024
     """The maximum size in bytes of one file."""
     upload_files: int = 20
@@ -216,8 +218,8 @@ class Settings:
     """The days for which events queued for other programs are kept."""
     keep_contacts: timedelta = timedelta(days=30)
     """The days for which a citizen's contact details are kept after they were notified of the answer to their opinion.
-    For an accepted opinion, they stay at least until the plan ends. The period also applies to
-    [invitees](docs/participation/README.md)."""
+    For an accepted opinion, they stay until the plan's process ends, but at most for 730 days plus this period. The
+    period also applies to [invitees](docs/participation/README.md)."""
 
     # --- Audit log
     audit_key: Path | None = None
