@@ -24,6 +24,7 @@ from web.core.text.formatting import bangkok_date, clock_time, weekday_date
 from web.core.text.template_texts import language
 from web.core.text.translated_names import load_translations, translated
 from web.core.text.years import export_years
+from web.organization.accounts.models import closed_accounts_query
 from workflows.core.calendar import end_of
 from workflows.core.calendar.icalendar_files import icalendar_bytes
 from workflows.deadlines.due_dates.revisions import Revision, due_date_revisions
@@ -59,10 +60,14 @@ def lookup_hash(secret: str) -> str:
     trace=_l("The last access time is recorded."),
 )
 def feed(secret: str) -> Response:
-    """Return the calendar of the person who owns this URL. A revoked URL gives 404."""
+    """Return the calendar of the person who owns this URL. A revoked URL or a closed account gives 404."""
     with reading() as read:
         entry = read.session.scalar(
-            select(Address).where(Address.channel == FEED, Address.lookup == lookup_hash(secret))
+            select(Address).where(
+                Address.channel == FEED,
+                Address.lookup == lookup_hash(secret),
+                Address.person_id.not_in(closed_accounts_query()),
+            )
         )
         if entry is None or not is_active(read.session, entry.person_id, read.now):
             abort(404)

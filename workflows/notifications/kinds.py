@@ -175,6 +175,11 @@ def kind_of_stored(kind: str, facts: Mapping[str, object]) -> MessageKind:
     return MessageKind.NOT_MIGRATED if kind == MessageKind.PROPOSAL_DECIDED and "batch" in facts else MessageKind(kind)
 
 
+def is_security_notice(kind: MessageKind) -> bool:
+    """Return whether a message concerns access to the recipient's account, so that a closed account also gets it."""
+    return kind is MessageKind.WAY_IN or kind in ACCOUNT_MESSAGE_KINDS
+
+
 def is_sent_after_departure(kind: MessageKind, facts: Mapping[str, object]) -> bool:
     """Return whether a message is sent even after the recipient has left. Only the departure notice is."""
     return kind is MessageKind.WAY_IN and facts.get("what") == AccountChangeKind.LEFT

@@ -15,7 +15,7 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.asymmetric.utils import encode_dss_signature
 
-from engine import SystemClock
+from engine import SYSTEM, SystemClock
 from tests.support.notifications.deliveries import LOOPBACK, Reaching
 from tests.support.notifications.sending import SITE
 from tests.support.servers.fake_dns import refusing_port
@@ -25,6 +25,8 @@ from tests.support.servers.web_push import Subscriber, write_push_key
 from web.core.outbound import http_client
 from web.notifications.delivery.http_transports import new_webhook_secret
 from web.notifications.delivery.web_push import public_key
+from web.organization.accounts.owner_notifications import set_closed
+from web.organization.accounts.service import any_account
 from workflows.notifications.channels import Channel
 from workflows.notifications.preference_commands import addresses_of
 
@@ -97,6 +99,18 @@ def test_an_answer_that_was_lost_is_asked_for_again_under_the_same_id(webhook: R
     first, second = other.requests()
     assert first.headers["webhook-id"] == second.headers["webhook-id"]
     assert webhook.log() == [("sent", "", 2)]
+
+
+def test_the_webhook_of_a_closed_account_gets_only_security_notices(webhook: Reaching, other: Receiver) -> None:
+    webhook.connect(f"{other.url}/hook", new_webhook_secret())
+    with webhook.office.engine.unit_of_work(SYSTEM) as uow:
+        account = any_account(uow.session, login="somchai")
+        account.password_hash = "in use"
+        set_closed(uow, account, closed=True, by=SYSTEM.id, reason="intrusion")
+
+    webhook.deliver("ยกร่างแผน")
+
+    assert [request.json["type"] for request in other.requests()] == ["message.way_in"]
 
 
 def test_who_talks_for_ever_is_hung_up_on(other: Receiver) -> None:

@@ -16,7 +16,7 @@ from web.organization.accounts.credentials import two_factor
 from web.organization.accounts.credentials.one_time_links import Purpose, new_link
 from web.organization.accounts.credentials.password_hashing import hash_password
 from web.organization.accounts.models import Account
-from web.organization.accounts.service import any_account, create_account
+from web.organization.accounts.service import any_account, create_account, disable_account
 from workflows.organization.models import Person
 from workflows.organization.positions.appointments import record_departure
 
@@ -87,6 +87,16 @@ def test_nothing_lets_somebody_in_who_has_left(staffed: StaffedInstallation) -> 
     assert halfway.get("/tasks").status_code == 303
     assert [sign_in(staffed, name)[0] for name in (ADDRESS, NUMBER, "482 710")] == [422] * 3
     assert [set_password(staffed.visitor(), each) for each in links] == [422] * 2
+    assert staffed.visitor().get(feed).status_code == 404
+
+
+def test_a_closed_account_has_no_calendar_feed(staffed: StaffedInstallation) -> None:
+    _status, browser = sign_in(staffed, NUMBER)
+    feed = re.findall(r"http://localhost(/feeds/[\w-]+\.ics)", browser.post("/notifications/settings/feed").text)[0]
+
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        disable_account(uow.session, any_account(uow.session, login=NUMBER), now=uow.now)
+
     assert staffed.visitor().get(feed).status_code == 404
 
 

@@ -26,6 +26,7 @@ from web.core.encryption import SealBroken
 from web.notifications.delivery.transports import Deliver, DeliveryTarget, Refused, Transport, Unreachable
 from web.notifications.messages.account_emails import render_account_email
 from web.notifications.messages.email_rendering import RenderedMessage, render_parcel
+from web.organization.accounts.models import closed_accounts_query
 from workflows.core.jobs.backoff import Backoff
 from workflows.core.jobs.runner import Runner
 from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
@@ -44,7 +45,7 @@ from workflows.notifications.delivery.dispatch import (
 )
 from workflows.notifications.delivery.line_quota import QUOTA_EXHAUSTED, reroute
 from workflows.notifications.delivery.log import encode_failure
-from workflows.notifications.kinds import is_sent_after_departure
+from workflows.notifications.kinds import is_security_notice, is_sent_after_departure
 from workflows.notifications.models import Address
 from workflows.organization.models import Person
 
@@ -261,7 +262,11 @@ def _link_has_expired(parcel: Parcel, now: dt.datetime) -> bool:
 
 
 def _targets(session: Session, parcel: Parcel, now: dt.datetime) -> list[DeliveryTarget]:
-    """Return the recipient's current addresses, or none if they have left or removed the channel."""
+    """Return the recipient's current addresses, or none if they have left or removed the channel.
+
+    A closed account's own addresses get only security notices, because an intruder may have added them. The email
+    address comes from the staff register, so it gets everything.
+    """
     person = session.get(Person, parcel.person)
     is_departure_notice = all(is_sent_after_departure(message.kind, message.facts) for message in parcel.messages)
     if person is None or (person.left_at is not None and person.left_at <= now and not is_departure_notice):
@@ -269,6 +274,8 @@ def _targets(session: Session, parcel: Parcel, now: dt.datetime) -> list[Deliver
     if parcel.channel is Channel.EMAIL:
         return [DeliveryTarget(person.email)] if person.email else []
     query = select(Address).where(Address.person_id == parcel.person, Address.channel == str(parcel.channel))
+    if not all(is_security_notice(message.kind) for message in parcel.messages):
+        query = query.where(Address.person_id.not_in(closed_accounts_query()))
     addresses = session.scalars(query.order_by(Address.id))
     return [
         DeliveryTarget(entry.address, entry.secret, entry.id) for entry in addresses if entry.id not in parcel.taken_by
