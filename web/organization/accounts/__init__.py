@@ -127,7 +127,7 @@ def _load_user(token: str) -> SignedIn | None:
         return None
     if stamp != web_session.authority:
         with unit_of_work(SYSTEM) as uow:
-            sessions.update_permissions_stamp(uow.session, web_session.id, stamp)
+            sessions.update_permissions_stamp(uow.session, web_session.id, stamp, now=uow.now)
     if is_last_use_stale and not is_background(current_app, present_request()) and not g.get("session_use_recorded"):
         g.session_use_recorded = True
         _record_use(web_session)
@@ -141,17 +141,22 @@ def _name_of(read: Reading, web_session: OpenSession) -> str:
 def _survives_transfer(read: Reading, web_session: OpenSession, capacities: Sequence[Capacity]) -> bool:
     """Return whether the person was transferred directly to a position that needs no stronger sign-in.
 
-    Governors change provinces on 1 October. They stay signed in, with the rights of the new position.
+    Governors change provinces on 1 October. They stay signed in, with the rights of the new position. The stamp was
+    valid at the session's last recorded use, so only a later transfer can explain why it differs.
     """
     session = read.session
     settings = composition().settings
-    if not capacities or not was_transferred(session, web_session.person_id, web_session.created_at, read.now):
+    if not capacities or not was_transferred(session, web_session.person_id, web_session.last_seen_at, read.now):
         return False
-    recorded_later = positions_recorded_since(session, web_session.person_id, web_session.created_at)
-    at_sign_in = directory().capacities_of(session, web_session.person_id, web_session.created_at)
+    if not needs_second_factor(capacities, settings):
+        return True
+    recorded_later = positions_recorded_since(session, web_session.person_id, web_session.last_seen_at)
+    at_last_use = directory().capacities_of(session, web_session.person_id, web_session.last_seen_at)
     # A capacity's id is its position, followed by "#" and a number if it comes from an acting order.
-    original_capacities = [capacity for capacity in at_sign_in if capacity.id.partition("#")[0] not in recorded_later]
-    return needs_second_factor(original_capacities, settings) or not needs_second_factor(capacities, settings)
+    original_capacities = [capacity for capacity in at_last_use if capacity.id.partition("#")[0] not in recorded_later]
+    # The register's past and the settings can both change, so the stamp must confirm that the session had these rights.
+    matches_stamp = compute_permissions_stamp(original_capacities, settings) == web_session.authority
+    return matches_stamp and needs_second_factor(original_capacities, settings)
 
 
 def _keep_session_after_own_change(response: Response) -> Response:
@@ -176,7 +181,7 @@ def _keep_session_after_own_change(response: Response) -> Response:
     ):
         with unit_of_work(SYSTEM) as uow:
             sessions.update_permissions_stamp(
-                uow.session, current_user.session_id, compute_permissions_stamp(capacities, settings)
+                uow.session, current_user.session_id, compute_permissions_stamp(capacities, settings), now=uow.now
             )
     return response
 

@@ -171,9 +171,12 @@ def promote(session: Session, session_id: int, stage: SignInStage, *, now: dt.da
     return renew(session, session_id, now=now, confirmed=True)
 
 
-def update_permissions_stamp(session: Session, session_id: int, authority: str) -> None:
-    """Store a new permissions stamp, so that a session stays valid with its user's new capacities."""
-    session.execute(update(WebSession).where(WebSession.id == session_id).values(authority=authority))
+def update_permissions_stamp(session: Session, session_id: int, authority: str, *, now: dt.datetime) -> None:
+    """Store a new permissions stamp, so that a session stays valid with its user's new capacities.
+
+    This counts as a use, so that the stamp always describes the capacities at `last_seen_at`.
+    """
+    session.execute(update(WebSession).where(WebSession.id == session_id).values(authority=authority, last_seen_at=now))
 
 
 def choose_capacity(session: Session, session_id: int, capacity: str) -> None:
