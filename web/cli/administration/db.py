@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING
 
 import click
@@ -39,6 +39,7 @@ def upgrade(revision: str) -> None:
         from web.cli.sign_in_upgrade import upgrade_sign_in
 
         upgrade_sign_in(read_settings(), from_revision=before)
+        _add_shipped_positions(url)
     if before == after:
         print_line(f"Nothing to do: the database is at {after}.")
     else:
@@ -100,3 +101,13 @@ def _connect(url: str) -> Iterator[Engine]:
         yield database
     finally:
         database.dispose()
+
+
+def _add_shipped_positions(url: str) -> None:
+    """Create the positions of roles that are newer than the installation. A new one gets them on first use."""
+    from engine import ProcessEngine
+    from workflows.install import is_prepared, prepare
+
+    with closing(ProcessEngine.open(url)) as engine:
+        if is_prepared(engine):
+            prepare(engine)

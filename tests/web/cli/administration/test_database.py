@@ -42,3 +42,16 @@ def test_a_database_goes_down_only_when_it_is_meant(database_url: str, tmp_path:
     assert f"database {LATE_REVISION}" in command("db", "current").stdout
     assert command("db", "upgrade", "--revision", "nonsense").exit_code == 1
     assert command("db", "upgrade").exit_code == 0
+
+
+def test_an_upgrade_creates_the_positions_of_newer_roles(prepared: Command) -> None:
+    database = open_database(prepared.url)
+    with database.begin() as connection:
+        connection.exec_driver_sql("DELETE FROM org_position WHERE role = 'auditor'")
+
+    assert prepared("db", "upgrade").exit_code == 0
+
+    with database.connect() as connection:
+        code = connection.exec_driver_sql("SELECT code FROM org_position WHERE role = 'auditor'").scalar()
+    database.dispose()
+    assert code == "auditor@TH"
