@@ -30,7 +30,8 @@ from workflows.imports.store import ParsedFile, find_import
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.roles import split_group
 
-TABLE_ENDINGS: Final = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt", ".docx")
+SHEET_ENDINGS: Final = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt", ".html", ".htm")
+TABLE_ENDINGS: Final = (*SHEET_ENDINGS, ".docx")
 IMPORTERS: Final[dict[str, type[Importer]]] = {}
 
 

@@ -20,7 +20,7 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.imports import flow, pages
-from web.imports.importer import Importer, ImportPage
+from web.imports.importer import SHEET_ENDINGS, Importer, ImportPage
 from web.participation.stakeholders.layout import writable_frame
 from web.participation.surveys import labels
 from web.participation.surveys.blueprint import UNIT_SURVEYS_PATH, blueprint
@@ -56,7 +56,7 @@ class ReplyImporter(Importer):
 
     kind = ImportKind.SURVEY
     title = _l("Import survey replies")
-    file_extensions = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt", ".zip")
+    file_extensions = (*SHEET_ENDINGS, ".zip")
     max_rows = 20_000
 
     def __init__(self, unit: str) -> None:

@@ -32,7 +32,7 @@ from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.text.imports.interpretation import value_label
 from web.core.text.imports.spending import spending_message
 from web.imports import flow, pages
-from web.imports.importer import Importer, ImportPage, UploadOptions
+from web.imports.importer import SHEET_ENDINGS, Importer, ImportPage, UploadOptions
 from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.years import find_year
@@ -83,7 +83,7 @@ class SpendingImporter(Importer):
     kind = ImportKind.SPENDING
     title = _l("Import the Comptroller General's report")
     can_read_hidden = True
-    file_extensions = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt")
+    file_extensions = SHEET_ENDINGS
 
     def __init__(self, scope: str = "") -> None:
         access = current_access(BudgetAccess)
