@@ -192,7 +192,7 @@ def test_later_files_update_and_withdraw_offers_and_late_ones_are_an_addendum(in
     assert "ลป 0017.2/3" in cluster.receive(lampang.seal(offers_file(3, "a2") | {"serial": 4}))
 
     cluster.office.do("planner", "close_gathering")
-    assert "Came after the cut-off" in cluster.receive(lampang.seal(offers_file(5, "a2", "d")))
+    assert "Came after inputs closed" in cluster.receive(lampang.seal(offers_file(5, "a2", "d")))
     cluster.receive(lampang.seal(offers_file(6, "a2", "d", "e")))
     assert (cluster.offer_states().count("late"), cluster.office.open().count("settle_addendum")) == (2, 1)
     cluster.office.do("planner", "settle_addendum", "accept")

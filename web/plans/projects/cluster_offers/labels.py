@@ -21,7 +21,7 @@ POSITION_LABELS: Final[Mapping[Position, LazyString]] = {
 }
 ANSWER_LABELS: Final[Mapping[OfferState, LazyString]] = {
     OfferState.OPEN: _l("Awaiting a decision"),
-    OfferState.LATE: _l("Came after the cut-off"),
+    OfferState.LATE: _l("Came after inputs closed"),
     OfferState.KEPT: _l("Kept for a later edition"),
     OfferState.TAKEN: _l("Accepted into the plan"),
     OfferState.MERGED: _l("Merged into a project"),

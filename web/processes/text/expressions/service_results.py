@@ -18,7 +18,7 @@ RESULTS: Final[dict[str, tuple[LazyString, str]]] = {
     "submission.unchanged": (_l("The plan is kept unchanged"), "yes-no"),
     "arrival.unchanged": (_l("The plan that arrived is unchanged"), "yes-no"),
     "cut_off.passed": (_l("The cut-off date has passed"), "yes-no"),
-    "cluster_input.late": (_l("The input came after the cut-off date"), "yes-no"),
+    "cluster_input.late": (_l("The input came after the cluster closed its inputs"), "yes-no"),
     "addendum.province": (_l("The province whose input came later"), "text"),
     "review.outcome": (_l("Outcome of the review"), "choice"),
     "review.final": (_l("The outcome of the review is final"), "yes-no"),

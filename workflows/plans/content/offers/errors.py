@@ -56,7 +56,7 @@ class OfferNotAdmitted(DomainError):
 
     code = "offer_not_admitted"
     user_message = N_(
-        "This offer arrived after the cut-off. It can be added to the plan once its addendum is accepted."
+        "This offer arrived after inputs closed. It can be added to the plan once its addendum is accepted."
     )
 
 
