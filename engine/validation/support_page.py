@@ -59,13 +59,13 @@ _POSITION_GROUPS: Final = (
     ("Start of a process", (EventPosition.START,)),
     ("Start of a sub-process", (EventPosition.SUB_PROCESS_START,)),
     (
-        "Start of an event sub-process, interrupting or not",
+        "Start of an event sub-process",
         (EventPosition.EVENT_SUB_PROCESS_START, EventPosition.EVENT_SUB_PROCESS_NON_INTERRUPTING),
     ),
     ("Intermediate catch", (EventPosition.CATCH,)),
     ("Intermediate throw", (EventPosition.THROW,)),
     ("End", (EventPosition.END,)),
-    ("Boundary, interrupting or not", (EventPosition.BOUNDARY, EventPosition.BOUNDARY_NON_INTERRUPTING)),
+    ("Boundary", (EventPosition.BOUNDARY, EventPosition.BOUNDARY_NON_INTERRUPTING)),
 )
 """The event positions by heading. The positions in one group support the same events."""
 
@@ -87,7 +87,10 @@ of other engines, see [other tools](other-tools.md).
 """
 
 DATA: Final = (
-    ("data object, and references to it", "The object becomes a variable of its process or sub-process, by its name."),
+    (
+        "data object, and references to it",
+        "An object with an association or initial value becomes a variable of its process or sub-process, by its name.",
+    ),
     ("state of a data object", "The state is accepted but does not affect execution."),
     ("property of a process or activity", "The property becomes a variable if a data association targets it."),
     ("input/output specification, inputs and outputs of events", "These name the targets of data associations."),
@@ -144,6 +147,8 @@ def _lines() -> Iterator[str]:
         }
         yield f"- **{name}**: {', '.join(executed)}"
     refusals = sorted({f"`{rule.code}`" for rule in REJECTION_BY_EVENT_POSITION.values() if rule is not None})
+    yield "\nBoundary events and the start events of event sub-processes can be non-interrupting."
+    yield "Error and cancel events always interrupt, however they are drawn (`error_non_interrupting`)."
     yield "\nValidation rejects an event in a position that does not support its type, such as a timer as an end event."
     yield f"The error code is {' or '.join(refusals)}."
     timer_kinds = ", ".join(f"`{kind.value}`" for kind in TimerKind)
