@@ -213,7 +213,7 @@ def documents(
 @click.option("--json", "as_json", is_flag=True, help="Print the result as JSON, with amounts in satang.")
 @language_option
 @click.option("--sheet", metavar="NAME", help="Read this sheet instead of the newest.")
-@click.option("--as-of", metavar="DATE", help="The date of the figures, such as 3/7/2569.")
+@click.option("--as-of", metavar="DATE", help="The date of the figures, such as 3/7/2569 (Buddhist era).")
 @click.option("--money-unit", type=click.Choice(["baht", "thousand", "million"]), help="The unit of the amounts.")
 @click.option("--hidden-content", type=click.Choice(["skip", "read"]), help="What to do with hidden sheets.")
 def spending(
