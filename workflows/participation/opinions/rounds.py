@@ -37,7 +37,7 @@ class Round:
     consultation: Consultation
     document: Document
     _: KW_ONLY
-    profile: Profile | None = STAFF  # the masking for the round's lists, which `read_as` sets for a reader
+    profile: Profile | None = STAFF  # the masking for the round's lists, which `round_for_reader` sets
 
     def mask(self, text: str) -> str:
         """Return a text as the round's reader may see it."""
