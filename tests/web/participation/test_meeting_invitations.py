@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import io
-import sqlite3
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 
@@ -11,7 +10,7 @@ import pytest
 from lxml import html
 from pypdf import PdfReader
 
-from engine import NotAuthorized
+from engine import NotAuthorized, sqlite3
 from tests.support.environment.captured_logs import capture_logs
 from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare, bare_text_of
