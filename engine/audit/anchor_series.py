@@ -171,13 +171,11 @@ class AnchorSeries:
 def read_anchors(path: Path) -> Iterator[SignedAnchor]:
     """Read one anchor file, or all `anchor-*.txt` files of a folder in sequence order.
 
-    An empty file in a folder counts as absent, because it may still be waiting for its content.
-
     Raises:
         InvalidArgument: The folder has no anchors, or a file is not an anchor.
         OSError: A file cannot be read.
     """
-    files = sorted(file for file in path.glob("anchor-*.txt") if file.stat().st_size) if path.is_dir() else [path]
+    files = sorted(path.glob("anchor-*.txt")) if path.is_dir() else [path]
     if not files:
         raise InvalidArgument(f"Expected anchors in {path}, but there are none.")
     for file in files:

@@ -257,16 +257,17 @@ def test_what_is_no_anchor_is_refused_in_one_line(installation: Installation, tm
     assert "Expected" in answer.output
 
 
-def test_an_interrupted_anchor_is_completed_without_renaming_or_deleting(engine, key, tmp_path, monkeypatch):
+def test_an_anchor_reaches_a_folder_that_forbids_renaming_and_deleting(engine, key, tmp_path, monkeypatch):
     work(engine, 1)
     (signed,) = engine.take_anchors(key)
 
+    def refuse(*_paths):
+        raise PermissionError
+
     with monkeypatch.context() as append_only:
-        for operation in ("rename", "replace", "unlink"):
-            append_only.delattr(f"os.{operation}")
-        write_anchor(tmp_path, signed).write_bytes(signed.text[:20])
+        append_only.setattr("os.rename", refuse)
+        append_only.setattr("os.unlink", refuse)
         write_anchor(tmp_path, signed)
-    (tmp_path / "anchor-0000000002-00000000.txt").touch()
 
     assert list(read_anchors(tmp_path)) == [signed]
 

@@ -11,6 +11,7 @@ import hashlib
 import logging
 import os
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Final
@@ -150,19 +151,26 @@ def _update_channel(session: Session, channel: str, **values: object) -> None:
 
 
 def write_anchor(folder: Path, signed: SignedAnchor) -> Path:
-    """Write an anchor under its final name, because an append-only folder forbids renaming and deleting.
+    """Write an anchor to a folder atomically. An existing file is kept, because it has the same content.
 
-    A file that an interrupted write left incomplete is completed. Any other existing file stays as it is.
+    An append-only folder forbids renaming and deleting. There, the file is linked and its hidden name stays.
     """
     folder.mkdir(parents=True, exist_ok=True)
     path = folder / file_name(signed)
-    text = signed.text
-    if not path.exists() or (path.stat().st_size < len(text) and text.startswith(path.read_bytes())):
-        # The file is not truncated, so two writers of the same anchor cannot damage it.
-        with os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT, 0o666), "wb") as file:
-            file.write(text)
-            file.flush()
-            os.fsync(file.fileno())
+    if not path.exists():
+        temporary_path = path.with_name(f".{path.name}.{os.getpid()}.partial")
+        try:
+            with temporary_path.open("wb") as file:
+                file.write(signed.text)
+                file.flush()
+                os.fsync(file.fileno())
+            try:
+                temporary_path.rename(path)
+            except PermissionError:
+                path.hardlink_to(temporary_path)
+        finally:
+            with suppress(PermissionError):
+                temporary_path.unlink(missing_ok=True)
     return path
 
 
