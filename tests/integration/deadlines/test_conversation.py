@@ -19,6 +19,7 @@ from web.administration.privacy.person import find_subject, named_subject
 from workflows.core.calendar import day_of
 from workflows.deadlines.conversation import commands, errors, queries, time_requests
 from workflows.deadlines.conversation.commands import add_comment, answer_question, ask_colleague
+from workflows.deadlines.conversation.form_files import file_answer
 from workflows.deadlines.conversation.listener import close_unanswered_notes
 from workflows.deadlines.conversation.models import CaseFile, CaseNote
 from workflows.deadlines.conversation.permissions import TASK_SIDE, participant_in
@@ -259,19 +260,25 @@ def test_anonymisation_replaces_a_name_in_notes(product):
         assert read.session.get(CaseNote, note).text == f"Ask {reference} first"
 
 
-def test_anonymisation_deletes_files_in_notes_and_keeps_files_in_forms(product):
+def test_anonymisation_keeps_only_the_files_of_submitted_forms(product):
     task = give_task(product)
     note = act(product, AGENCY, add_comment, task.id, "See the file")
     file = {"author": "retired", "name": "Somsak Invented.pdf", "sha256": "0" * 64, "size": 1, "media_type": ""}
 
     with product.engine.unit_of_work() as uow:
         uow.session.add(Person(id="retired", name="Somsak Invented"))
-        uow.session.add_all([CaseFile(note_id=note, **file), CaseFile(task_id=int(task.id), **file)])
+        replaced = CaseFile(task_id=int(task.id), **file)
+        submitted = CaseFile(task_id=int(task.id), **file)
+        uow.session.add_all([CaseFile(note_id=note, **file), replaced, submitted])
         uow.session.flush()
+        submitted_id = submitted.id
+    with product.engine.unit_of_work(product.holder(AGENCY).actor) as uow:
+        uow.tasks.complete(task.id, {"evidence": file_answer(submitted_id)})
+    with product.engine.unit_of_work() as uow:
         reference = anonymise(uow, find_subject(uow.session, "retired"), reason="On request").reference
-        kept = uow.session.execute(select(CaseFile.task_id, CaseFile.name)).all()
+        kept = uow.session.execute(select(CaseFile.id, CaseFile.name)).all()
 
-    assert kept == [(int(task.id), f"{reference}.pdf")]
+    assert kept == [(submitted_id, f"{reference}.pdf")]
 
 
 def test_a_local_task_that_names_a_person_escalates_within_their_province(product):

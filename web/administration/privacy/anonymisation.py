@@ -22,6 +22,7 @@ from web.administration.privacy.person import DataSubject, PersonUnknown
 from web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
 from workflows.core.errors import N_, DomainError
 from workflows.core.search.indexing import remove_name_from_index
+from workflows.deadlines.conversation.form_files import submitted_file_ids
 from workflows.organization.name_order import name_order
 from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
@@ -124,7 +125,7 @@ def preview(read: UnitOfWork, subject: DataSubject) -> AnonymisationPreview:
     affected_rows = [
         AffectedRows(name, count, description.treatment)
         for description in PERSONAL
-        for name, count in _count_affected_rows(session, description, subject).items()
+        for name, count in _count_affected_rows(read, description, subject).items()
     ]
     # In the change log, names are replaced when it is read.
     affected_rows.append(
@@ -175,7 +176,7 @@ def anonymise(
         if description.treatment in (Treatment.REPLACED, Treatment.ERASED) and not description.table.startswith("bpm_"):
             _replace_names(uow.session, description, subject, reference)
         elif description.treatment is Treatment.DELETED:
-            _delete_rows(uow.session, description, subject, reference)
+            _delete_rows(uow, description, subject, reference)
     erase_from_requests(uow, subject, reference)
     # Published plan books may contain the name.
     recall_public_books(uow.session)
@@ -211,13 +212,15 @@ def record_privacy_action(
     uow.session.flush()
 
 
-def _count_affected_rows(session: Session, description: TableDescription, subject: DataSubject) -> dict[str, int]:
+def _count_affected_rows(read: UnitOfWork, description: TableDescription, subject: DataSubject) -> dict[str, int]:
     """Count the rows of one table that belong to the person or mention them, except those already erased."""
+    session = read.session
     mentions_name = rows.mentions(session, description, subject)
     if description.treatment in (Treatment.REPLACED, Treatment.ATTESTED):
         # The person ID reveals nothing, so it stays.
         return rows.counts(session, [(description, mentions_name)])
-    conditions = [condition for condition in (_own_rows(description, subject), mentions_name) if condition is not None]
+    own_rows = _own_rows(read, description, subject)
+    conditions = [condition for condition in (own_rows, mentions_name) if condition is not None]
     if description.table == "org_person" and subject.is_erased:
         return {}
     if description.table == "web_account":
@@ -283,17 +286,18 @@ def _replace_in_json(document: str, name: str, reference: str) -> str:
     return _JSON_STRING.sub(replace_string, document)
 
 
-def _own_rows(description: TableDescription, subject: DataSubject) -> ColumnElement[bool] | None:
-    """Select the person's own rows. A file in a task form is evidence, so it belongs to its case instead."""
+def _own_rows(read: UnitOfWork, description: TableDescription, subject: DataSubject) -> ColumnElement[bool] | None:
+    """Select the person's own rows. A file of a submitted form is evidence, so it belongs to its case instead."""
     condition = rows.belongs_to(description, subject)
     if condition is not None and description.table == "case_file":
-        return condition & rows.table_of(description).c.note_id.is_not(None)
+        return condition & rows.table_of(description).c.id.not_in(submitted_file_ids(read, subject.id))
     return condition
 
 
-def _delete_rows(session: Session, description: TableDescription, subject: DataSubject, reference: str) -> None:
+def _delete_rows(uow: UnitOfWork, description: TableDescription, subject: DataSubject, reference: str) -> None:
     """Delete the person's own rows, and replace their name in other people's rows."""
-    condition = _own_rows(description, subject)
+    session = uow.session
+    condition = _own_rows(uow, description, subject)
     if condition is not None and description.table not in _SIGN_IN_TABLES:
         session.execute(delete(rows.table_of(description)).where(condition))
     _replace_names(session, description, subject, reference)

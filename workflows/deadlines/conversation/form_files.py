@@ -87,6 +87,20 @@ def attach_to_form(uow: UnitOfWork, task_id: str, file: Attachment, *, quota: in
     return file_answer(row.id)
 
 
+def submitted_file_ids(read: UnitOfWork, author: str) -> set[int]:
+    """Return a person's files that a completed form names. Replaced and abandoned uploads are left out."""
+    query = select(CaseFile.id, TASKS.c.instance_id).join(TASKS, TASKS.c.id == CaseFile.task_id)
+    rows = read.session.execute(query.where(CaseFile.author == author)).all()
+    answers = {
+        answer
+        for instance in {str(instance) for _file_id, instance in rows}
+        for entry in read.history.latest(instance, limit=_MAX_COMPLETIONS_READ, kinds=("task_completed",))
+        for answer in mapping(entry.details.get("variables")).values()
+        if is_file_answer(answer)
+    }
+    return {file_id for file_id, _instance in rows if file_answer(file_id) in answers}
+
+
 def may_read_files(task: Task, person: str, positions: Collection[str]) -> bool:
     """Return whether a person who can see a task also reads its files. Waiting for the task is not enough."""
     return task.is_offered_to(person, positions) or person in {task.assignee, task.completed_by}

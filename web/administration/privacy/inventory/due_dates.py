@@ -25,7 +25,7 @@ _FILES: Final = (
     "files in notes and task forms",
     PUBLIC_TASK,
     "the readers of each note or form",
-    "as long as the case; anonymisation deletes only the files in notes",
+    "as long as the case; anonymisation keeps only the files of submitted forms",
 )
 
 TABLES: Final = (
