@@ -9,6 +9,8 @@ from tests.support.api.api_models import DESK, FORM, OWN, files, post, search, s
 from tests.support.api.client import api as api  # noqa: PLC0414
 from tests.support.api.jobs import ASK, activate
 from tests.support.speedups.sampling import sample_cases
+from workflows.core.files.errors import ScannerUnavailable
+from workflows.core.files.store import DirectoryStore
 
 NOISE = "".join(map(chr, random.Random(1).choices(range(0x10000, 0x10FFFF), k=3000)))  # it cannot be compressed
 PLAIN = (None, True, -1, 2**31 - 1, 2**63, 1.5, "", "\0", "9" * 19, NOISE, [None], [[""]], {"": {"$date": 1}})
@@ -107,6 +109,17 @@ def test_a_variable_that_is_too_long_to_index_is_not_reported_as_an_outage(api, 
     for process_id, name in (("review", "unit"), ("payment", "order")):
         body = {"processDefinitionId": process_id, "variables": {name: NOISE}}
         post(api.client(), "process-instances", 200 if database_url.startswith("sqlite") else 413, **body)
+
+
+def test_a_client_is_told_to_repeat_a_deployment_while_the_scanner_is_down(api, monkeypatch):
+    def fail(_store, _content):
+        raise ScannerUnavailable
+
+    monkeypatch.setattr(DirectoryStore, "scan", fail)
+    response = upload(api.client(), {"size.dmn": files()["size.dmn"]})
+
+    assert (response.status_code, response.json["code"]) == (503, "scanner_unavailable")
+    assert "Retry-After" in response.headers
 
 
 @pytest.mark.both_databases

@@ -79,6 +79,8 @@ def _problem_of(error: Exception) -> ApiProblem:
         return ApiProblem(400, error.code, "\n".join([f"Nothing was deployed because of {error.counted}.", *lines]))
     if isinstance(error, EngineError | DomainError):
         status = http_status_for_error(error)
+        if isinstance(error, DomainError) and status == HTTPStatus.SERVICE_UNAVAILABLE:
+            return ApiProblem(status, error.code, error.message, headers={"Retry-After": RETRY_AFTER})
         return ApiProblem(status if status in {403, 404, 409, 413} else 400, error.code, error.message)
     if isinstance(error, IntegrityError):
         return ApiProblem(409, "concurrent_update", "Another request changed the same record. Try again.")
