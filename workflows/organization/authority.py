@@ -10,7 +10,7 @@ Every list shows only what this policy allows.
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Final
 
 from sqlalchemy.orm import Session
@@ -323,9 +323,7 @@ class Authority:
         """
         if actor.id == SYSTEM.id:
             return
-        allowed_units = {unit} if act in OWN_UNIT_ACTIONS else {*areas_or_nation(unit), cluster_of(unit), unit}
-        roles_and_units = (split_group(group) for group in self._directory.groups_of(session, actor, at))
-        if not any(position_unit in allowed_units and role != AUDITOR for role, position_unit in roles_and_units):
+        if not may_act_for_unit(self._directory.groups_of(session, actor, at), act, unit):
             raise NotAuthorized(
                 f"Expected a position in {unit!r} or above it to {act}, but {actor.id!r} has none in this capacity.",
                 act=act,
@@ -479,3 +477,9 @@ def _not_authorized_error(action: str, actor: Actor, task: Task) -> NotAuthorize
         capacity=actor.capacity,
         candidate_groups=task.candidate_groups,
     )
+
+
+def may_act_for_unit(groups: Iterable[str], act: str, unit: str) -> bool:
+    """Apply the rule of `Authority.check_unit` to groups that are already loaded."""
+    allowed_units = {unit} if act in OWN_UNIT_ACTIONS else {*areas_or_nation(unit), cluster_of(unit), unit}
+    return any(position_unit in allowed_units and role != AUDITOR for role, position_unit in map(split_group, groups))

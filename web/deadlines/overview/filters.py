@@ -9,7 +9,6 @@ from functools import cache
 from flask_login import current_user
 from sqlalchemy.orm import Session
 
-from engine import NotAuthorized
 from web.core.composition import Reading
 from web.core.inputs import Code, Many, OneOf, Query
 from web.core.pagination import page_number
@@ -18,12 +17,11 @@ from web.core.text.areas import is_within
 from workflows.core.calendar import DaysOff, read_calendar
 from workflows.deadlines.overview import COLUMNS, Lateness, VisibleUnits, find_visible_units
 from workflows.deadlines.overview.board import NonWorkingDaysLookup
-from workflows.organization.authority import Authority
+from workflows.organization.authority import may_act_for_unit
 from workflows.organization.geography import areas_or_nation
 from workflows.organization.positions.capacities import Directory
 
 MAX_COLLAPSED_GROUPS = 60
-_POLICY = Authority(Directory())
 _COLUMNS = frozenset(column.code for column in COLUMNS)
 
 
@@ -108,16 +106,8 @@ def current_visible_units(read: Reading) -> VisibleUnits:
 
 def may_act(read: Reading, action: str = "remind") -> Callable[[str], bool]:
     """Return a function that checks whether the user may take an action, such as reminding, for a unit."""
-
-    @cache
-    def is_allowed(unit: str) -> bool:
-        try:
-            _POLICY.check_unit(read.session, action, current_user.actor, read.now, unit=unit)
-        except NotAuthorized:
-            return False
-        return True
-
-    return is_allowed
+    groups = cache(lambda: Directory().groups_of(read.session, current_user.actor, read.now))
+    return lambda unit: may_act_for_unit(groups(), action, unit)
 
 
 def unit_holidays_lookup(session: Session) -> NonWorkingDaysLookup:
