@@ -43,6 +43,7 @@ LEFT_BY: Final = {
     "findings.compare": LEFT_BY_DOWNLOADING,
     "papers.download": LEFT_BY_DOWNLOADING,
     "papers.letter": LEFT_BY_DOWNLOADING,  # of a draft; that of a finished task is kept, too
+    "plan_exchange.download_file": LEFT_BY_DOWNLOADING,
     "plans.content.show": LEFT_BY_DOWNLOADING,
     "plans.files.download": LEFT_BY_DOWNLOADING,
     "plans.returns.download": LEFT_BY_DOWNLOADING,
