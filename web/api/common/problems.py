@@ -78,14 +78,18 @@ def _problem_of(error: Exception) -> ApiProblem:
         lines = (f"{problem.summary} {problem.remedy}" for problem in errors)
         return ApiProblem(400, error.code, "\n".join([f"Nothing was deployed because of {error.counted}.", *lines]))
     if isinstance(error, EngineError | DomainError):
-        status = http_status_for_error(error)
-        if isinstance(error, DomainError) and status == HTTPStatus.SERVICE_UNAVAILABLE:
-            return ApiProblem(status, error.code, error.message, headers={"Retry-After": RETRY_AFTER})
-        return ApiProblem(status if status in {403, 404, 409, 413} else 400, error.code, error.message)
+        return _from_refusal(error)
     if isinstance(error, IntegrityError):
         return ApiProblem(409, "concurrent_update", "Another request changed the same record. Try again.")
     log.error("request_failed", endpoint=request.endpoint, kind=type(error).__name__, exc_info=error)
     return ApiProblem(500, "internal_error", f"Give the administrator the reference {g.get('request_id', '-')}.")
+
+
+def _from_refusal(error: EngineError | DomainError) -> ApiProblem:
+    status = http_status_for_error(error)
+    if isinstance(error, DomainError) and status == HTTPStatus.SERVICE_UNAVAILABLE:
+        return ApiProblem(status, error.code, error.message, headers={"Retry-After": RETRY_AFTER})
+    return ApiProblem(status if status in {403, 404, 409, 413} else 400, error.code, error.message)
 
 
 def _from_outage(error: Exception) -> ApiProblem:
