@@ -17,6 +17,7 @@ from engine import DatabaseUnavailable, DeploymentRejected, EngineError
 from web.core.composition import has_saved
 from web.core.error_pages.error_handlers import RETRY_AFTER, http_status_for_error
 from workflows.core.errors import DomainError
+from workflows.core.files.errors import ScannerUnavailable, StoreFull
 
 log = structlog.get_logger("web")
 _MAX_DETAIL: Final = 4_000  # characters; a message may quote the input
@@ -86,9 +87,9 @@ def _problem_of(error: Exception) -> ApiProblem:
 
 
 def _from_refusal(error: EngineError | DomainError) -> ApiProblem:
+    if isinstance(error, ScannerUnavailable | StoreFull):
+        return ApiProblem(503, error.code, error.message, headers={"Retry-After": RETRY_AFTER})
     status = http_status_for_error(error)
-    if isinstance(error, DomainError) and status == HTTPStatus.SERVICE_UNAVAILABLE:
-        return ApiProblem(status, error.code, error.message, headers={"Retry-After": RETRY_AFTER})
     return ApiProblem(status if status in {403, 404, 409, 413} else 400, error.code, error.message)
 
 

@@ -112,7 +112,6 @@ DOMAIN_STATUS = {
     "role_renamed": 409,
     "shown_changed": 409,
     "not_correctable": 409,
-    **dict.fromkeys(("scanner_unavailable", "store_full"), 503),
 }
 
 
