@@ -167,7 +167,8 @@ def write_anchor(folder: Path, signed: SignedAnchor) -> Path:
             try:
                 temporary_path.rename(path)
             except PermissionError:
-                path.hardlink_to(temporary_path)
+                with suppress(FileExistsError):
+                    path.hardlink_to(temporary_path)
         finally:
             with suppress(PermissionError):
                 temporary_path.unlink(missing_ok=True)
