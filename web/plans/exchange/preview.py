@@ -101,7 +101,7 @@ def import_choices(read: Reading, command: ImportSealedFile) -> list[tuple[str, 
 def _lateness_facts(read: Reading, cluster: Document, package: ExchangePackage) -> Iterator[Fact]:
     cut_off = cut_off_day(read.session, cluster, package.sender)
     if cut_off and package.letter_date > cut_off:
-        yield _("Came after inputs closed"), _("The cut-off was %(date)s.", date=long_date(cut_off))
+        yield _("Came after the cut-off"), _("The cut-off was %(date)s.", date=long_date(cut_off))
     elif takes_only_addenda(cluster):
         yield _("Came after inputs closed"), _("The cluster has already closed its inputs.")
 
