@@ -88,17 +88,22 @@ def attach_to_form(uow: UnitOfWork, task_id: str, file: Attachment, *, quota: in
 
 
 def submitted_file_ids(read: UnitOfWork, author: str) -> set[int]:
-    """Return a person's files that a completed form names. Replaced and abandoned uploads are left out."""
+    """Return a person's files that a completed form names. Replaced and abandoned uploads are left out.
+
+    If an instance has more completions than are read, all of its files count, because an earlier form may name them.
+    """
     query = select(CaseFile.id, TASKS.c.instance_id).join(TASKS, TASKS.c.id == CaseFile.task_id)
-    rows = read.session.execute(query.where(CaseFile.author == author)).all()
-    answers = {
-        answer
-        for instance in {str(instance) for _file_id, instance in rows}
-        for entry in read.history.latest(instance, limit=_MAX_COMPLETIONS_READ, kinds=("task_completed",))
-        for answer in mapping(entry.details.get("variables")).values()
-        if is_file_answer(answer)
-    }
-    return {file_id for file_id, _instance in rows if file_answer(file_id) in answers}
+    by_instance: dict[str, list[int]] = {}
+    for file_id, instance_id in read.session.execute(query.where(CaseFile.author == author)):
+        by_instance.setdefault(str(instance_id), []).append(file_id)
+    submitted: set[int] = set()
+    for instance, file_ids in by_instance.items():
+        entries = read.history.latest(instance, limit=_MAX_COMPLETIONS_READ, kinds=("task_completed",))
+        forms = (mapping(entry.details.get("variables")) for entry in entries)
+        answers = {answer for form in forms for answer in form.values() if is_file_answer(answer)}
+        has_unread_forms = len(entries) >= _MAX_COMPLETIONS_READ
+        submitted.update(file_id for file_id in file_ids if has_unread_forms or file_answer(file_id) in answers)
+    return submitted
 
 
 def may_read_files(task: Task, person: str, positions: Collection[str]) -> bool:
