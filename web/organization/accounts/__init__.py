@@ -142,7 +142,8 @@ def _survives_transfer(read: Reading, web_session: OpenSession, capacities: Sequ
     """Return whether the person was transferred directly to a position that needs no stronger sign-in.
 
     Governors change provinces on 1 October. They stay signed in, with the rights of the new position. The stamp was
-    valid at the session's last recorded use, so only a later transfer can explain why it differs.
+    valid at the session's last recorded use, so only a later transfer can explain why it differs. Other changes
+    between the same two requests count as part of the transfer.
     """
     session = read.session
     settings = composition().settings
