@@ -16,7 +16,7 @@ from web.administration.backups.disk_space import refuse_if_disk_full
 from web.administration.backups.errors import BackupRefused, NewerBackup, NoBackup, TargetNotEmpty
 from web.administration.backups.file_ownership import copy_ownership
 from web.administration.backups.manifest import UPLOADS_PREFIX, Manifest
-from web.administration.backups.stores import Store, count_rows_by_table, verify_audit_log
+from web.administration.backups.stores import Store, count_rows_by_table, sha256_of, verify_audit_log
 from web.core.config.databases import describe_database
 
 _DISK_FULL_MESSAGE: Final = (
@@ -48,7 +48,7 @@ def restore_backup(
     Args:
         path: The backup.
         database_url: The database to restore into.
-        data_dir: The folder for uploaded files. Existing files are kept.
+        data_dir: The folder for uploaded files. Existing files are kept unless they are damaged.
         report_progress: Receives progress reports.
         force: Replace a database that holds data.
         despite_audit: Also accept a backup whose audit log failed verification when the backup was made.
@@ -128,13 +128,13 @@ def _verify_restored_database(manifest: Manifest, database_url: str, report_prog
 def _restore_files(backup: BackupReader, folder: Path, report_progress: ProgressCallback) -> int:
     """Restore the uploaded files, and return how many were added.
 
-    A file that exists with the right size is skipped, because its name is the hash of its content.
+    A file whose hash equals its name is intact, and is kept even if the backup holds a damaged copy.
     """
     added = 0
     for number, member in enumerate(backup.files, start=1):
         report_progress("Bringing the files", number, len(backup.files))
         target = folder / member.name.removeprefix(UPLOADS_PREFIX)
-        if target.is_file() and target.stat().st_size == member.size:
+        if target.is_file() and sha256_of(target) == target.name:
             continue
         target.parent.mkdir(parents=True, exist_ok=True)
         temporary_path = target.with_name(f"incoming-{os.getpid()}-{target.name}")

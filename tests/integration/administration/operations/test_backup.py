@@ -132,8 +132,14 @@ def test_a_place_that_holds_data_is_replaced_only_when_it_is_meant(installation:
     assert (refused.exit_code, "--force" in refused.stderr) == (1, True)
     assert installation.rows() == worked
 
+    upload = next(path for path in (installation.data_dir / "files").rglob("*") if path.is_file())
+    content = upload.read_bytes()
+    upload.write_bytes(bytes(len(content)))
+
     replaced = installation("restore", str(backup), "--force")
     assert replaced.exit_code == 0, replaced.output
+    assert upload.read_bytes() == content
+    assert "1 uploaded files added" in replaced.stdout
     assert installation.rows() == before
     if installation.url.startswith("sqlite"):
         kept = replaced.stdout.split("is kept as ")[1].split()[0].rstrip(".")
