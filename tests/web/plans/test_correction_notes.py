@@ -4,10 +4,10 @@ from contextlib import closing
 from dataclasses import replace
 
 import pytest
-from sqlalchemy import select
+from sqlalchemy import select, update
 
 from tests.support.files.letters import letters_of_all
-from tests.support.plans.paper_records import NAMES, LoneOffice
+from tests.support.plans.paper_records import AGENCY, NAMES, LoneOffice, ago
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
 from workflows.organization.bodies import DecisionBody
@@ -16,7 +16,7 @@ from workflows.plans.documents.official_letters.printing import build_letter_ord
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.letter_layout import build_letter
 from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.models import Decision, Document, PaperRecord, PlanStep
+from workflows.plans.models import Consultation, Decision, Document, PaperRecord, PlanStep
 from workflows.plans.process.correction_notes.commands import CorrectPaperRecord, add_correction
 from workflows.plans.process.correction_notes.related import corrections_of_sealed_file
 
@@ -76,6 +76,25 @@ def test_a_note_on_a_paper_record_needs_the_second_person(office):
 
     for page in (planner.get(original), planner.get(f"/plans/{office.key}?tab=history"), citizen.get("/p/TH-55")):
         assert all(text in page.text for text in (NOTE, "0017.2/900", "0017.2/901"))
+
+
+def test_the_public_and_invitees_read_a_note_on_an_invitation_signed_on_paper(sqlite_url, tmp_path):
+    with closing(LoneOffice(sqlite_url, tmp_path)) as office:
+        office.employ("clerk", AGENCY)
+        office.start_after("draft")
+        invited = [{"sector": "regional", "name": "สำนักงานเกษตรจังหวัดน่าน"}]
+        office.do("planner", "plan_meeting", meeting_date=ago(-14), invitations=invited)
+        office.sign_on_paper("sign_invitation")
+        with office.engine.unit_of_work() as uow:
+            uow.session.execute(update(Consultation).values(window_opens_at=uow.now, window_closes_at=uow.now))
+        (paper,) = office.rows(PaperRecord, PaperRecord.kind == "wet_signature")
+        for text in (NOTE, "https://meet.example/room"):
+            office.confirm(office.submit(CorrectPaperRecord(paper.request_id, text), by="secretary"), by="planner")
+
+        public = office.app.test_client().get("/p/TH-55").text
+        assert NOTE in public
+        assert "meet.example" not in public
+        assert NOTE in office.browser("clerk").get(f"/tasks/{office.task('give_opinion').id}").text
 
 
 def test_an_administrator_corrects_only_the_entries_of_administrators(office):

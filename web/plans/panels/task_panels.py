@@ -72,7 +72,7 @@ from workflows.plans.queries.letters import read_invitation_details
 from workflows.plans.queries.registers import inputs_to
 from workflows.plans.review.national_review import list_intake_statuses
 from workflows.plans.review.remark_answers import remarks_to_answer
-from workflows.plans.rules.correction_notes import OriginalKind, corrected_keys
+from workflows.plans.rules.correction_notes import corrected_keys, corrected_original_of_signature
 from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
 from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.states import FileRole, InputState
@@ -266,7 +266,8 @@ def corrections_panel(read: Reading, task: Task) -> Contribution | None:
     if not (is_invitee or view) or not any(corrected_keys(read.session).values()):
         return None
     if view is None:
-        texts = correction_texts(OriginalKind.TASK, read_invitation_details(read, task.instance_id).signing_task_id)
+        invitation = read_invitation_details(read, task.instance_id)
+        texts = correction_texts(*corrected_original_of_signature(read.session, invitation.signing_task_id))
     else:
         texts = public_plan_corrections(get_document(read.session, view.page.summary.plan_key))
     return Contribution("plans/slots/corrections.html", {"texts": texts}) if texts else None

@@ -29,6 +29,7 @@ from workflows.participation.invitations.queries import is_meeting_open
 from workflows.participation.opinions.public_queries import as_public
 from workflows.participation.opinions.rounds import round_of
 from workflows.plans.queries.letters import invitation_of
+from workflows.plans.rules.correction_notes import corrected_original_of_signature
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -106,13 +107,15 @@ def _render_invitation(
         if invitee is None:
             return link_closed()
         round_ = round_of(read.session, invitee.invitation.consultation_id)
+        details = invitation_of(read, round_.consultation)
         page = render_template(
             "public/invitation.html",
             # the consultation round
             heard=as_public(read.session, round_, now=read.now),
             invitee=invitee,
             code=code,
-            meeting_details=invitation_of(read, round_.consultation),
+            meeting_details=details,
+            original=corrected_original_of_signature(read.session, details.signing_task_id),
             is_open=is_meeting_open(read.session, round_),
             comments=replies.comments_of(read.session, invitee),
             qr=qr_code_svg(personal_url(invitee)),

@@ -38,7 +38,7 @@ from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import IS_ADMITTED, Consultation, Cycle, Decision, Document, Edition, Opinion, PlanFile
 from workflows.plans.queries.letters import invitation_of
 from workflows.plans.queries.skipped_decisions import CONSULT_STEP, skips_for_keys
-from workflows.plans.rules.correction_notes import OriginalKind, corrections_for
+from workflows.plans.rules.correction_notes import corrected_original_of_signature, corrections_for
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, PlanLevel
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
@@ -359,7 +359,8 @@ def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
     if day is None or consultation.window_opens_at is None or not (consultation.held_on or _is_running(round_)):
         return None
     invitation = invitation_of(read, consultation)
-    corrections = corrections_for(read.session, OriginalKind.TASK, invitation.signing_task_id)
+    kind, key = corrected_original_of_signature(read.session, invitation.signing_task_id)
+    corrections = corrections_for(read.session, kind, key)
     public_corrections = [
         note
         for note in corrections

@@ -14,7 +14,8 @@ from workflows.core.database.entry_notes.models import EntryNote, NoteAction
 from workflows.core.database.entry_notes.queries import notes_of
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import text
-from workflows.plans.models import Decision, Document, IssuedFile, PaperRecord, PlanStep
+from workflows.plans.models import Decision, Document, IssuedFile, PaperRecord, PaperRecordKind, PlanStep
+from workflows.plans.rules.paper_source import paper_record_of_task
 
 CORRECTION_ADDED: Final = "correction_added"
 """The kind of the audit entry that repeats a correction note."""
@@ -64,6 +65,18 @@ def original_of_decision(session: Session, decision: Decision) -> tuple[Original
     if decision.paper_id:
         return OriginalKind.PAPER_RECORD, session.get_one(PaperRecord, decision.paper_id).request_id
     return OriginalKind.TASK, decision.task_id
+
+
+def corrected_original_of_signature(session: Session, task_id: str) -> tuple[OriginalKind, str | int | None]:
+    """Return the kind and key that hold a signature's notes, if it has any: its paper record, or else its task.
+
+    A record of work before adoption is left out, because its notes may concern other steps, which are not public.
+    """
+    if task_id and corrected_keys(session)[OriginalKind.PAPER_RECORD]:
+        paper = paper_record_of_task(session, task_id)
+        if paper and paper.kind == PaperRecordKind.WET_SIGNATURE:
+            return OriginalKind.PAPER_RECORD, paper.request_id
+    return OriginalKind.TASK, task_id
 
 
 @once_per_reading
