@@ -35,6 +35,7 @@ RETRY_DELAY: Final = dt.timedelta(hours=1)
 """The delay before an action on a suspended instance is retried."""
 
 DONE: Final = "done"
+_NEVER_OFFERED_ROLES: Final = DECIDING_ROLES | {"deputy_governor"}
 _ACTION: Final = DeadlineAction.__table__.c
 _DEADLINE: Final = TaskDeadline.__table__.c
 _EARLIEST: Final = Prepared(select(func.min(_ACTION.next_at)).where(HAS_NEXT_ATTEMPT))
@@ -112,8 +113,8 @@ class EscalationActionJob(TimedDuty):
                 uow.tasks.release(task_id)
             case EscalationActionKind.OFFER:
                 groups = [group for group in deadline.groups.split(",") if group]
-                # The task of a deciding body, such as a committee, must never be offered to others.
-                if any(group.partition("@")[0] in DECIDING_ROLES for group in groups):
+                # The task of a signer or a deciding body, such as a committee, must never be offered to others.
+                if any(group.partition("@")[0] in _NEVER_OFFERED_ROLES for group in groups):
                     raise StateConflict("Expected a task that others may do, but a body decides it; only notify them.")
                 stays_local = read_escalation_policies(uow.session).stays_local(deadline)
                 ownership = Ownership(deadline.assignee, (), groups, deadline.unit, stays_local)

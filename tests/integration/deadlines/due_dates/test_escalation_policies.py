@@ -149,18 +149,19 @@ def test_a_rung_raises_the_priority_and_offers_the_task_further(clockwork: Clock
 
 
 @pytest.mark.both_databases
-def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork) -> None:
+@pytest.mark.parametrize("signer", ["governor@TH-52", "deputy_governor@TH-52"])
+def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork, signer: str) -> None:
     change(
         clockwork,
         EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.OFFER, "position:system_admin@TH"),)),
     )
-    clockwork.driver.deploy(process("p").start().user_task("sign", groups=GOVERNOR, due="working-days:10").end())
+    clockwork.driver.deploy(process("p").start().user_task("sign", groups=signer, due="working-days:10").end())
     clockwork.driver.start("p", {"unit": "TH-52"})
 
     clockwork.at(PLUS_1)
     clockwork.at(PLUS_2)
 
-    assert clockwork.driver.task("sign").candidate_groups == ("governor@TH-52",)
+    assert clockwork.driver.task("sign").candidate_groups == (signer,)
     assert set(DecisionBody) == DECIDING_ROLES
 
 
