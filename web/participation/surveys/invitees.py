@@ -1,4 +1,4 @@
-"""The invitees of a survey and their personal links. The pages never say who has replied."""
+"""The invitees of a survey and their personal links. The list hides who has replied, but a used link shows it."""
 
 from __future__ import annotations
 
