@@ -154,7 +154,7 @@ def _print_results(rows: Sequence[Measurement], bench: BenchmarkRunner, *, quick
         for row in rows
     ]
     print_table("", headings, table_rows, right=("value", "floor", "ratio", "must", "goal"))
-    print_line("floor: the same rows by bare SQL, equally durable, in the same run; ratio: value to floor.")
+    print_line("floor: a minimal baseline, measured in the same run; ratio: value to floor.")
     print_line("of the bar: how much of what must be reached is used up; a full line stands exactly at it.")
     for note in bench.notes:
         print_line(f"note: {note}")

@@ -120,6 +120,7 @@ def test_people_see_bars_and_what_was_measured_on(figures: dict[str, tuple[float
     assert "✓ goal" in shown.stdout
     assert "1,235" in shown.stdout
     assert "note: made up" in shown.stdout
+    assert "floor: a minimal baseline" in shown.stdout
     assert "QUICK" in shown.stdout
     assert "synchronous=FULL" in shown.stdout
     assert "cores" in shown.stdout
