@@ -163,9 +163,11 @@ soak: setup system ## run the reliability scenarios R1 to R18 in full, then `mak
 fuzz: setup ## give 20,000 damaged inputs to each of our parsers; this takes long (FUZZ_SEED=7 changes the inputs)
 	FUZZ_RUNS=$${FUZZ_RUNS:-20000} $(BIN)/python -m pytest tests/unit/engine/validation/test_fuzz.py tests/unit/imports/test_list_fuzz.py tests/unit/plans/test_document_fuzz.py tests/web/core/test_form_fuzz.py -n 2 -q --timeout=0
 
+ZONES = UTC Asia/Bangkok America/New_York
+
 .PHONY: zones
-zones: setup system ## run every test without sampling, in three time zones
-	for zone in UTC Asia/Bangkok America/New_York; do echo "TZ=$$zone"; TZ=$$zone TESTS_IN_FULL=1 $(BIN)/python -m pytest -n 2 --dist loadscope --no-loadscope-reorder -q || exit 1; done
+zones: setup system ## run every test without sampling, in three time zones (ZONES=UTC and PART=tests/web select)
+	for zone in $(ZONES); do echo "TZ=$$zone"; TZ=$$zone TESTS_IN_FULL=1 $(BIN)/python -m pytest $(PART) -n $(WORKERS) --dist loadscope --no-loadscope-reorder -q || exit 1; done
 
 .PHONY: scale
 scale: setup ## simulate a multi-server installation with nginx, workers, PostgreSQL and PgBouncer
