@@ -132,6 +132,9 @@ def test_every_shipped_task_has_one_how_to_and_other_tasks_get_the_general_one(o
 def test_every_quoted_label_is_in_the_interface_with_that_translation():
     known = {(message.string, message.id) for path in catalogue_files() for message in read_catalogue(path)}
     known |= {(name, SHIPPED_CATALOGUE.find(name)) for name, _roles in shipped_tasks()}
+    for path in DEFINITIONS.rglob("*.bpmn"):
+        for expression in etree.parse(path).xpath("//@*[local-name() = 'taskName']"):
+            known |= {(name, SHIPPED_CATALOGUE.find(name)) for name in re.findall(r'"([^"]*)"', expression)}
     forms = {path.name: path.read_bytes() for path in DEFINITIONS.rglob("*.form")}
     known |= {(text, SHIPPED_CATALOGUE.find(text)) for text in source_texts(forms)}
     quoted = [

@@ -223,10 +223,11 @@ def test_every_kind_of_note_has_a_notification_and_an_email(product):
 
 @pytest.mark.parametrize("kind", ["comment", "question"])
 def test_a_withdrawn_note_keeps_its_place_but_hides_its_text_and_file(product, kind):
+    text = f"Misdirected-{kind}"  # Both cases share the reader's inbox.
     url = f"/conversations/{give_task(product).id}"
     author, reader = browser_of(product, AGENCY), browser_of(product, HEAD)
-    values = {"colleague": product.holder(HEAD).actor.id, "text": "Misdirected"}
-    author.post(f"{url}/{kind}", {**values, "attachment": (io.BytesIO(PDF), "Misdirected.pdf")})
+    values = {"colleague": product.holder(HEAD).actor.id, "text": text}
+    author.post(f"{url}/{kind}", {**values, "attachment": (io.BytesIO(PDF), f"{text}.pdf")})
     withdraw, file = html.fromstring(author.get(url).text).xpath("//*[@data-note]//a/@href")
     note = file.partition("/files")[0]
     assert withdraw not in reader.get(url).text
@@ -237,14 +238,14 @@ def test_a_withdrawn_note_keeps_its_place_but_hides_its_text_and_file(product, k
 
     for page in (reader.get(url), reader.get(note, follow_redirects=True)):
         assert "Wrong file" in page.text
-        assert "Misdirected" not in page.text
-    assert "Misdirected" not in reader.get("/", follow_redirects=True).text + reader.get(withdraw).text
+        assert text not in page.text
+    assert text not in reader.get("/", follow_redirects=True).text + reader.get(withdraw).text
     assert reader.get(file).status_code == 404
     assert "data-refusal" in author.get(withdraw).text
     if kind == "question":
         assert reader.post(note, {"text": "An answer"}).status_code == 409
-    author.post(f"{url}/{kind}", {**values, "attachment": (io.BytesIO(PDF), "Misdirected.pdf")})
-    assert "Misdirected" in reader.get(url).text
+    author.post(f"{url}/{kind}", {**values, "attachment": (io.BytesIO(PDF), f"{text}.pdf")})
+    assert text in reader.get(url).text
 
 
 def delivery_states(product, note):

@@ -109,8 +109,8 @@ def test_who_only_looks_reminds_nobody(product: Product) -> None:
 
 
 def test_only_the_late_office_is_invited_to_add_a_cause(product):
-    link = f"/{clock_of(product, 'TH-52')}#cause"
-    planner, above = browser(product, PLANNER), browser(product, NESDC)
+    link = f"/{clock_of(product, 'TH-51')}#cause"  # Another test gives TH-52 a cause.
+    planner, above = browser(product, NEIGHBOUR), browser(product, NESDC)
 
     for page in ("/deadlines", "/deadlines/causes?cause="):
         assert link in planner.get(page).text

@@ -100,8 +100,11 @@ def test_a_link_opens_one_invitation_and_stays_out_of_logs_caches_and_the_databa
             assert find_link(read.session, link[-32:], "another key", purpose="consultation") is None
             assert find_link(read.session, link[-32:], product.app.secret_key, purpose="survey") is None
     with closing(sqlite3.connect(sqlite_url.removeprefix("sqlite:///"))) as database:
-        assert logged
-        assert link[-24:] not in f"{logged}{list(database.iterdump())}"
+        tables = database.execute("SELECT name FROM sqlite_master WHERE type = 'table'").fetchall()
+        stored = [row for (table,) in tables for row in database.execute(f'SELECT * FROM "{table}"')]
+    assert logged
+    assert stored
+    assert link[-24:] not in f"{logged}{stored}"
 
 
 @pytest.mark.both_databases
