@@ -1,4 +1,9 @@
-"""The invitees of a survey and their personal links. The list hides who has replied, but a used link shows it."""
+"""The invitees of a survey and their personal links.
+
+The list hides who has replied, but a used link shows it, so the form and the slips tell invitees that staff can find
+out. Hiding the link's state would not make them anonymous: staff could hand out one link at a time and watch the
+results.
+"""
 
 from __future__ import annotations
 
@@ -117,8 +122,11 @@ def slips(survey_id: int) -> Response:
             for invitee in survey_invitees
             if not invitee.link.revoked_at
         ]
-        note = f"{_('This link is yours alone, and accepts one reply.')} {describe_last_day(survey)}"
-        pdf = printed_slips(survey, named_links, note, day_of(read.now))
+        link_terms = _(
+            "This link accepts one reply from your organisation. The staff who run the survey can see whether you "
+            "have replied, and may be able to work out your answers."
+        )
+        pdf = printed_slips(survey, named_links, f"{link_terms} {describe_last_day(survey)}", day_of(read.now))
     return download(pdf, f"survey-{survey_id}-slips.pdf", "application/pdf")
 
 

@@ -121,6 +121,16 @@ def test_a_personal_link_takes_one_reply_and_can_end(office, planner, citizen):
     assert (results_of(office).replies, results_of(office, invited=True).replies) == (0, 1)
 
 
+def test_invitees_are_told_that_staff_can_see_whether_they_have_replied(office, planner, citizen):
+    disclosure = "ทราบได้ว่าท่านตอบแล้วหรือไม่"
+    submit(planner, "/surveys/1/invitees")
+    (link,) = html.fromstring(planner.get("/surveys/1/invitees").text).xpath("//td[@data-link]/text()")
+
+    assert disclosure in citizen.get(link).text
+    assert bare(disclosure) in bare_text_of(planner.get("/surveys/1/slips.pdf").data)
+    assert disclosure not in citizen.get(PUBLIC).text
+
+
 def test_edits_keep_the_meaning_of_existing_answers(office, planner, citizen):
     url = "/surveys/1/questions"
     submit(planner, f"{url}/0", text="<b>เพศ</b> #x", options="ชาย\nหญิง", position="1")
