@@ -15,7 +15,7 @@ from sqlalchemy import BindParameter, and_, bindparam, or_, select
 
 from engine.execution.rows import Columns
 from engine.execution.transaction import Transaction
-from engine.states import InstanceState, JobKind
+from engine.states import InstanceState, JobKind, JobState
 from engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
 from engine.store.incident import OPEN as OPEN_INCIDENT
 from engine.store.job import OPEN as OPEN_JOB
@@ -43,6 +43,7 @@ _CHILDREN: Final = select(InstanceRow.__table__).where(
     )
 )
 _WAITING_JOB_KINDS: Final = frozenset({JobKind.TIMER, JobKind.EXTERNAL})
+_CALL_JOB_KINDS: Final = frozenset({JobKind.START_CHILD, JobKind.CHILD_DONE})
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,16 +69,22 @@ class OpenRows:
 
     @property
     def at_rest(self) -> bool:
-        """Whether no job is about to advance the instance. Timers, external jobs and parked tokens do not count."""
+        """Whether no job is about to advance the instance.
+
+        Timers, external jobs and parked tokens do not count. Nor does a call activity that has failed to start its
+        child or to receive the child's result, because its job runs again only when somebody retries it.
+        """
         return all(
-            job["kind"] in _WAITING_JOB_KINDS or (job["kind"] == JobKind.CONTINUE and job["wait_id"] is not None)
+            job["kind"] in _WAITING_JOB_KINDS
+            or (job["kind"] == JobKind.CONTINUE and job["wait_id"] is not None)
+            or (job["kind"] in _CALL_JOB_KINDS and job["state"] == JobState.FAILED)
             for job in self.jobs
         )
 
     def wait_start_times(self) -> dict[str, dt.datetime]:
-        """Return the start time of each wait, by wait ID."""
+        """Return the start time of each wait, by wait ID. It is unknown for a call whose child has ended."""
         child_starts = {child["parent_wait_id"]: child["started_at"] for child in self.children}
-        rows = (*self.subscriptions, *self.jobs, *self.tasks)
+        rows = (*self.subscriptions, *(job for job in self.jobs if job["kind"] != JobKind.CHILD_DONE), *self.tasks)
         return child_starts | {row["wait_id"]: row["created_at"] for row in rows if row["wait_id"] is not None}
 
 

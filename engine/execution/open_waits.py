@@ -55,7 +55,8 @@ def open_waits(tx: Transaction, instance: LockedInstance, waits: Iterable[Wait],
             due_at = _attached_task_due_at(instance, wait, waits, due) or wait.due_at
             jobs.append(job_values(tx, JobKind.TIMER, due_at, **_wait_columns(instance, wait)))
         elif wait.kind is WaitKind.CHILD:
-            _start_child(tx, instance, wait)
+            payload = start_child_payload(instance, wait)
+            insert_immediate_job(tx, JobKind.START_CHILD, **_wait_columns(instance, wait), payload=payload)
         # A condition needs no row, as only its own variables trigger it.
         elif wait.kind is not WaitKind.CONDITION:
             subscriptions.append(_subscription(instance, wait))
@@ -156,22 +157,18 @@ def _subscription(instance: LockedInstance, wait: Wait) -> dict[str, Any]:
     }
 
 
-def _start_child(tx: Transaction, instance: LockedInstance, wait: Wait) -> None:
+def start_child_payload(instance: LockedInstance, wait: Wait) -> dict[str, object]:
+    """Return the payload of the job that starts a call activity's child instance."""
     # An input mapping to `business_key` sets the child's business key. Otherwise the child inherits the parent's.
     mapped_key = wait.variables.get("business_key")
-    insert_immediate_job(
-        tx,
-        JobKind.START_CHILD,
-        **_wait_columns(instance, wait),
-        payload={
-            "process_id": wait.process_id,
-            "binding": wait.binding,
-            "version_tag": wait.version_tag,
-            "version": wait.version,
-            "variables": wait.variables,
-            "business_key": mapped_key if isinstance(mapped_key, str) else instance.business_key,
-        },
-    )
+    return {
+        "process_id": wait.process_id,
+        "binding": wait.binding,
+        "version_tag": wait.version_tag,
+        "version": wait.version,
+        "variables": wait.variables,
+        "business_key": mapped_key if isinstance(mapped_key, str) else instance.business_key,
+    }
 
 
 def _wait_columns(instance: LockedInstance, wait: Wait) -> dict[str, Any]:

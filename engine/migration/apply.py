@@ -24,6 +24,7 @@ from engine.execution.effects import EffectWriter
 from engine.execution.event_fields import instance_event_fields, task_event_fields
 from engine.execution.jobs import close_continuation_job, continue_later, hold_jobs, retry_job
 from engine.execution.open_rows import open_tasks
+from engine.execution.open_waits import start_child_payload
 from engine.execution.rows import read_names
 from engine.execution.stepper import refresh_element_instances, save_state
 from engine.execution.task_reopening import restore_tasks
@@ -224,6 +225,7 @@ def _migrate_rows(
             and timer_changes
         ):
             tx.note_due_time(timer_changes["due_at"])
+    _migrate_unstarted_calls(instance, preview, journal)
     for row in related_rows.subscriptions:
         if row["wait_id"] in closed_wait_ids:
             dropped.append({**row, "message_id": None})
@@ -235,6 +237,16 @@ def _migrate_rows(
     for row in related_rows.children:
         journal.change(InstanceRow, row, parent_element_id=map_element(row["parent_element_id"]))
     return journal, dropped
+
+
+def _migrate_unstarted_calls(instance: LockedInstance, preview: MigrationPreview, journal: Journal) -> None:
+    """Give each job that failed to start a child the call of the new version, which a retry then starts."""
+    changed_waits = {retained.id: retained.wait for retained in preview.migrated.retained_waits}
+    for job in (job for job in preview.open_rows.jobs if job["kind"] == JobKind.START_CHILD):
+        # Starting the child does not change the parent's state, so only the job's state can prevent an undo after that.
+        journal.note(JobRow, job["id"], {"state": job["state"]}, {"state": job["state"]})
+        if (wait := changed_waits[job["wait_id"]]) is not None:
+            journal.change(JobRow, job, payload=codec.dumps(start_child_payload(instance, wait)).decode())
 
 
 def _emit_migration_events(

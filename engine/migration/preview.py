@@ -108,6 +108,7 @@ def _build_route(tx: Transaction, instance_row: Columns, plan: MigrationPlan, op
         ),
         redirects=redirects,
         renamed=renamed_variables(_version_forms(tx, plan.source), _version_forms(tx, plan.target), visited_steps),
+        unstarted_calls=frozenset(job["wait_id"] for job in open_rows.jobs if job["kind"] == JobKind.START_CHILD),
     )
 
 

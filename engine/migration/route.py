@@ -27,6 +27,7 @@ class Route:
     # The element that starts instead of each removed step.
     redirects: Mapping[str, str] = field(default_factory=dict)
     renamed: Mapping[str, RenamedField] = field(default_factory=dict)  # The renamed answers, by their old variables.
+    unstarted_calls: frozenset[str] = frozenset()  # The wait IDs of the calls that failed to start a child.
     origins: Mapping[str, str] = field(init=False)  # The old ID of each mapped element, by its new ID.
 
     def __post_init__(self) -> None:

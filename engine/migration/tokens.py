@@ -218,7 +218,8 @@ class TokenPlacement:
             yield ObstacleCode.ITEMS_CHANGED
         if token.wait is WaitKind.JOB and _work_settings(old_element) != _work_settings(new_element):
             yield ObstacleCode.WORK_CHANGED
-        if token.wait is WaitKind.CHILD and _call_target(old_element) != _call_target(new_element):
+        has_child = token.wait is WaitKind.CHILD and token.wait_id not in self._route.unstarted_calls
+        if has_child and _call_target(old_element) != _call_target(new_element):
             yield ObstacleCode.CALL_CHANGED
         if is_open and (unmapped_ids or _ad_hoc_settings(old_element) != _ad_hoc_settings(new_element)):
             yield ObstacleCode.CHOICES_CHANGED

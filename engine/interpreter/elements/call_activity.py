@@ -21,6 +21,15 @@ class CallActivity(WorkNode):
 
     @override
     def execute(self, token: Token) -> bool:
+        token.workflow.top_workflow.open_wait(self.wait_of(token), token)
+        return False
+
+    def wait_of(self, token: Token) -> Wait:
+        """Evaluate the call's settings and return its wait.
+
+        Raises:
+            StepFailed: The ID of the called process is missing or cannot be evaluated.
+        """
         instance: Instance = token.workflow.top_workflow
         call = self.element.call
         scope = token.scope
@@ -29,7 +38,7 @@ class CallActivity(WorkNode):
             raise StepFailed(element_id, "expression_error", "Expected a process to call, but there is none.")
         process_id = required_text(call.process_id, scope, instance.context, element_id, expected="the id of a process")
         inputs = scope.everything() if call.propagate_all_parent_variables else local_variables(token)
-        wait = Wait(
+        return Wait(
             id=token.wait_id,
             token=token.id,
             part=token.part,
@@ -42,8 +51,6 @@ class CallActivity(WorkNode):
             version_tag=call.version_tag,
             version=call.version,
         )
-        instance.open_wait(wait, token)
-        return False
 
     @override
     def triggered(self, token: Token, results: Variables) -> None:
