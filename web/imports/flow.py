@@ -7,6 +7,7 @@ Applying the import remembers these choices for the office's next file.
 from __future__ import annotations
 
 import hashlib
+import io
 import re
 from dataclasses import replace
 from http import HTTPStatus
@@ -91,13 +92,25 @@ def upload(importer: Importer, file: tuple[str, IO[bytes]] | None = None) -> Res
 
 
 def store_file(importer: Importer, file: tuple[str, IO[bytes]] | None) -> int:
-    """Read and store a file, and return the id of its import. Raises `ReadingRefused`."""
+    """Scan, read and store an uploaded file, and return the id of its import. Raises `ReadingRefused`."""
     if file is None:
         raise ReadingRefused(_("Choose a file first."))
-    name = clean_content_text(file[0])[:MAX_FILE_NAME_LENGTH]
+    return _store(importer, *file, is_upload=True)
+
+
+def store_text(importer: Importer, name: str, text: str) -> int:
+    """Read and store typed, pasted or shipped text, and return the id of its import. Raises `ReadingRefused`.
+
+    The virus scanner does not check the text, so the content of an upload must go through `store_file`.
+    """
+    return _store(importer, name, io.BytesIO(text.encode()), is_upload=False)
+
+
+def _store(importer: Importer, name: str, stream: IO[bytes], *, is_upload: bool) -> int:
+    name = clean_content_text(name)[:MAX_FILE_NAME_LENGTH]
     try:
-        content = load_file(file[1])
-        if problem := scan_problem(name, content):
+        content = load_file(stream)
+        if is_upload and (problem := scan_problem(name, content)):
             raise ReadingRefused(problem)
         with reading() as read:
             parsed = importer.read(read, name, content)

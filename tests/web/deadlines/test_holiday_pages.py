@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import datetime as dt
 import io
 import re
@@ -17,7 +18,10 @@ from tests.support.engine.bpmn import process
 from tests.support.organization.demo_people import ADMIN, switched_browser
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.product import Product
+from web.core.composition import EXTENSION
 from workflows.core.calendar import BANGKOK, CalendarChange, day_of, moment_of
+from workflows.core.files.store import DirectoryStore
+from workflows.core.files.virus_scan import ClamAv
 from workflows.deadlines.recalculation import announce
 from workflows.plans.commands import reissue_due
 
@@ -337,6 +341,26 @@ def test_a_file_whose_area_is_changed_is_shown_again_with_its_days_ticked(drafti
     assert again.status_code == 200
     assert ticked(again.text) == ["2027-03-03|TH-55|งานประจำปี"]
     assert "วันสงกรานต์" in again.text  # the nation has that day off already
+
+
+def test_a_scanner_outage_blocks_only_uploaded_holidays(drafting: Product, tmp_path) -> None:
+    drafting.clock.set("2026-12-08T09:00:00+07:00")
+    with drafting.engine.unit_of_work() as uow:
+        make_calendar_earlier(uow.session)
+    store = DirectoryStore(tmp_path / "files", scanner=ClamAv(f"unix://{tmp_path / 'stopped'}"))
+    drafting.app.extensions[EXTENSION] = dataclasses.replace(drafting.app.extensions[EXTENSION], files=store)
+    browser = switched_browser(drafting, ADMIN)
+    text = "2027-03-03,วันหยุดพิเศษ"
+
+    typed = browser.post("/holidays/import", {"text": text}).text
+    (form,) = lxml.html.fromstring(typed).xpath("//form[.//input[@name='shown']]")
+    edited = browser.post("/holidays/import", dict(form.form_values()) | {"text": text.replace("03,", "04,")}).text
+    shipped = browser.post("/holidays/import", {"act": "shipped"}).text
+    uploaded = browser.post("/holidays/import", {"file": (io.BytesIO(text.encode()), "a.csv")})
+
+    assert [ticked(page)[0][:10] for page in (typed, edited, shipped)] == ["2027-03-03", "2027-03-04", "2026-12-16"]
+    assert uploaded.status_code == 422
+    assert "โปรแกรมตรวจไวรัสไม่ตอบสนอง" in uploaded.text
 
 
 def test_the_holidays_of_an_upgrade_are_previewed_and_move_due_dates(drafting: Product) -> None:

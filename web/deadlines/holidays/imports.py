@@ -8,7 +8,6 @@ keeps the file and the user's unconfirmed choices (the draft) in a `StoredImport
 from __future__ import annotations
 
 import datetime as dt
-import io
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
@@ -319,16 +318,19 @@ def file_submit() -> tuple[str, int] | Response:
     """Preview a file's holidays and the due dates that they would move, or import them."""
     importer = HolidayImporter()
     sent = HolidayImportAction()
+    file = flow.uploaded_file()
     import_id = sent.import_id or 0
     errors = []
     try:
         is_unchanged = False
-        if import_id and not flow.uploaded_file():
+        if import_id and not file:
             import_id, is_unchanged = _update_preview(importer, import_id, sent.revision)
         elif sent.act == "shipped":
-            import_id = flow.store_file(importer, _shipped_file())
+            import_id = flow.store_text(importer, _("New holidays in this version"), _shipped_csv())
+        elif file:
+            import_id = flow.store_file(importer, file)
         else:
-            import_id = flow.store_file(importer, flow.uploaded_file() or _typed_text_as_file(_("Text of the file")))
+            import_id = flow.store_text(importer, _("Text of the file"), sent.text)
         if sent.act == "confirm" and (is_unchanged or not sent.has_preview):
             flow.apply_once(importer, import_id)
     except flow.ReadingRefused as refusal:
@@ -367,7 +369,7 @@ def _update_preview(importer: HolidayImporter, import_id: int, seen_revision: in
             return import_id, True
         parsed = flow.read_again(read, importer, stored, choices_of(stored), area=area) if is_same_text else None
     if parsed is None:
-        import_id = flow.store_file(importer, _typed_text_as_file(name))
+        import_id = flow.store_text(importer, name, HolidayImportAction().text)
         flow.save_draft(importer, import_id)
         return import_id, False
     transact(partial(flow.save_reading, importer=importer, import_id=import_id, parsed=parsed, revision=revision))
@@ -384,17 +386,13 @@ def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeCalendar:
     return ChangeCalendar(CalendarChange(add=selected_holidays(lines)), _note(form))
 
 
-def _shipped_file() -> tuple[str, io.BytesIO]:
-    """Return the holidays that an upgrade has brought as a file to import. Raises `ReadingRefused` without any."""
+def _shipped_csv() -> str:
+    """Return the holidays that an upgrade has brought as text to import. Raises `ReadingRefused` without any."""
     with reading() as read:
         holidays = new_shipped_holidays(read.session, served_holiday_areas(read.session))
     if not holidays:
         raise flow.ReadingRefused(_("This version has no more new holidays to review."))
-    return _("New holidays in this version"), io.BytesIO(as_csv(holidays))
-
-
-def _typed_text_as_file(name: str) -> tuple[str, io.BytesIO]:
-    return name, io.BytesIO(HolidayImportAction().text.encode())
+    return as_csv(holidays).decode()
 
 
 def _area(form: Mapping[str, str]) -> str:
