@@ -18,6 +18,7 @@ from sqlalchemy.exc import DBAPIError
 from engine import SYSTEM, HistoryFilter, InvalidArgument, ProcessEngine, SigningKey
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.administration.audit import found, search
+from tests.support.engine.bpmn import process
 from tests.support.organization.appointments import account, name
 from tests.support.organization.demo_people import AUDITOR, GOVERNOR
 from tests.support.pages.page_text import words_at
@@ -128,11 +129,19 @@ def test_one_button_verifies_chains_and_the_anchors_kept_outside(drafting: Produ
     assert "ไม่ได้ตรวจลายมือชื่อ" not in proof(auditor)
     assert key.id not in proof(auditor)
 
-    (tmp_path / "next.pem.pub").write_bytes(SigningKey.create(tmp_path / "next.pem").public.pem)
+    next_key = SigningKey.create(tmp_path / "next.pem")
+    (tmp_path / "next.pem.pub").write_bytes(next_key.public.pem)
     settings = dataclasses.replace(settings, audit_key=tmp_path / "next.pem")
     drafting.app.extensions[EXTENSION] = dataclasses.replace(parts, settings=settings)
     auditor.post("/audit/check")
     assert all(part in proof(auditor) for part in ("อาศัยกุญแจอื่น", key.id, "ถึงฉบับที่ 1 "))
+
+    drafting.engine.deploy(process("later").start().end().file())
+    drafting.engine.start("later")
+    drafting.engine.take_anchors(next_key)
+    auditor.post("/audit/check")
+    assert f"กุญแจเดิม {key.id} ใช้ลงนามหลักฐานยืนยันประวัติถึงฉบับที่ 1 " in proof(auditor)
+    assert html.fromstring(auditor.get("/audit").text).xpath("//*[@id='proof']/*[contains(@class, 'notice-done')]")
 
     with drafting.engine.unit_of_work() as uow:
         run = uow.session.scalar(text("SELECT process_instance_id FROM plan_document WHERE unit = 'TH-52'"))

@@ -10,7 +10,7 @@ import datetime as dt
 import json
 import logging
 import os
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import asdict, dataclass, field
 from typing import Final
 
@@ -53,7 +53,9 @@ class VerificationResult:
     anchor_findings: list[tuple[int, str]]
     last_anchor: str = ""  # the last anchor's time; empty if there is none, and in older results
     unanchored: int = 0  # the number of entries that no anchor covers
-    # by the ID of each key other than the current one, the number of the last anchor that it signed
+    # by the ID of each key that a routine change replaced, the number of the last anchor that it signed
+    replaced_keys: dict[str, int] = field(default_factory=dict)
+    # the same for every other key except the current one
     other_keys: dict[str, int] = field(default_factory=dict)
 
     @property
@@ -120,6 +122,38 @@ def _current_key_id(settings: Settings) -> str | None:
         return None
 
 
+class KeyTrackingSeries(AnchorSeries):
+    """A series of anchors that also knows in which order its keys were used."""
+
+    def __init__(self, keys: Sequence[PublicKey]) -> None:
+        super().__init__(keys)
+        self._first_sequence_by_key: dict[str, int] = {}
+
+    @override
+    def add(self, anchors: Iterable[SignedAnchor]) -> None:
+        def note_new_keys() -> Iterator[SignedAnchor]:
+            for signed in anchors:
+                yield signed  # The series checks the signature before it records the key.
+                self._first_sequence_by_key = self.last_sequence_by_key | self._first_sequence_by_key
+
+        super().add(note_new_keys())
+
+    def replaced_keys(self, current_id: str | None) -> dict[str, int]:
+        """Return the number of the last anchor of each key that stopped signing before any later key began.
+
+        No key counts as replaced until the current key has signed an anchor. Each anchor holds the hash of the one
+        before it, so from then on an earlier key alone cannot change the earlier anchors.
+        """
+        first = self._first_sequence_by_key
+        if current_id is None or current_id not in first:
+            return {}
+        return {
+            key: last
+            for key, last in self.last_sequence_by_key.items()
+            if last < first[current_id] and not any(first[key] < start <= last for start in first.values())
+        }
+
+
 @dataclass(frozen=True, slots=True)
 class VerifyAudit:
     """The payload of a verification job."""
@@ -147,14 +181,16 @@ class Verifier(QueueRunner[VerifyAudit]):
 
     def _verify(self, progress: Progress) -> VerificationResult:
         keys = public_keys(self._settings)
-        other_ids = {key.id for key in keys} - {_current_key_id(self._settings)}
-        with AnchorSeries(keys) as series:
+        current_id = _current_key_id(self._settings)
+        with KeyTrackingSeries(keys) as series:
             last_exported = self._add_exported_anchors(series)
             exported_count = series.count
             series.add(self._stored_anchors_after(last_exported))
             report = self._engine.verify_audit(progress.report, anchors=series)
             last_at = series.last_at
             covered = series.covered
+        replaced_keys = series.replaced_keys(current_id)
+        other_ids = {key.id for key in keys} - {current_id, *replaced_keys}
         return VerificationResult(
             chains=report.instances,
             lines=report.entries,
@@ -168,6 +204,7 @@ class Verifier(QueueRunner[VerifyAudit]):
             anchor_findings=[(finding.sequence, finding.reason) for finding in report.anchor_findings[:MAX_FINDINGS]],
             last_anchor=last_at.isoformat() if last_at is not None else "",
             unanchored=max(0, report.entries - covered),
+            replaced_keys=replaced_keys,
             other_keys={key: last for key, last in series.last_sequence_by_key.items() if key in other_ids},
         )
 
