@@ -42,12 +42,16 @@ def load_breaks(session: Session, series_ids: Collection[int]) -> dict[int, list
 
 
 def comparable(measure: Measure, series: Series, period: str, other: str) -> bool:
-    """Return whether no break separates two periods.
+    """Return whether no break separates two periods."""
+    earlier, later = sorted((period, other))
+    return period == other or not any(
+        separates(series_break.on, earlier, later, series.period_kind) for series_break in breaks_of(measure, series)
+    )
+
+
+def separates(break_day: dt.date, earlier: str, later: str, period_kind: str) -> bool:
+    """Return whether a break on this day separates two periods.
 
     A period that contains a break compares with neither side, because publishers differ in how they count it.
     """
-    if period == other or not (breaks := breaks_of(measure, series)):
-        return True
-    start = first_day(min(period, other), series.period_kind)
-    end = last_day(max(period, other), series.period_kind)
-    return not any(start < series_break.on <= end for series_break in breaks)
+    return first_day(earlier, period_kind) < break_day <= last_day(later, period_kind)

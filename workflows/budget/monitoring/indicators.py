@@ -24,10 +24,10 @@ from workflows.data.calculations.formulas import Formula
 from workflows.data.calculations.queries import calculate_figures
 from workflows.data.measures import name_key
 from workflows.data.models import Batch, Measure, MeasureName, Series, SeriesValue, is_current
-from workflows.data.periods import YEARLY, first_day, last_day
+from workflows.data.periods import YEARLY
 from workflows.data.releases.models import ReleasedValue
 from workflows.data.releases.queries import find_release
-from workflows.data.series_breaks import load_breaks
+from workflows.data.series_breaks import load_breaks, separates
 from workflows.data.states import Status
 from workflows.plans.content.baselines.catalogue import catalogues_for, formula_of
 from workflows.plans.content.linking.issues import placed_under_issue
@@ -143,7 +143,7 @@ class IndicatorStatus:
         return _pace(next((point for point in points if not self._spans_break(point, actual)), None), actual)
 
     def _spans_break(self, start: IndicatorPoint, end: IndicatorPoint) -> bool:
-        return any(first_day(str(start.year), kind) < day <= last_day(str(end.year), kind) for day, kind in self.breaks)
+        return any(separates(day, str(start.year), str(end.year), kind) for day, kind in self.breaks)
 
     @property
     def needed_pace(self) -> Decimal | None:
