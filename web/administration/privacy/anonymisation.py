@@ -22,7 +22,6 @@ from web.administration.privacy.person import DataSubject, PersonUnknown
 from web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
 from workflows.core.errors import N_, DomainError
 from workflows.core.search.indexing import remove_name_from_index
-from workflows.deadlines.conversation.form_files import submitted_file_ids
 from workflows.organization.name_order import name_order
 from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
@@ -287,10 +286,10 @@ def _replace_in_json(document: str, name: str, reference: str) -> str:
 
 
 def _own_rows(read: UnitOfWork, description: TableDescription, subject: DataSubject) -> ColumnElement[bool] | None:
-    """Select the person's own rows. A file of a submitted form is evidence, so it belongs to its case instead."""
+    """Select the person's own rows, except those that the inventory keeps."""
     condition = rows.belongs_to(description, subject)
-    if condition is not None and description.table == "case_file":
-        return condition & rows.table_of(description).c.id.not_in(submitted_file_ids(read, subject.id))
+    if condition is not None and description.kept_row_ids is not None:
+        return condition & rows.table_of(description).c.id.not_in(description.kept_row_ids(read, subject.id))
     return condition
 
 

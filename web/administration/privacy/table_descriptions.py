@@ -2,8 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import TypeAlias
+
+from engine import UnitOfWork
+
+KeptRowIds: TypeAlias = Callable[[UnitOfWork, str], Collection[int]]
+"""Takes a person's ID, and returns the IDs of their rows that anonymisation must not delete."""
 
 
 class ColumnKind(StrEnum):
@@ -41,6 +48,7 @@ class TableDescription:
     retention: str
     treatment: Treatment
     columns: dict[str, ColumnKind]
+    kept_row_ids: KeptRowIds | None = None
 
     def columns_of_kind(self, *kinds: ColumnKind) -> list[str]:
         """Return the names of the columns of these kinds."""

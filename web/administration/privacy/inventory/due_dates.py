@@ -19,6 +19,7 @@ from web.administration.privacy.inventory.terms import (
     table,
 )
 from web.administration.privacy.table_descriptions import Treatment
+from workflows.deadlines.conversation.form_files import submitted_file_ids
 
 _CONVERSATION: Final = ("the conversation on a task", PUBLIC_TASK, "the readers of each note", "as long as the case")
 _FILES: Final = (
@@ -35,7 +36,13 @@ TABLES: Final = (
         "plain:kind,capacity,side,responsible,shared_with,deciders,cause person:author,addressee text:text",
         _CONVERSATION,
     ),
-    table("case_file", Treatment.DELETED, "plain:sha256,media_type person:author text:name", _FILES),
+    table(
+        "case_file",
+        Treatment.DELETED,
+        "plain:sha256,media_type person:author text:name",
+        _FILES,
+        kept_row_ids=submitted_file_ids,  # A file of a submitted form is evidence, so it belongs to its case.
+    ),
     table(
         "clock_clock",
         Treatment.REPLACED,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
+from web.administration.privacy.table_descriptions import ColumnKind, KeptRowIds, TableDescription, Treatment
 
 # The section numbers refer to Thailand's Personal Data Protection Act (PDPA).
 PUBLIC_TASK: Final = "public task, s. 24 (4)"
@@ -16,17 +16,25 @@ NOBODY: Final = "nobody"
 ARCHIVED: Final = "as long as the plan, an official record"
 
 
-def table(name: str, treatment: Treatment, columns: str, facts: tuple[str, str, str, str]) -> TableDescription:
+def table(
+    name: str,
+    treatment: Treatment,
+    columns: str,
+    facts: tuple[str, str, str, str],
+    *,
+    kept_row_ids: KeptRowIds | None = None,
+) -> TableDescription:
     """Build the inventory entry of a table.
 
     `columns` has space-separated groups of the form `kind:column,column`, where `kind` is a value of `ColumnKind`.
-    `facts` gives the purpose, the legal basis, the readers and the retention period.
+    `facts` gives the purpose, the legal basis, the readers and the retention period. `kept_row_ids` exempts some of a
+    person's rows from `Treatment.DELETED`.
     """
     kinds = {}
     for part in columns.split():
         kind, _colon, names = part.partition(":")
         kinds.update(dict.fromkeys(names.split(","), ColumnKind(kind)))
-    return TableDescription(name, *facts, treatment, kinds)
+    return TableDescription(name, *facts, treatment, kinds, kept_row_ids)
 
 
 ENGINE_STATE: Final = ("running the process", PUBLIC_TASK, ADMINISTRATORS, ARCHIVED)
