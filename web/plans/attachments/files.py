@@ -50,7 +50,7 @@ from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_d
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.kinds import PDF
 from workflows.plans import commands
-from workflows.plans.access.read_log import FileAccessMethod, record_file_read
+from workflows.plans.access.read_log import FileAccessMethod, LoggedFile, record_file_read
 from workflows.plans.commands import AttachedFile, ReplacementSlot
 from workflows.plans.editions.download_names import add_edition_label
 from workflows.plans.editions.files import get_file
@@ -246,7 +246,7 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
     return redirect(_return_url(key), code=303)
 
 
-def log_file_access(file: PlanFile | ReturnFile, access_mode: FileAccessMethod, *, is_continuation: bool) -> None:
+def log_file_access(file: LoggedFile, access_mode: FileAccessMethod, *, is_continuation: bool) -> None:
     """Log that the user reads a file, in a separate transaction. If logging fails, the file is not sent."""
     if request.method == "HEAD":
         return

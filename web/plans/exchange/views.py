@@ -38,10 +38,10 @@ from workflows.core.calendar import day_of
 from workflows.core.files.kinds import PDF
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.approvals.requests import rehearse, submit
-from workflows.plans.access.read_log import FileAccessMethod
+from workflows.plans.access.read_log import FileAccessMethod, UnattachedFile
 from workflows.plans.content.models import Offer
 from workflows.plans.editions.lifecycle import get_document, includes_planner_group
-from workflows.plans.models import Document, PlanFile
+from workflows.plans.models import Document
 from workflows.plans.paper_records.exchange import issuing, queries
 from workflows.plans.paper_records.exchange.errors import NoOfficeKey, PackageTooLarge
 from workflows.plans.paper_records.exchange.importing import received_call
@@ -149,8 +149,7 @@ def download_file(cycle: str, unit: str) -> ResponseReturnValue:
         issued = queries.get_issued(read.session, document, FileSelection().serial)
         pdf = issued.pdf
         name = issuing.file_name(document, issued)
-    # The ID 0 keeps the log from confusing this file with one of the plan's attachments.
-    file = PlanFile(id=0, document_id=document.id, name=name, sha256=hashlib.sha256(pdf).hexdigest())
+    file = UnattachedFile(document.id, name, hashlib.sha256(pdf).hexdigest())
     log_file_access(file, FileAccessMethod.SAVED, is_continuation=False)
     return download(pdf, name, PDF)
 

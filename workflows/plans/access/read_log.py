@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Sequence
+from dataclasses import dataclass
 from enum import StrEnum
-from typing import Final
+from typing import ClassVar, Final, TypeAlias
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -27,9 +28,22 @@ class FileAccessMethod(StrEnum):
     COMPARED = "compared"  # as the earlier side of a redline
 
 
+@dataclass(frozen=True, slots=True)
+class UnattachedFile:
+    """A file of a plan that is not one of its attachments, such as a sealed file for another installation."""
+
+    id: ClassVar[int] = 0  # No attachment has this ID, so the log cannot confuse the two.
+    document_id: int
+    name: str
+    sha256: str
+
+
+LoggedFile: TypeAlias = PlanFile | ReturnFile | UnattachedFile
+
+
 def record_file_read(
     session: Session,
-    file: PlanFile | ReturnFile,
+    file: LoggedFile,
     *,
     access_method: FileAccessMethod,
     is_continuation: bool,
@@ -96,7 +110,7 @@ def editions_containing_files(session: Session, documents: Collection[int]) -> d
 
 
 def _has_recent_read(
-    session: Session, file: PlanFile | ReturnFile, access_method: FileAccessMethod, actor: Actor, now: dt.datetime
+    session: Session, file: LoggedFile, access_method: FileAccessMethod, actor: Actor, now: dt.datetime
 ) -> bool:
     query = select(FileRead.id).where(
         FileRead.person_id == actor.id,
