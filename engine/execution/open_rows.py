@@ -43,7 +43,7 @@ _CHILDREN: Final = select(InstanceRow.__table__).where(
     )
 )
 _WAITING_JOB_KINDS: Final = frozenset({JobKind.TIMER, JobKind.EXTERNAL})
-_CALL_JOB_KINDS: Final = frozenset({JobKind.START_CHILD, JobKind.CHILD_DONE})
+CALL_JOB_KINDS: Final = frozenset({JobKind.START_CHILD, JobKind.CHILD_DONE})
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,7 +77,7 @@ class OpenRows:
         return all(
             job["kind"] in _WAITING_JOB_KINDS
             or (job["kind"] == JobKind.CONTINUE and job["wait_id"] is not None)
-            or (job["kind"] in _CALL_JOB_KINDS and job["state"] == JobState.FAILED)
+            or (job["kind"] in CALL_JOB_KINDS and job["state"] == JobState.FAILED)
             for job in self.jobs
         )
 

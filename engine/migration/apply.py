@@ -23,7 +23,7 @@ from engine.execution.close_waits import close_waits
 from engine.execution.effects import EffectWriter
 from engine.execution.event_fields import instance_event_fields, task_event_fields
 from engine.execution.jobs import close_continuation_job, continue_later, hold_jobs, retry_job
-from engine.execution.open_rows import open_tasks
+from engine.execution.open_rows import CALL_JOB_KINDS, OpenRows, open_tasks
 from engine.execution.open_waits import start_child_payload
 from engine.execution.rows import read_names
 from engine.execution.stepper import refresh_element_instances, save_state
@@ -226,6 +226,7 @@ def _migrate_rows(
         ):
             tx.note_due_time(timer_changes["due_at"])
     _migrate_unstarted_calls(instance, preview, journal)
+    _note_failed_calls(related_rows, journal)
     for row in related_rows.subscriptions:
         if row["wait_id"] in closed_wait_ids:
             dropped.append({**row, "message_id": None})
@@ -242,11 +243,21 @@ def _migrate_rows(
 def _migrate_unstarted_calls(instance: LockedInstance, preview: MigrationPreview, journal: Journal) -> None:
     """Give each job that failed to start a child the call of the new version, which a retry then starts."""
     changed_waits = {retained.id: retained.wait for retained in preview.migrated.retained_waits}
-    for job in (job for job in preview.open_rows.jobs if job["kind"] == JobKind.START_CHILD):
-        # Starting the child does not change the parent's state, so only the job's state can prevent an undo after that.
-        journal.note(JobRow, job["id"], {"state": job["state"]}, {"state": job["state"]})
-        if (wait := changed_waits[job["wait_id"]]) is not None:
+    for job in preview.open_rows.jobs:
+        if job["kind"] == JobKind.START_CHILD and (wait := changed_waits[job["wait_id"]]) is not None:
             journal.change(JobRow, job, payload=codec.dumps(start_child_payload(instance, wait)).decode())
+
+
+def _note_failed_calls(open_rows: OpenRows, journal: Journal) -> None:
+    """Make a retry of a failed call prevent an undo. The retry need not change the parent's state, so record its rows.
+
+    A retry that fails again leaves the job as it was, but closes the incident and opens another.
+    """
+    jobs = {job["id"]: job for job in open_rows.jobs if job["kind"] in CALL_JOB_KINDS}
+    incidents = [incident for incident in open_rows.incidents if incident["job_id"] in jobs]
+    for row_class, rows in ((JobRow, list(jobs.values())), (IncidentRow, incidents)):
+        for row in rows:
+            journal.note(row_class, row["id"], {"state": row["state"]}, {"state": row["state"]})
 
 
 def _emit_migration_events(

@@ -101,7 +101,10 @@ class WaitUpdate:
     # -- existing waits ----------------------------------------------------------------------------------------------
 
     def _update_wait(self, token: Token, old_spec: Any) -> None:
-        """Keep a token's wait, or renew it if its condition, message, signal or unstarted call has changed."""
+        """Keep a token's wait, or renew it if its condition, message or signal has changed.
+
+        A call that has no child yet is always renewed, so that its child gets the instance's current variables.
+        """
         spec = token.task_spec
         kind = token.wait
         assert kind is not None
@@ -110,7 +113,7 @@ class WaitUpdate:
             self._keep_task(token, old_spec.element, retained)
         elif kind is WaitKind.TIMER:
             self._keep_timer(token, old_spec.definition, retained)
-        elif token.wait_id in self._route.unstarted_calls and old_spec.element.call != spec.element.call:
+        elif token.wait_id in self._route.unstarted_calls:
             self.retained_waits.append(replace(retained, wait=spec.wait_of(token)))
         elif kind is WaitKind.CONDITION and old_spec.definition.condition != spec.definition.condition:
             # Forget the old condition's last value, and request a new check.

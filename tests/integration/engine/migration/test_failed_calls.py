@@ -85,6 +85,31 @@ def test_undo_restores_a_failed_call_until_its_child_has_started(driver: Driver)
     check_invariants(driver.engine)
 
 
+def test_an_unchanged_call_is_retried_with_the_corrected_variables(memory_driver: Driver) -> None:
+    driver = memory_driver
+    driver.deploy(_child())
+    migration = plan(driver, _caller("= called"), process("p", "Renamed").start().call("call", "= called").end())
+    instance = driver.start("p", {"called": "unknown", "amount": 5}, version=1)
+    driver.engine.set_variables(instance.id, {"called": "child", "amount": 9})
+
+    assert driver.engine.migrate(migration, instance.id).moves
+    _retry(driver)
+
+    (child,) = driver.engine.instances(parent_id=instance.id)
+    assert driver.engine.variables(child.id)["amount"] == 9
+
+
+def test_a_retry_that_fails_again_prevents_an_undo(memory_driver: Driver) -> None:
+    driver = memory_driver
+    migration = plan(driver, _caller('= "unknown"'), _caller('= "also-unknown"'))
+    instance = driver.start("p", version=1)
+    assert driver.engine.migrate(migration, instance.id).moves
+    _retry(driver)
+
+    with pytest.raises(StateConflict):
+        driver.engine.undo_migration(instance.id)
+
+
 def test_a_corrected_call_whose_expression_fails_is_an_obstacle(memory_driver: Driver) -> None:
     migration = plan(memory_driver, _caller('= "unknown"'), _caller("= missing"))
     instance = memory_driver.start("p", version=1)
