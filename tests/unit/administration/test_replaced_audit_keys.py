@@ -26,4 +26,6 @@ def test_a_key_is_replaced_only_if_it_stopped_before_later_keys_began(tmp_path, 
             engine.take_anchors(keys[name])
         series.add(engine.anchors())
 
-        assert series.replaced_keys(keys["c"].id) == {keys[name].id: last for name, last in expected.items()}
+        replaced = series.replaced_keys(keys["c"].id, last_exported=len(signers))
+
+        assert replaced == {keys[name].id: last for name, last in expected.items()}

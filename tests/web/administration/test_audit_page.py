@@ -138,7 +138,11 @@ def test_one_button_verifies_chains_and_the_anchors_kept_outside(drafting: Produ
 
     drafting.engine.deploy(process("later").start().end().file())
     drafting.engine.start("later")
-    drafting.engine.take_anchors(next_key)
+    (next_anchor,) = drafting.engine.take_anchors(next_key)
+    auditor.post("/audit/check")
+    assert "อาศัยกุญแจอื่น" in proof(auditor)  # The database alone cannot show that the earlier anchors are the originals.
+
+    write_anchor(tmp_path / "sent", next_anchor)
     auditor.post("/audit/check")
     assert f"กุญแจเดิม {key.id} ใช้ลงนามหลักฐานยืนยันประวัติถึงฉบับที่ 1 " in proof(auditor)
     assert html.fromstring(auditor.get("/audit").text).xpath("//*[@id='proof']/*[contains(@class, 'notice-done')]")

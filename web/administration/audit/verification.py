@@ -138,14 +138,15 @@ class KeyTrackingSeries(AnchorSeries):
 
         super().add(note_new_keys())
 
-    def replaced_keys(self, current_id: str | None) -> dict[str, int]:
+    def replaced_keys(self, current_id: str | None, last_exported: int) -> dict[str, int]:
         """Return the number of the last anchor of each key that stopped signing before any later key began.
 
-        No key counts as replaced until the current key has signed an anchor. Each anchor holds the hash of the one
-        before it, so from then on an earlier key alone cannot change the earlier anchors.
+        No key counts as replaced until the export folder has an anchor that the current key signed. Each anchor holds
+        the hash of the one before it, so that copy fixes the earlier anchors. An anchor in the database does not,
+        because a thief can replace all of them, and the worker then continues the forged series with the current key.
         """
         first = self._first_sequence_by_key
-        if current_id is None or current_id not in first:
+        if current_id is None or current_id not in first or first[current_id] > last_exported:
             return {}
         return {
             key: last
@@ -189,7 +190,7 @@ class Verifier(QueueRunner[VerifyAudit]):
             report = self._engine.verify_audit(progress.report, anchors=series)
             last_at = series.last_at
             covered = series.covered
-        replaced_keys = series.replaced_keys(current_id)
+        replaced_keys = series.replaced_keys(current_id, last_exported)
         other_ids = {key.id for key in keys} - {current_id, *replaced_keys}
         return VerificationResult(
             chains=report.instances,
