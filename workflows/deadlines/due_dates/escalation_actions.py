@@ -115,7 +115,9 @@ class EscalationActionJob(TimedDuty):
                 groups = [group for group in deadline.groups.split(",") if group]
                 # The task of a signer or a deciding body, such as a committee, must never be offered to others.
                 if any(group.partition("@")[0] in _NEVER_OFFERED_ROLES for group in groups):
-                    raise StateConflict("Expected a task that others may do, but a body decides it; only notify them.")
+                    raise StateConflict(
+                        "Expected a task that others may do, but this one is reserved; only notify them."
+                    )
                 stays_local = read_escalation_policies(uow.session).stays_local(deadline)
                 ownership = Ownership(deadline.assignee, (), groups, deadline.unit, stays_local)
                 extra_groups = positions_of_audience(
