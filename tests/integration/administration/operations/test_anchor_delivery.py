@@ -221,13 +221,11 @@ def exported(installation: Installation, tmp_path: Path) -> Path:
     return tmp_path / "export"
 
 
-def outsider(folder: Path) -> subprocess.CompletedProcess[str]:
-    """Run the program that docs/audit.md prints."""
+def outsider(folder: Path, *keys: Path) -> subprocess.CompletedProcess[str]:
+    """Run the program that docs/audit.md prints, by default with the keys in the folder."""
     program = DOCS.read_text("utf-8").split("```python\n")[1].split("```")[0]
-    (public,) = folder.glob("*.pub")
-    return subprocess.run(
-        [sys.executable, "-c", program, str(folder), str(public)], capture_output=True, text=True, check=False
-    )
+    arguments = [folder, *(keys or folder.glob("*.pub"))]
+    return subprocess.run([sys.executable, "-c", program, *arguments], capture_output=True, text=True, check=False)
 
 
 def test_an_outsider_verifies_with_the_documented_program_alone(exported: Path) -> None:
@@ -278,10 +276,16 @@ def test_a_change_of_keys_leaves_old_anchors_verifiable(
     installation.environment["SAANPHAEN_AUDIT_KEY"] = str(new)
     installation.work(1)
     installation("audit", "anchor")
-    installation("audit", "export", str(exported))
+    installation("audit", "export", str(exported), "--history")
     both = ("--public-key", str(old), "--public-key", f"{new}.pub")
 
     assert installation("audit", "verify", "--anchors", str(exported), *both).exit_code == 0
     only_new = installation("audit", "verify", "--anchors", str(exported), "--json")
     assert only_new.exit_code == 1
     assert [one["anchor"] for one in json.loads(only_new.stdout)["anchor_findings"]] == [1, 2]
+
+    with_both_keys = outsider(exported, old, Path(f"{new}.pub"))
+    assert with_both_keys.returncode == 0, with_both_keys.stdout + with_both_keys.stderr
+    assert f"{old} signed anchors up to number 2\n" in with_both_keys.stdout
+    with_old_key = outsider(exported, old)
+    assert (with_old_key.returncode, with_old_key.stdout.count("not signed by this key")) == (1, 1)
