@@ -61,6 +61,8 @@ class AnchorSeries:
         self.count = 0
         # By key ID, the highest sequence number among the accepted anchors that name the key.
         self.last_sequence_by_key: dict[str, int] = {}
+        # The IDs of the keys that rejected anchors name, but that the caller did not give.
+        self.unknown_key_ids: set[str] = set()
 
     def __enter__(self) -> Self:
         return self
@@ -141,6 +143,7 @@ class AnchorSeries:
             return None  # By passing no keys, the caller has chosen to skip this check.
         key = self._keys.get(anchor.key)
         if key is None:
+            self.unknown_key_ids.add(anchor.key)
             return f"Expected anchor {anchor.sequence} under a key that was given, but it names {anchor.key}."
         if not signed.is_signed_by(key):
             return f"Expected anchor {anchor.sequence} with its signature, but the signature does not fit."

@@ -63,6 +63,8 @@ def verify(ctx: click.Context, *, anchors: Path | None, public_keys: tuple[Path,
         print_as_json(_as_json(report))
     else:
         _print_report(report, signed=bool(keys))
+        if series.unknown_key_ids:
+            _print_unknown_key_advice(series.unknown_key_ids)
     ctx.exit(0 if report.verified else 1)
 
 
@@ -197,3 +199,11 @@ def _print_report(report: AuditReport, *, signed: bool) -> None:
         print_line(f"{report.anchors} anchors: {verdict}{signature_note}.")
     verdict = "every chain holds" if not report.findings else f"{len(report.findings)} chains do not hold"
     print_line(f"{report.entries} lines in {report.instances} chains: {verdict}.")
+
+
+def _print_unknown_key_advice(key_ids: set[str]) -> None:
+    print_line(f"Some anchors name keys that were not given: {', '.join(sorted(key_ids))}.")
+    print_line(
+        "If the signing key was replaced, repeat the command with --public-key for each earlier key and for the"
+        " current one: `--public-key OLD.pub --public-key CURRENT.pub`. Name only keys that you know to be yours."
+    )

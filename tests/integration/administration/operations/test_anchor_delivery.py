@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import text
 
-from engine import Ports, ProcessEngine, SignedAnchor, SigningKey, open_database
+from engine import Ports, ProcessEngine, PublicKey, SignedAnchor, SigningKey, open_database
 from tests.integration.administration.operations.conftest import Installation
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
@@ -283,6 +283,10 @@ def test_a_change_of_keys_leaves_old_anchors_verifiable(
     only_new = installation("audit", "verify", "--anchors", str(exported), "--json")
     assert only_new.exit_code == 1
     assert [one["anchor"] for one in json.loads(only_new.stdout)["anchor_findings"]] == [1, 2]
+    advice = installation("audit", "verify").stdout
+    assert f"keys that were not given: {PublicKey.read(old).id}." in advice
+    assert "--public-key for each earlier key" in advice
+    assert "--public-key" not in installation("audit", "verify", *both).stdout
 
     with_both_keys = outsider(exported, old, Path(f"{new}.pub"))
     assert with_both_keys.returncode == 0, with_both_keys.stdout + with_both_keys.stderr
