@@ -134,7 +134,7 @@ def test_one_button_verifies_chains_and_the_anchors_kept_outside(drafting: Produ
     settings = dataclasses.replace(settings, audit_key=tmp_path / "next.pem")
     drafting.app.extensions[EXTENSION] = dataclasses.replace(parts, settings=settings)
     auditor.post("/audit/check")
-    assert all(part in proof(auditor) for part in ("อาศัยกุญแจอื่น", key.id, "ถึงฉบับที่ 1 "))
+    assert all(part in proof(auditor) for part in ("อาศัยกุญแจอื่น", key.id, "ถึงฉบับที่ 1 ", "SAANPHAEN_AUDIT_EXPORT_DIR"))
 
     drafting.engine.deploy(process("later").start().end().file())
     drafting.engine.start("later")
