@@ -325,8 +325,8 @@ def _check_deliveries(session: Session, now: dt.datetime) -> DoctorFinding:
 def _check_anchors(session: Session, now: dt.datetime, settings: Settings) -> DoctorFinding:
     """Check that anchors (signed checkpoints of the audit log) are made and sent out on time.
 
-    The check fails if there are new entries and the last anchor is older than two intervals. It warns about unsent
-    anchors once the last one is more than 15 minutes old.
+    The check fails if there are new entries and the last anchor is older than two intervals. It warns about a missing
+    export folder, and about unsent anchors once the last one is more than 15 minutes old.
     """
     latest = latest_anchor_at(session)
     has_new_entries = has_unanchored_entries(session)
@@ -339,6 +339,15 @@ def _check_anchors(session: Session, now: dt.datetime, settings: Settings) -> Do
             minutes=int(age.total_seconds() // 60),
         )
         return failing("anchors", message, **facts)
+    folder = settings.audit_export_dir
+    # Unlike `Path.is_dir`, this function raises no error if a parent folder is inaccessible.
+    if folder is not None and not os.path.isdir(folder):  # noqa: PTH112
+        message = _l(
+            "The export folder %(folder)s for audit anchors is missing or inaccessible. Mount or create it, or correct"
+            " SAANPHAEN_AUDIT_EXPORT_DIR.",
+            folder=str(folder),
+        )
+        return warning("anchors", message, **facts)
     if waiting and age is not None and age > _LONG_DELAY:
         message = _l("Anchors of the audit trail that were not sent yet: %(count)s.", count=waiting)
         return warning("anchors", message, **facts)

@@ -223,6 +223,18 @@ def test_a_key_that_others_may_read_or_that_is_none_is_found(healthy: Installati
     assert checks(healthy)["anchors_key"][0] == "failing"
 
 
+def test_a_missing_export_folder_for_anchors_is_a_warning(healthy: Installation, tmp_path: Path) -> None:
+    folder = tmp_path / "exported-anchors"
+    healthy.environment["SAANPHAEN_AUDIT_EXPORT_DIR"] = str(folder)
+
+    status, message = checks(healthy)["anchors"]
+    assert status == "warning"
+    assert str(folder) in message
+
+    folder.mkdir()
+    assert checks(healthy)["anchors"][0] == "good"
+
+
 def test_anchors_that_are_not_made_any_more_are_found(healthy: Installation) -> None:
     key = SigningKey.read(Path(healthy.environment["SAANPHAEN_AUDIT_KEY"]))
     healthy.work(1)
