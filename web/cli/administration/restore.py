@@ -58,6 +58,12 @@ def command(*, file: Path, force: bool, despite_audit: bool) -> None:
         "All is as it was then: accounts that were closed since are open, passwords are those of then, and letters"
         " that waited then leave once more when a worker starts."
     )
+    if settings.audit_export_dir is not None:
+        print_line(
+            f"Verification reports audit anchors in {settings.audit_export_dir} that are newer than this backup as"
+            ' missing from the database. Unless this restore is only a test, follow "After restoring a backup" in'
+            " docs/audit.md before you start the worker."
+        )
     if restored.previous_database_note:
         print_line(restored.previous_database_note)
     if restored.is_outdated:

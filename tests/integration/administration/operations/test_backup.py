@@ -46,11 +46,21 @@ def rewritten(path: Path, changes: dict[str, bytes | None], target: Path) -> Pat
     return target
 
 
+def test_a_restore_points_to_the_advice_on_exported_anchors(other: Installation, backup: Path, tmp_path: Path) -> None:
+    other.environment["SAANPHAEN_AUDIT_EXPORT_DIR"] = str(tmp_path / "anchors")
+
+    restored = other("restore", str(backup))
+
+    assert restored.exit_code == 0, restored.output
+    assert '"After restoring a backup" in docs/audit.md' in restored.stdout
+
+
 def test_everything_comes_back_in_an_empty_place(installation: Installation, other: Installation, backup: Path) -> None:
     restored = other("restore", str(backup))
 
     assert restored.exit_code == 0, restored.output
     assert "2 uploaded files added" in restored.stdout
+    assert "docs/audit.md" not in restored.stdout  # No export folder is configured.
     assert "every chain holds" in restored.stdout
     assert other.rows() == installation.rows()
     assert other("audit", "verify", "--json").stdout == installation("audit", "verify", "--json").stdout
