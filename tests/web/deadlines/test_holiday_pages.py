@@ -356,11 +356,12 @@ def test_a_scanner_outage_blocks_only_uploaded_holidays(drafting: Product, tmp_p
     (form,) = lxml.html.fromstring(typed).xpath("//form[.//input[@name='shown']]")
     edited = browser.post("/holidays/import", dict(form.form_values()) | {"text": text.replace("03,", "04,")}).text
     shipped = browser.post("/holidays/import", {"act": "shipped"}).text
-    uploaded = browser.post("/holidays/import", {"file": (io.BytesIO(text.encode()), "a.csv")})
+    uploaded = browser.post("/holidays/import", {"file": (io.BytesIO(text.encode()), "a.csv"), "with_hidden": "1"})
 
     assert [ticked(page)[0][:10] for page in (typed, edited, shipped)] == ["2027-03-03", "2027-03-04", "2026-12-16"]
     assert uploaded.status_code == 422
     assert "โปรแกรมตรวจไวรัสไม่ตอบสนอง" in uploaded.text
+    assert lxml.html.fromstring(uploaded.text).get_element_by_id("with-hidden").checked
 
 
 def test_the_holidays_of_an_upgrade_are_previewed_and_move_due_dates(drafting: Product) -> None:
