@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from io import BytesIO
 
 import pytest
@@ -144,9 +144,10 @@ class Trials:
         def note_table(_connection, _cursor, statement, *_rest):
             tables.update(WRITTEN_TABLE.findall(statement))
 
-        with suppress(_RollBack), self.run.engine.unit_of_work(actor) as uow:
+        with suppress(_RollBack), self.run.engine.unit_of_work(actor) as uow, ExitStack() as listening:
             connection = uow.session.connection()
             event.listen(connection, "before_cursor_execute", note_table)
+            listening.callback(event.remove, connection, "before_cursor_execute", note_table)  # The engine reuses it.
             with uow.reopenings.keeping(task.id):
                 uow.tasks.complete(task.id, variables, **options)
             try:
