@@ -37,7 +37,8 @@ $(BIN)/python:
 
 $(VENV)/.ready: constraints.txt pyproject.toml setup.py | $(BIN)/python
 	@echo "Installing the locked packages and the developers' tools; the first time this takes a few minutes …"
-	$(BIN)/python -m pip install --quiet --disable-pip-version-check --no-deps --require-hashes -r constraints.txt
+	$(BIN)/python -m pip install --quiet --disable-pip-version-check --no-compile --no-deps --require-hashes -r constraints.txt
+	@$(BIN)/python -W ignore -m compileall -qq -j 0 $(VENV)/lib || true  # unlike pip, this uses all cores
 	PYTHONWARNINGS=ignore $(BIN)/python -m pip install --quiet --disable-pip-version-check --no-deps --no-build-isolation -e .
 	@touch $(VENV)/.locked $(VENV)/.command $@
 

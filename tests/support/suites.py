@@ -11,6 +11,7 @@ import pytest
 
 from tests.support.speedups import sampling
 from tests.support.speedups.longest_first import scheduling_rank
+from tests.support.speedups.shared_rewriting import rewrite_own_share
 
 _ROOT: Final = Path(__file__).resolve().parents[2]
 _LINES: Final = (_ROOT / "tests" / "core.txt").read_text("utf-8").splitlines()
@@ -64,6 +65,15 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def pytest_report_header() -> str:
     return "Sampling: off (TESTS_IN_FULL=1)" if sampling.IN_FULL else f"Sampling: TEST_SEED={sampling.SEED}"
+
+
+def pytest_collection(session: pytest.Session) -> None:
+    """Let the workers of a whole suite prepare its modules together."""
+    suite = session.config.getoption("suite")
+    if suite and hasattr(session.config, "workerinput"):
+        modules = sorted((_ROOT / "tests").rglob("test_*.py"))
+        needed = [module for module in modules if not pytest_ignore_collect(module, session.config)]
+        rewrite_own_share(session.config, needed)
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:

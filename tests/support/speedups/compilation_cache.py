@@ -1,4 +1,4 @@
-"""Shares compiled templates, routes, SQL statements and processes between the tests' applications."""
+"""Shares compiled templates, routes, parsed diagrams, SQL statements and processes between the tests' applications."""
 
 from __future__ import annotations
 
@@ -16,7 +16,9 @@ from werkzeug.routing import Rule
 from werkzeug.routing import map as routing_map
 from werkzeug.routing.matcher import State, StateMachineMatcher
 
+from engine.bpmn import recent_files
 from engine.bpmn.model import Process
+from engine.bpmn.steps import document
 from engine.execution import model_cache
 from engine.interpreter.process import ProcessModel
 from engine.validation import gate
@@ -137,6 +139,7 @@ def install_compilation_caches() -> None:
     Engine._compiled_cache = property(lambda _engine: _statements, lambda _engine, _own: None)  # type: ignore[assignment]
     gate.check_file = lru_cache(maxsize=100)(gate.check_file)
     model_cache.read = lru_cache(maxsize=500)(model_cache.read)
+    recent_files.read = document.read = lru_cache(maxsize=200)(recent_files.read)
     model_cache.build = _known_model
     Application.jinja_options = {**Application.jinja_options, "bytecode_cache": _templates}
     Rule.compile = _compile_rule_cached  # type: ignore[method-assign]
