@@ -11,7 +11,7 @@ from web.core.text.translated_names import translated
 from workflows.plans.models import Decision, Document
 from workflows.plans.process.correction_notes import related
 from workflows.plans.process.correction_notes.errors import OriginalNotFound
-from workflows.plans.process.correction_notes.originals import correctable_original, is_authors_position
+from workflows.plans.process.correction_notes.originals import correctable_original, may_correct
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.rules.correction_notes import OriginalKind, corrected_tasks_by_decision
 
@@ -41,7 +41,7 @@ def correction_url(kind: str, key: str | int, capacity: str | None = None, back:
                 correctable_original(read, current_user.actor, kind, str(key))
         except OriginalNotFound:
             return ""
-    elif not is_authors_position(capacity, current_user.actor.groups):
+    elif not may_correct(kind, capacity, current_user.actor.groups):
         return ""
     return url_for("corrections.add", original_kind=kind, original_key=key, next=back)
 

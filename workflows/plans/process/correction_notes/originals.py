@@ -65,6 +65,11 @@ def is_authors_position(capacity: str, groups: Collection[str]) -> bool:
     return split_capacity(capacity)[0] in groups
 
 
+def may_correct(kind: str, capacity: str, groups: Collection[str]) -> bool:
+    """Return whether these positions may correct a record of this kind that somebody made in this capacity."""
+    return is_authors_position(capacity, groups) and (kind != OriginalKind.AUDIT_ENTRY or administers(groups))
+
+
 def _task(read: UnitOfWork, actor: Actor, groups: Collection[str], task_id: str) -> Original:
     task = read.tasks.named([task_id]).get(task_id)
     if task is None or task.state is not TaskState.COMPLETED:
@@ -115,11 +120,11 @@ def _issued_file(read: UnitOfWork, groups: Collection[str], serial: int) -> Orig
 def _audit_entry(read: UnitOfWork, groups: Collection[str], instance_id: str, seq: int) -> Original:
     """Return the entry of an administrator's action. Other positions correct their entries through their tasks."""
     try:
-        entries = read.history.of_instance(instance_id, after=seq - 1, limit=1) if administers(groups) else []
+        entries = read.history.of_instance(instance_id, after=seq - 1, limit=1)
     except InstanceNotFound as error:
         raise OriginalNotFound from error
     for entry in entries:
         kind, key = original_of_entry(entry)
-        if kind is OriginalKind.AUDIT_ENTRY and is_authors_position(entry.capacity, groups):
+        if kind is OriginalKind.AUDIT_ENTRY and may_correct(kind, entry.capacity, groups):
             return Original(kind, key, entry, entry.at, entry.instance_id)
     raise OriginalNotFound
