@@ -116,6 +116,7 @@ def test_all_histories_are_searched_by_plan_person_act_and_day(sqlite_url: str, 
 def test_one_button_verifies_chains_and_the_anchors_kept_outside(drafting: Product, auditor, tmp_path: Path) -> None:
     auditor.post("/audit/check")
     assert all(part in proof(auditor) for part in ("ไม่พบการแก้ไขประวัติ", "ยังไม่มีหลักฐานยืนยันประวัติ"))
+    assert "ประวัติที่ยังไม่มีรายการไม่ต้องมีหลักฐานนี้" in proof(auditor)
 
     key = SigningKey.create(tmp_path / "key.pem")
     (tmp_path / "key.pem.pub").write_bytes(key.public.pem)
