@@ -7,7 +7,6 @@ released. An external unit is a province or cluster that does not plan in this i
 from __future__ import annotations
 
 import datetime as dt
-import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
@@ -25,6 +24,7 @@ from workflows.organization.structure.installation_scope import is_external, ser
 from workflows.organization.units import cluster_at, cluster_members_at
 from workflows.participation.opinions.early_closing import shortenings_of
 from workflows.participation.opinions.forums import forum_notes_of
+from workflows.participation.opinions.online_access import has_online_access_details
 from workflows.participation.opinions.public_stages import PublicStage, StageProgress, stage_progress_of
 from workflows.participation.opinions.rounds import Round, get_round
 from workflows.plans.content.baselines.public import without_unreleased_baselines
@@ -48,8 +48,6 @@ if TYPE_CHECKING:
 
 _MAX_LISTED: Final = 100  # applies to a unit's plans and to a plan's rounds
 _RELEASED: Final = IS_ADMITTED & (Opinion.public_text != "")
-_ONLINE_ACCESS_DETAILS: Final = re.compile(r"://|\w\.\w+/|meeting id|passcode|password|รหัส", re.IGNORECASE)
-"""Matches a link or password for an online meeting in the text that was entered as the venue."""
 
 
 class EarlyClosing(NamedTuple):
@@ -362,14 +360,12 @@ def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
     kind, key = corrected_original_of_signature(read.session, invitation.signing_task_id)
     corrections = corrections_for(read.session, kind, key)
     public_corrections = [
-        note
-        for note in corrections
-        if consultation.channel != "online" and not _ONLINE_ACCESS_DETAILS.search(note.reason)
+        note for note in corrections if consultation.channel != "online" and not has_online_access_details(note.reason)
     ]
     is_online = consultation.channel in {"online", "hybrid"}
     place = (
         ""
-        if consultation.channel == "online" or (is_online and _ONLINE_ACCESS_DETAILS.search(consultation.place))
+        if consultation.channel == "online" or (is_online and has_online_access_details(consultation.place))
         else consultation.place
     )
     is_over = consultation.held_on is not None or day < day_of(read.now)

@@ -1,0 +1,28 @@
+"""Recognises the link or password of an online meeting in a venue or a correction note."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+_PORT_AND_PATH: Final = r"(?::[0-9]+)?/"
+_ONLINE_ACCESS_DETAILS: Final = re.compile(
+    "|".join(
+        (
+            "://",
+            # A host name ends in a top-level domain. Letter numbers, dates, times and Thai abbreviations do not.
+            rf"\S\.(?:[a-z]{{2,}}|xn--[a-z0-9-]+|ไทย){_PORT_AND_PATH}",
+            # An IP address. The letter ว after the slash marks the number of a circular letter instead.
+            rf"(?<![0-9])(?<![0-9]\.)[0-9]{{1,3}}(?:\.[0-9]{{1,3}}){{3}}{_PORT_AND_PATH}(?! ?ว)",
+            "meeting id|passcode|password",
+            # The Thai word for any code, except a postcode or a project code.
+            "รหัส(?!ไปรษณีย์|โครงการ)",
+        )
+    ),
+    re.IGNORECASE,
+)
+
+
+def has_online_access_details(text: str) -> bool:
+    """Return whether a text seems to contain a link, meeting ID or password."""
+    return _ONLINE_ACCESS_DETAILS.search(text) is not None
