@@ -138,10 +138,33 @@ def test_links_are_revoked_replaced_and_expire(product):
     desk.post(f"{MEETING}/1/reissue")
     new = links_of(product)[0]
     assert (visit(product, old).status_code, scan(desk, old), present(product)) == (404, "unknown", {})
-    product.clock.advance(days=24)
+    record_minutes(product)
+    product.clock.advance(days=14)
     assert visit(product, new).status_code == 200
     product.clock.advance(days=1)
-    assert (visit(product, new).status_code, scan(planner(product), new)) == (404, "arrived")
+    assert visit(product, new).status_code == 404
+
+
+def test_links_and_contacts_outlast_a_postponement(product):
+    link, parts = links_of(product)[0], product.app.extensions[EXTENSION]
+
+    def representatives_after_purge():
+        purge_expired(product.engine, parts.settings, parts.files)
+        return [name for (name,) in rows(product, InviteeContact.representative) if name]
+
+    product.clock.advance(days=60)
+    reply = {"reply": "represented", "representative": "นางสมมติ", "text": WISH, "comment": "1"}
+    assert post(product, link, reply).status_code == 303
+    assert link[-32:] in planner(product).get(f"{MEETING}/1").text
+    assert representatives_after_purge() == ["นางสมมติ"]
+
+    record_minutes(product)
+    product.clock.advance(days=14)
+    assert visit(product, link).status_code == 200
+    product.clock.advance(days=1)
+    assert (visit(product, link).status_code, representatives_after_purge()) == (404, ["นางสมมติ"])
+    product.clock.advance(days=30)
+    assert representatives_after_purge() == []
 
 
 @pytest.mark.both_databases

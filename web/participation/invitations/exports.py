@@ -28,7 +28,7 @@ from web.participation.invitations.page import (
 )
 from web.plans.documents.reports import RENDERING_LOCK, download_report
 from workflows.core.calendar import day_of
-from workflows.participation.invitations.queries import get_invitee, list_invitees
+from workflows.participation.invitations.queries import get_invitee, is_link_valid, list_invitees
 from workflows.participation.invitations.report import count_by_sector, sum_sector_counts
 from workflows.plans.documents.official_letters.context import format_date_or_blank
 from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
@@ -56,7 +56,7 @@ def letters(unit: str, round_id: int) -> Response:
         recipients = [
             Recipient(invitee.invitation.name, personal_url(invitee))
             for invitee in selected
-            if invitee.link.is_valid(read.now)
+            if is_link_valid(read.session, meeting.round, invitee.link, read.now)
         ]
         if not recipients:
             # "late" is the error style.

@@ -154,10 +154,11 @@ def _invitee_page(
     reply_form: ReplyForm | None = None,
     email_form: EmailForm | None = None,
 ) -> str:
+    has_valid_link = queries.is_link_valid(read.session, meeting.round, invited.link, read.now)
     return meeting.render(
         "invitee",
         invitee=invited,
-        address=personal_url(invited) if invited.link.is_valid(read.now) else "",
+        address=personal_url(invited) if has_valid_link else "",
         is_open=queries.is_meeting_open(read.session, meeting.round),
         reply_form=reply_form or ReplyForm(invited),
         email_form=email_form or EmailForm(invited),

@@ -4,11 +4,17 @@ from __future__ import annotations
 
 import datetime as dt
 
-from sqlalchemy import ColumnElement, exists, select, update
-from sqlalchemy.orm import Session
+from sqlalchemy import ColumnElement, exists, or_, select, update
+from sqlalchemy.orm import Session, aliased
 
+from workflows.core.calendar import day_of
 from workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
-from workflows.participation.invitations.queries import InviteeRecords, get_invitee, is_meeting_open
+from workflows.participation.invitations.queries import (
+    VALID_AFTER_MEETING,
+    InviteeRecords,
+    get_invitee,
+    is_meeting_open,
+)
 from workflows.participation.opinions.rounds import round_of
 from workflows.plans.models import Consultation, Document, Invitation
 from workflows.plans.states import FINAL_STATES
@@ -25,7 +31,7 @@ def lease_email(session: Session, now: dt.datetime, until: dt.datetime) -> Invit
     while contact := session.scalar(due.with_for_update(skip_locked=True)):
         round_ = round_of(session, session.get_one(Invitation, contact.invitation_id).consultation_id)
         invitee = get_invitee(session, round_.id, contact.invitation_id)
-        if invitee.link.is_valid(now) and is_meeting_open(session, round_):
+        if not invitee.link.revoked_at and is_meeting_open(session, round_):
             contact.send_at = until
             contact.attempts += 1
             return invitee
@@ -46,8 +52,24 @@ def record_email_attempt(
 
 
 def expired_contacts(before: dt.datetime) -> ColumnElement[bool]:
-    """Select the contacts whose link expired before a moment."""
-    expired = select(Participation.invitation_id).join(PersonalLink).where(PersonalLink.expires_at < before)
+    """Select the contacts whose link expired before a moment. As in `is_link_valid`, a postponement delays this."""
+    later = aliased(Consultation)
+    ended = or_(
+        Consultation.answered_at.is_not(None),
+        Consultation.published_at.is_not(None),
+        Consultation.closed_at.is_not(None),
+        Document.state.in_(FINAL_STATES),
+        exists().where(later.document_id == Consultation.document_id, later.round > Consultation.round),
+    )
+    was_held = Consultation.held_on < day_of(before) - VALID_AFTER_MEETING
+    expired = (
+        select(Participation.invitation_id)
+        .join(PersonalLink, PersonalLink.id == Participation.link_id)
+        .join(Invitation, Invitation.id == Participation.invitation_id)
+        .join(Consultation, Consultation.id == Invitation.consultation_id)
+        .join(Document, Document.id == Consultation.document_id)
+        .where(PersonalLink.expires_at < before, was_held | (Consultation.held_on.is_(None) & ended))
+    )
     return InviteeContact.invitation_id.in_(expired)
 
 

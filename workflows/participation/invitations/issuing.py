@@ -7,7 +7,7 @@ who came to the meeting without an invitation.
 from __future__ import annotations
 
 import datetime as dt
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -17,7 +17,13 @@ from workflows.imports.readers.values.emails import find_addresses
 from workflows.participation.invitations import links
 from workflows.participation.invitations.errors import InvalidEmail
 from workflows.participation.invitations.models import InviteeContact, Participation
-from workflows.participation.invitations.queries import CONSULTATION_LINK_PURPOSE, get_invitee, list_walk_ins, name_key
+from workflows.participation.invitations.queries import (
+    CONSULTATION_LINK_PURPOSE,
+    VALID_AFTER_MEETING,
+    get_invitee,
+    list_walk_ins,
+    name_key,
+)
 from workflows.participation.invitations.rules import (
     MAX_NAME_LENGTH,
     get_or_create_contact,
@@ -33,8 +39,6 @@ from workflows.plans.states import Presence, Sector
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
-
-VALID_AFTER_MEETING: Final = dt.timedelta(days=14)
 
 
 def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
@@ -79,13 +83,13 @@ def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
 
 
 def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) -> None:
-    """Queue an email with the invitee's link. A revoked or expired link is replaced first."""
+    """Queue an email with the invitee's link. A revoked link is replaced first."""
     lock_meeting_for_staff(uow, round_)
     invitee = get_invitee(uow.session, round_.id, invitation_id)
     addresses = find_addresses(email) if len(email) <= MAX_NAME_LENGTH else []
     if not addresses:
         raise InvalidEmail(field="email")
-    if not invitee.link.is_valid(uow.now):
+    if invitee.link.revoked_at:
         reissue_link(uow, round_, invitation_id)
     contact = get_or_create_contact(uow.session, invitee)
     contact.email = ", ".join(addresses)
@@ -113,5 +117,6 @@ def reissue_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:
 
 
 def _expiry(round_: Round, now: dt.datetime) -> dt.datetime:
+    """Return the earliest moment at which a link expires. `is_link_valid` allows for a postponed meeting."""
     today = day_of(now)
     return end_of(max(round_.consultation.meeting_date or today, today) + VALID_AFTER_MEETING)

@@ -21,6 +21,7 @@ from workflows.plans.models import Attendance, Consultation, Document, Invitatio
 from workflows.plans.states import FINAL_STATES, Presence
 
 CONSULTATION_LINK_PURPOSE: Final = "consultation"
+VALID_AFTER_MEETING: Final = dt.timedelta(days=14)
 _INVITEES: Final = (
     select(Invitation, Participation, PersonalLink, InviteeContact)
     .join(Participation, Participation.invitation_id == Invitation.id)
@@ -80,6 +81,21 @@ def is_meeting_open(session: Session, round_: Round) -> bool:
         Consultation.document_id == consultation.document_id, Consultation.round > consultation.round
     )
     return not session.scalar(select(later))
+
+
+def is_link_valid(session: Session, round_: Round, link: PersonalLink, now: dt.datetime) -> bool:
+    """Return whether an invitee's link works.
+
+    The stored expiry follows the planned day, but a meeting can be postponed. A link therefore also works while the
+    meeting awaits its minutes, and for the usual period after the day on which it was held.
+    """
+    if link.revoked_at:
+        return False
+    if link.is_valid(now):
+        return True
+    if held_on := round_.consultation.held_on:
+        return day_of(now) <= held_on + VALID_AFTER_MEETING
+    return is_meeting_open(session, round_)
 
 
 def list_invitees(session: Session, round_id: int, search: str = "") -> list[InviteeRecords]:

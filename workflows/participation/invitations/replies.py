@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.invitations.errors import TooManyComments
 from workflows.participation.invitations.models import InvitationReply
-from workflows.participation.invitations.queries import InviteeRecords, find_by_code, get_invitee
+from workflows.participation.invitations.queries import InviteeRecords, find_by_code, get_invitee, is_link_valid
 from workflows.participation.invitations.rules import (
     get_or_create_contact,
     lock_meeting_for_staff,
@@ -42,7 +42,10 @@ class ReplyValues(NamedTuple):
 def invitee_of_valid_link(session: Session, code: str, secret: str, now: dt.datetime) -> InviteeRecords | None:
     """Return the invitee of a valid link."""
     invitee = find_by_code(session, code, secret)
-    return invitee if invitee and invitee.link.is_valid(now) else None
+    if invitee is None:
+        return None
+    round_ = round_of(session, invitee.invitation.consultation_id)
+    return invitee if is_link_valid(session, round_, invitee.link, now) else None
 
 
 def save_reply(session: Session, invitee: InviteeRecords, answer: str, representative: str = "") -> None:
