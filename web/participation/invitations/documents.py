@@ -7,6 +7,7 @@ from typing import Final
 
 from engine import Task
 from web.core.composition import Reading, present_user
+from web.core.display.correction_notes import correction_texts
 from web.plans.documents.letter_number_form import LetterNumberForm
 from web.plans.documents.letter_page import LetterRow, readable_letters
 from web.plans.plan_page.page import may_draft
@@ -15,6 +16,8 @@ from workflows.core.personal_data.masking import STAFF
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.documents.official_letters.context import LetterContext
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.queries.letters import invitation_of
+from workflows.plans.rules.correction_notes import OriginalKind, corrected_original_of_signature
 from workflows.processes.claiming import can_work_on
 
 _NOTICE: Final = (LetterKind.INVITATION, LetterKind.AGENDA, LetterKind.INVITED)
@@ -29,6 +32,7 @@ class MeetingDocuments:
     task: Task | None
     unnumbered: LetterContext | None  # the signed invitation, until it has its number
     number_form: LetterNumberForm | None
+    corrections: list[str]  # the notes on the invitation that the rows of `notice` do not show
 
     def recorded(self, key: str) -> str:
         """Return one text of the final minutes."""
@@ -43,10 +47,15 @@ def documents_of(read: Reading, round_: Round) -> MeetingDocuments:
     minutes = rows.get(LetterKind.MINUTES)
     task = minutes.letter.task if minutes and minutes.letter.is_draft else None
     unnumbered = next((row.letter for row in rows.values() if row.letter.takes_number and not row.letter.number), None)
+    notice = [rows[kind] for kind in _NOTICE if kind in rows]
+    signing_task_id = invitation_of(read, round_.consultation).signing_task_id
+    original_kind, original_key = corrected_original_of_signature(read.session, signing_task_id)
+    is_shown_in_rows = original_kind is OriginalKind.TASK and any(row.letter.task.id == original_key for row in notice)
     return MeetingDocuments(
+        corrections=[] if is_shown_in_rows else correction_texts(original_kind, original_key),
         unnumbered=unnumbered,
         number_form=LetterNumberForm(unnumbered) if unnumbered and may_draft(present_user(), round_.document) else None,
-        notice=[rows[kind] for kind in _NOTICE if kind in rows],
+        notice=notice,
         minutes=minutes,
         task=task if task and can_work_on(read, task, present_user().actor) else None,
     )
