@@ -26,6 +26,7 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import is_partner
 from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.slots import Contribution
+from web.plans.documents.letter_page import readable_letters
 from web.plans.panels.round_query import RoundQuery
 from web.plans.plan_page.page import visible_document
 from web.plans.views import blueprint
@@ -59,7 +60,11 @@ def invitation(cycle: str, unit: str) -> str:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         task = find_invitation_signing_task(read, document, RoundQuery().number)
         panel = invitation_letter_panel(read, task) if task is not None else None
-        facts = {"document": document, "cycle": cycle, "unit": unit, "panel": panel}
+        # An invitation that was signed on paper has no PDF or Word file.
+        has_files = task is not None and any(
+            letter.task.id == task.id for letter in readable_letters(read, document, LetterKind.INVITATION)
+        )
+        facts = {"document": document, "cycle": cycle, "unit": unit, "panel": panel, "has_files": has_files}
         return render_template("plans/invitation.html", **facts)
 
 
