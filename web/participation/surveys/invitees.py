@@ -123,8 +123,8 @@ def slips(survey_id: int) -> Response:
             if not invitee.link.revoked_at
         ]
         link_terms = _(
-            "This link accepts one reply from your organisation. The staff who run the survey can see whether you "
-            "have replied, and may be able to work out your answers."
+            "The staff who run the survey can see whether you have replied, and may be able to work out your answers. "
+            "This link accepts one reply from your organisation."
         )
         pdf = printed_slips(survey, named_links, f"{link_terms} {describe_last_day(survey)}", day_of(read.now))
     return download(pdf, f"survey-{survey_id}-slips.pdf", "application/pdf")

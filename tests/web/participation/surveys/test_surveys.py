@@ -126,7 +126,8 @@ def test_invitees_are_told_that_staff_can_see_whether_they_have_replied(office, 
     submit(planner, "/surveys/1/invitees")
     (link,) = html.fromstring(planner.get("/surveys/1/invitees").text).xpath("//td[@data-link]/text()")
 
-    assert disclosure in citizen.get(link).text
+    form = citizen.get(link).text
+    assert form.index(disclosure) < form.index("ใช้ตอบได้ครั้งเดียว") < form.index("โดยไม่ระบุชื่อ โปรด")
     assert bare(disclosure) in bare_text_of(planner.get("/surveys/1/slips.pdf").data)
     assert disclosure not in citizen.get(PUBLIC).text
 
