@@ -145,6 +145,24 @@ def test_links_are_revoked_replaced_and_expire(product):
     assert visit(product, new).status_code == 404
 
 
+@pytest.mark.both_databases
+def test_links_and_contacts_of_an_abandoned_meeting_end_after_a_year(product):
+    link, parts = links_of(product)[0], product.app.extensions[EXTENSION]
+    post(product, link, {"reply": "represented", "representative": "นางสมมติ"})
+    assert "ใช้ได้ถึง" in visit(product, link).text
+
+    product.clock.advance(days=360)
+    purge_expired(product.engine, parts.settings, parts.files)
+    page = visit(product, link)
+    assert (page.status_code, "ใช้ได้ถึง" in page.text) == (200, False)
+    assert ("นางสมมติ",) in rows(product, InviteeContact.representative)
+
+    product.clock.advance(days=90)
+    purge_expired(product.engine, parts.settings, parts.files)
+    assert visit(product, link).status_code == 404
+    assert ("นางสมมติ",) not in rows(product, InviteeContact.representative)
+
+
 def test_links_and_contacts_outlast_a_postponement(product):
     link, parts = links_of(product)[0], product.app.extensions[EXTENSION]
 

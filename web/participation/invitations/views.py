@@ -159,6 +159,7 @@ def _invitee_page(
         "invitee",
         invitee=invited,
         address=personal_url(invited) if has_valid_link else "",
+        expires_as_planned=invited.link.is_valid(read.now),
         is_open=queries.is_meeting_open(read.session, meeting.round),
         reply_form=reply_form or ReplyForm(invited),
         email_form=email_form or EmailForm(invited),

@@ -114,6 +114,7 @@ def _render_invitation(
             heard=as_public(read.session, round_, now=read.now),
             invitee=invitee,
             code=code,
+            expires_as_planned=invitee.link.is_valid(read.now),
             meeting_details=details,
             original=corrected_original_of_signature(read.session, details.signing_task_id),
             is_open=is_meeting_open(read.session, round_),

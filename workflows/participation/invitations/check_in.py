@@ -51,7 +51,7 @@ class CheckIn(NamedTuple):
 
 
 def scan(uow: UnitOfWork, round_: Round, code: str, secret: str) -> CheckIn:
-    """Check in the holder of a code, once. A code does not expire while the meeting is open."""
+    """Check in the holder of a code, once. An expired code still works here, because meetings get postponed."""
     lock_meeting_for_staff(uow, round_, shared=True)
     invitee = find_by_code(uow.session, code, secret)
     if invitee is None or invitee.invitation.consultation_id != round_.id:

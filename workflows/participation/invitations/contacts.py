@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session, aliased
 from workflows.core.calendar import day_of
 from workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
 from workflows.participation.invitations.queries import (
+    MAX_POSTPONEMENT,
     VALID_AFTER_MEETING,
     InviteeRecords,
     get_invitee,
@@ -31,7 +32,7 @@ def lease_email(session: Session, now: dt.datetime, until: dt.datetime) -> Invit
     while contact := session.scalar(due.with_for_update(skip_locked=True)):
         round_ = round_of(session, session.get_one(Invitation, contact.invitation_id).consultation_id)
         invitee = get_invitee(session, round_.id, contact.invitation_id)
-        if not invitee.link.revoked_at and is_meeting_open(session, round_):
+        if invitee.link.is_valid(now) and is_meeting_open(session, round_):
             contact.send_at = until
             contact.attempts += 1
             return invitee
@@ -62,13 +63,14 @@ def expired_contacts(before: dt.datetime) -> ColumnElement[bool]:
         exists().where(later.document_id == Consultation.document_id, later.round > Consultation.round),
     )
     was_held = Consultation.held_on < day_of(before) - VALID_AFTER_MEETING
+    is_abandoned = PersonalLink.expires_at < before - MAX_POSTPONEMENT
     expired = (
         select(Participation.invitation_id)
         .join(PersonalLink, PersonalLink.id == Participation.link_id)
         .join(Invitation, Invitation.id == Participation.invitation_id)
         .join(Consultation, Consultation.id == Invitation.consultation_id)
         .join(Document, Document.id == Consultation.document_id)
-        .where(PersonalLink.expires_at < before, was_held | (Consultation.held_on.is_(None) & ended))
+        .where(PersonalLink.expires_at < before, was_held | is_abandoned | (Consultation.held_on.is_(None) & ended))
     )
     return InviteeContact.invitation_id.in_(expired)
 

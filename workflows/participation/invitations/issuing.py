@@ -83,13 +83,13 @@ def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
 
 
 def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) -> None:
-    """Queue an email with the invitee's link. A revoked link is replaced first."""
+    """Queue an email with the invitee's link. A link that is revoked or past its stored expiry is replaced first."""
     lock_meeting_for_staff(uow, round_)
     invitee = get_invitee(uow.session, round_.id, invitation_id)
     addresses = find_addresses(email) if len(email) <= MAX_NAME_LENGTH else []
     if not addresses:
         raise InvalidEmail(field="email")
-    if invitee.link.revoked_at:
+    if not invitee.link.is_valid(uow.now):
         reissue_link(uow, round_, invitation_id)
     contact = get_or_create_contact(uow.session, invitee)
     contact.email = ", ".join(addresses)

@@ -22,6 +22,7 @@ from workflows.plans.states import FINAL_STATES, Presence
 
 CONSULTATION_LINK_PURPOSE: Final = "consultation"
 VALID_AFTER_MEETING: Final = dt.timedelta(days=14)
+MAX_POSTPONEMENT: Final = dt.timedelta(days=365)
 _INVITEES: Final = (
     select(Invitation, Participation, PersonalLink, InviteeContact)
     .join(Participation, Participation.invitation_id == Invitation.id)
@@ -87,9 +88,10 @@ def is_link_valid(session: Session, round_: Round, link: PersonalLink, now: dt.d
     """Return whether an invitee's link works.
 
     The stored expiry follows the planned day, but a meeting can be postponed. A link therefore also works while the
-    meeting awaits its minutes, and for the usual period after the day on which it was held.
+    meeting awaits its minutes, and for the usual period after the day on which it was held. A consultation may be
+    abandoned without being ended, so this extends a link by at most `MAX_POSTPONEMENT`.
     """
-    if link.revoked_at:
+    if link.revoked_at or link.expires_at + MAX_POSTPONEMENT < now:
         return False
     if link.is_valid(now):
         return True

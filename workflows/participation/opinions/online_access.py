@@ -11,10 +11,10 @@ _ONLINE_ACCESS_DETAILS: Final = re.compile(
         (
             "://",
             # A host name ends in a top-level domain. Letter numbers, dates, times and Thai abbreviations do not.
-            rf"\S\.(?:[a-z]{{2,}}|xn--[a-z0-9-]+|ไทย){_PORT_AND_PATH}",
-            # An IP address. The letter ว after the slash marks the number of a circular letter instead.
-            rf"(?<![0-9])(?<![0-9]\.)[0-9]{{1,3}}(?:\.[0-9]{{1,3}}){{3}}{_PORT_AND_PATH}(?! ?ว)",
-            "meeting id|passcode|password",
+            rf"\S\.(?:[a-z]{{2}}[a-z0-9-]*|ไทย|คอม){_PORT_AND_PATH}",
+            # An IP address. The letter ว and a number after the slash mark a circular letter instead.
+            rf"(?<!\d)(?<!\d\.)\d{{1,3}}(?:\.\d{{1,3}}){{3}}{_PORT_AND_PATH}(?! ?ว\.? ?\d)",
+            r"(?:meeting|zoom) id|passcode|password|\bpin\b",
             # The Thai word for any code, except a postcode or a project code.
             "รหัส(?!ไปรษณีย์|โครงการ)",
         )
