@@ -8,12 +8,14 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from collections.abc import Callable
+from decimal import Decimal
 from typing import Final, TypeVar
 
 from engine.feel.errors import FeelSyntaxError
 from engine.feel.limits import MAX_CHAIN
 from engine.feel.moments import read_at_literal
 from engine.feel.names import Spelling, spelling_of
+from engine.feel.numeric import negate
 from engine.feel.parsing_types import TypeParser
 from engine.feel.tokens import KEYWORDS, TokenKind, is_name
 from engine.feel.tree import (
@@ -66,10 +68,9 @@ class OperandParser(TypeParser):
             self.advance()
             operand = self.unary()
         # Fold the minus sign into a number literal.
-        if isinstance(operand, Literal) and type(operand.value) is not bool and operand.value is not None:
-            number = operand.value
-            if not isinstance(number, str) and hasattr(number, "as_integer_ratio"):
-                return Literal(-number)
+        value = operand.value if isinstance(operand, Literal) else None
+        if isinstance(value, int | Decimal) and not isinstance(value, bool):
+            return Literal(negate(value) if value else value)  # Zero has no sign.
         return Negation(operand)
 
     def _parse_postfix(self, base: Node) -> Node:
