@@ -16,7 +16,7 @@ from web.core.pagination import offset_page
 from web.core.text.imports.causes import file_notices
 from web.core.text.imports.spreadsheets import describe_row_location, describe_wrong_list_kind
 from web.core.text.years import export_years
-from web.imports.importer import Importer, ImportPage, TableImporter
+from web.imports.importer import Importer, ImportPage, TableImporter, UploadOptions
 from web.imports.undo import undo_status
 from workflows.core.files.kinds import XLSX
 from workflows.core.spreadsheets import ExportSheet, as_workbook
@@ -56,6 +56,7 @@ def upload_page(importer: Importer, errors: Sequence[str] = ()) -> str:
         return render_template(
             page.template,
             importer=importer,
+            with_hidden=UploadOptions().with_hidden,
             errors=errors,
             recent=recent,
             recent_page=recent_page,
