@@ -59,6 +59,8 @@ class AnchorSeries:
         self._complete_at: dt.datetime | None = None
         self.findings: list[AnchorFinding] = []
         self.count = 0
+        # By key ID, the sequence number of the first accepted anchor that names the key.
+        self.first_sequence_by_key: dict[str, int] = {}
         # By key ID, the highest sequence number among the accepted anchors that name the key.
         self.last_sequence_by_key: dict[str, int] = {}
         # The IDs of the keys that rejected anchors name, but that the caller did not give.
@@ -128,6 +130,7 @@ class AnchorSeries:
             self._add_finding(number, reason)
         self._last_anchor = signed
         self._last_sequence = number
+        self.first_sequence_by_key.setdefault(anchor.key, number)
         self.last_sequence_by_key[anchor.key] = max(number, self.last_sequence_by_key.get(anchor.key, 0))
         self._hashes[number] = signed.hash
         if self._complete_at is not None:

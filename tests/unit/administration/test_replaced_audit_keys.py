@@ -2,9 +2,9 @@
 
 import pytest
 
-from engine import ProcessEngine, SigningKey
+from engine import AnchorSeries, ProcessEngine, SigningKey
 from tests.support.engine.bpmn import process
-from web.administration.audit.verification import KeyTrackingSeries
+from web.administration.audit.verification import find_replaced_keys
 
 
 @pytest.mark.parametrize(
@@ -19,13 +19,13 @@ from web.administration.audit.verification import KeyTrackingSeries
 )
 def test_a_key_is_replaced_only_if_it_stopped_before_later_keys_began(tmp_path, signers, expected):
     keys = {name: SigningKey.create(tmp_path / name) for name in "abc"}
-    with ProcessEngine.open() as engine, KeyTrackingSeries([key.public for key in keys.values()]) as series:
+    with ProcessEngine.open() as engine, AnchorSeries([key.public for key in keys.values()]) as series:
         engine.deploy(process("case").start().end().file())
         for name in signers:
             engine.start("case")
             engine.take_anchors(keys[name])
         series.add(engine.anchors())
 
-        replaced = series.replaced_keys(keys["c"].id, last_exported=len(signers))
+        replaced = find_replaced_keys(series, keys["c"].id, last_exported=len(signers))
 
         assert replaced == {keys[name].id: last for name, last in expected.items()}

@@ -10,7 +10,7 @@ import datetime as dt
 import json
 import logging
 import os
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field
 from typing import Final
 
@@ -122,37 +122,21 @@ def _current_key_id(settings: Settings) -> str | None:
         return None
 
 
-class KeyTrackingSeries(AnchorSeries):
-    """A series of anchors that also knows in which order its keys were used."""
+def find_replaced_keys(series: AnchorSeries, current_id: str | None, last_exported: int) -> dict[str, int]:
+    """Return the number of the last anchor of each key that stopped signing before any later key began.
 
-    def __init__(self, keys: Sequence[PublicKey]) -> None:
-        super().__init__(keys)
-        self._first_sequence_by_key: dict[str, int] = {}
-
-    @override
-    def add(self, anchors: Iterable[SignedAnchor]) -> None:
-        def note_new_keys() -> Iterator[SignedAnchor]:
-            for signed in anchors:
-                yield signed  # The series checks the signature before it records the key.
-                self._first_sequence_by_key = self.last_sequence_by_key | self._first_sequence_by_key
-
-        super().add(note_new_keys())
-
-    def replaced_keys(self, current_id: str | None, last_exported: int) -> dict[str, int]:
-        """Return the number of the last anchor of each key that stopped signing before any later key began.
-
-        No key counts as replaced until the export folder has an anchor that the current key signed. Each anchor holds
-        the hash of the one before it, so that copy fixes the earlier anchors. An anchor in the database does not,
-        because a thief can replace all of them, and the worker then continues the forged series with the current key.
-        """
-        first = self._first_sequence_by_key
-        if current_id is None or current_id not in first or first[current_id] > last_exported:
-            return {}
-        return {
-            key: last
-            for key, last in self.last_sequence_by_key.items()
-            if last < first[current_id] and not any(first[key] < start <= last for start in first.values())
-        }
+    No key counts as replaced until the export folder has an anchor that the current key signed. Each anchor holds
+    the hash of the one before it, so that copy fixes the earlier anchors. An anchor in the database does not,
+    because a thief can replace all of them, and the worker then continues the forged series with the current key.
+    """
+    first = series.first_sequence_by_key
+    if current_id is None or current_id not in first or first[current_id] > last_exported:
+        return {}
+    return {
+        key: last
+        for key, last in series.last_sequence_by_key.items()
+        if last < first[current_id] and not any(first[key] < start <= last for start in first.values())
+    }
 
 
 @dataclass(frozen=True, slots=True)
@@ -183,14 +167,14 @@ class Verifier(QueueRunner[VerifyAudit]):
     def _verify(self, progress: Progress) -> VerificationResult:
         keys = public_keys(self._settings)
         current_id = _current_key_id(self._settings)
-        with KeyTrackingSeries(keys) as series:
+        with AnchorSeries(keys) as series:
             last_exported = self._add_exported_anchors(series)
             exported_count = series.count
             series.add(self._stored_anchors_after(last_exported))
             report = self._engine.verify_audit(progress.report, anchors=series)
             last_at = series.last_at
             covered = series.covered
-        replaced_keys = series.replaced_keys(current_id, last_exported)
+        replaced_keys = find_replaced_keys(series, current_id, last_exported)
         other_ids = {key.id for key in keys} - {current_id, *replaced_keys}
         return VerificationResult(
             chains=report.instances,
