@@ -161,6 +161,7 @@ def test_links_and_contacts_of_an_abandoned_meeting_end_after_a_year(product):
     purge_expired(product.engine, parts.settings, parts.files)
     assert visit(product, link).status_code == 404
     assert ("นางสมมติ",) not in rows(product, InviteeContact.representative)
+    assert scan(planner(product), link) == "arrived"
 
 
 def test_links_and_contacts_outlast_a_postponement(product):
