@@ -406,7 +406,10 @@ class TaskForm:
         row_answers = answers if isinstance(answers, dict) else {}
         if not has_pinned_remarks(form_field, row_answers, form_state.variables):
             is_required |= is_required_by_decision(form_field, row_answers, outcome.value if outcome else None)
-        is_required |= row is not None and isinstance(answers, dict) and needs_reason(form_field, row.field, answers)
+        if row is not None:
+            is_required |= needs_reason(
+                form_field, row.field, row_answers, lambda choice: self._options(choice, form_state)
+            )
         if (
             outcome_field
             and outcome
@@ -434,10 +437,8 @@ class TaskForm:
             raw_options = self._evaluate(form_field.options_expression.removeprefix("="), variables)
         if isinstance(raw_options, (list, tuple)):
             literal_labels = option_texts(form_field.options_expression) if form_field.original else []
-            return tuple(
-                translated_option(option) if option.label in literal_labels else option
-                for option in map(read_option, raw_options)
-            )
+            options = (read_option(raw_option, form_field.reason_required_for) for raw_option in raw_options)
+            return tuple(translated_option(option) if option.label in literal_labels else option for option in options)
         return form_field.options
 
     def _build_controls(self, form_state: _FormState, errors: Mapping[str, str]) -> tuple[Control, ...]:

@@ -52,11 +52,15 @@ def has_pinned_remarks(form_field: Field, row: Mapping[str, object], variables: 
     )
 
 
-def needs_reason(form_field: Field, parent: Field, row: Mapping[str, object]) -> bool:
+def needs_reason(
+    form_field: Field, parent: Field, row: Mapping[str, object], options_of: Callable[[Field], Iterable[Option]]
+) -> bool:
     """Return whether a field holds the reason that the selected option in its row requires."""
     choices = (child for child in parent.children if child.reason_key == form_field.key)
     return any(
-        option.reason_required and option.value == row.get(child.key) for child in choices for option in child.options
+        option.reason_required and option.value == row.get(child.key)
+        for child in choices
+        for option in options_of(child)
     )
 
 

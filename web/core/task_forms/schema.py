@@ -92,6 +92,7 @@ class Field:
     options: tuple[Option, ...] = ()
     options_key: str = ""  # a variable that holds the options
     options_expression: str = ""
+    reason_required_for: tuple[object, ...] = ()  # The values of options that require a reason.
     reference: str = ""  # kind of record to choose from
     search: str = ""  # kind of record to search among
     widget: str = ""  # The kind of widget that replaces a text component and uses the text as its label.

@@ -7,7 +7,7 @@ This application's own options are stored under a component's `saanphaen` key. `
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from functools import lru_cache
 
@@ -79,7 +79,8 @@ class _ComponentParser:
         appearance = _mapping(component, "appearance")
         is_outcome = is_outcome_field(component)
         text_kind = _text(validate, "validationType")
-        needs_reason = extensions.get("reasonRequiredFor")
+        listed = extensions.get("reasonRequiredFor")
+        reason_required_for = tuple(listed) if isinstance(listed, list) else ()
         return Field(
             index=index,
             type=kind,
@@ -98,9 +99,10 @@ class _ComponentParser:
             subtype=_text(component, "subtype") or "date",
             limits=read_limits(extensions) + (NOT_PAST if component.get("disallowPassedDates") is True else ()),
             tells_day_off=extensions.get("dayOff") is True,
-            options=_options(component, needs_reason if isinstance(needs_reason, list) else []),
+            options=_options(component, reason_required_for),
             options_key=_text(component, "valuesKey"),
             options_expression=_text(component, "valuesExpression"),
+            reason_required_for=reason_required_for,
             reference=UPLOAD if component.get("type") == FILE_PICKER else _text(extensions, "reference"),
             search=_text(extensions, "search"),
             widget=_text(extensions, "widget") if kind is FieldType.TEXT else "",
@@ -144,7 +146,7 @@ def _type_of(component: Mapping[str, object], extensions: Mapping[str, object]) 
     return FieldType(name)
 
 
-def _options(component: Mapping[str, object], needs_reason: list[object]) -> tuple[Option, ...]:
+def _options(component: Mapping[str, object], needs_reason: Sequence[object] = ()) -> tuple[Option, ...]:
     values = component.get("values")
     return tuple(read_option(value, needs_reason) for value in values) if isinstance(values, list) else ()
 
@@ -153,19 +155,19 @@ def _mark_all(component: Mapping[str, object]) -> Option | None:
     """Read the button for all rows. It is omitted if its option was removed from the field."""
     setting = _mapping(_mapping(component, "saanphaen"), "markAll")
     button = read_option(setting)
-    return button if setting and any(option.value == button.value for option in _options(component, [])) else None
+    return button if setting and any(option.value == button.value for option in _options(component)) else None
 
 
-def read_option(value: object, needs_reason: list[object] | None = None) -> Option:
+def read_option(value: object, needs_reason: Sequence[object] = ()) -> Option:
     """Read one choice: an object with label and value, or a plain value."""
     if not isinstance(value, Mapping):
-        return Option(str(without_exponent(value)), value)
+        return Option(str(without_exponent(value)), value, reason_required=value in needs_reason)
     code = value.get("value")
     return Option(
         label=str(without_exponent(value.get("label", code))),
         value=code,
         explain=str(value.get("explain", "")),
-        reason_required=value.get("reasonRequired") is True or code in (needs_reason or []),
+        reason_required=value.get("reasonRequired") is True or code in needs_reason,
         quiet=value.get("quiet") is True or str(code) in {"return", "reject"},
         also=tuple(map(str, synonyms)) if isinstance(synonyms := value.get("also"), list) else (),
     )

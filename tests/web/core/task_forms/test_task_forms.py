@@ -174,6 +174,21 @@ def test_options_come_from_a_variable_and_keep_their_type() -> None:
     assert bound.values == {"n": 0}
 
 
+@pytest.mark.parametrize("options", [["yes", "no"], [{"value": "yes"}, {"value": "no"}]])
+@pytest.mark.parametrize("source", [{"valuesKey": "options"}, {"valuesExpression": "=options"}])
+def test_an_option_from_a_variable_can_require_a_reason(source, options):
+    extensions = {"reason": "why", "reasonRequiredFor": ["no"]}
+    choice = {"type": "radio", "key": "answer", "label": "Answer", "saanphaen": extensions, **source}
+    reason = {**TEXT, "key": "why", "validate": {}}
+    decision = form({**choice, "saanphaen": {**extensions, "role": "outcome"}}, reason)
+    table = form({"type": "dynamiclist", "path": "rows", "label": "Rows", "components": [choice, reason]})
+
+    for answer, missing_reasons in (("yes", 0), ("no", 1)):
+        assert len(decision.submit({"options": options}, typed(answer=answer)).errors) == missing_reasons
+        row = typed(**{"rows:row": ["n0"], "rows:n0:answer": answer})
+        assert len(table.submit({"options": options}, row).errors) == missing_reasons
+
+
 def test_references_come_from_the_room_that_knows_them() -> None:
     bound = form({**TEXT, "key": "edition", "saanphaen": {"reference": "edition"}}).submit({}, typed(edition="r1"))
 
