@@ -35,8 +35,8 @@ from web.core.outbound.smtp import MailUnavailable
 from web.participation.invitations.worker import InvitationMailer
 from web.processes.tasks.page_sections.missing_minutes import minutes_advice
 from workflows.core.calendar import day_of
-from workflows.participation.invitations import check_in, replies
-from workflows.participation.invitations.issuing import issue_links
+from workflows.participation.invitations import check_in, contacts, replies
+from workflows.participation.invitations.issuing import issue_links, send_link
 from workflows.participation.invitations.links import find_link, scanned_code
 from workflows.participation.invitations.models import InviteeContact, Participation, WalkIn
 from workflows.participation.invitations.report import SectorCounts, count_by_sector, sum_sector_counts
@@ -130,7 +130,7 @@ def test_an_invitee_replies_and_comments_but_cannot_check_in(product, monkeypatc
     assert "นางสมมติ" not in visit(product, link).text
 
 
-def test_links_are_revoked_replaced_and_expire(product):
+def test_links_are_revoked_and_replaced(product):
     desk, old = planner(product), links_of(product)[0]
     desk.post(f"{MEETING}/1/revoke")
     assert (visit(product, old).status_code, scan(desk, old)) == (404, "revoked")
@@ -138,11 +138,7 @@ def test_links_are_revoked_replaced_and_expire(product):
     desk.post(f"{MEETING}/1/reissue")
     new = links_of(product)[0]
     assert (visit(product, old).status_code, scan(desk, old), present(product)) == (404, "unknown", {})
-    record_minutes(product)
-    product.clock.advance(days=14)
     assert visit(product, new).status_code == 200
-    product.clock.advance(days=1)
-    assert visit(product, new).status_code == 404
 
 
 @pytest.mark.both_databases
@@ -176,6 +172,10 @@ def test_links_and_contacts_outlast_a_postponement(product):
     assert post(product, link, reply).status_code == 303
     assert link[-32:] in planner(product).get(f"{MEETING}/1").text
     assert representatives_after_purge() == ["นางสมมติ"]
+    with round_transaction(product) as (uow, round_):
+        send_link(uow, round_, 1, "invitee@example.org")
+        assert contacts.lease_email(uow.session, uow.now, uow.now).invitation.id == 1
+    assert links_of(product)[0] == link
 
     record_minutes(product)
     product.clock.advance(days=14)

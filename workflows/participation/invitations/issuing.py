@@ -21,6 +21,7 @@ from workflows.participation.invitations.queries import (
     CONSULTATION_LINK_PURPOSE,
     VALID_AFTER_MEETING,
     get_invitee,
+    is_link_valid,
     list_walk_ins,
     name_key,
 )
@@ -83,13 +84,16 @@ def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
 
 
 def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) -> None:
-    """Queue an email with the invitee's link. A link that is revoked or past its stored expiry is replaced first."""
+    """Queue an email with the invitee's link. A working link keeps its code, and any other is replaced first."""
     lock_meeting_for_staff(uow, round_)
     invitee = get_invitee(uow.session, round_.id, invitation_id)
     addresses = find_addresses(email) if len(email) <= MAX_NAME_LENGTH else []
     if not addresses:
         raise InvalidEmail(field="email")
-    if not invitee.link.is_valid(uow.now):
+    if is_link_valid(uow.session, round_, invitee.link, uow.now):
+        # Emails are sent only until the stored expiry, which a postponed meeting may have passed.
+        invitee.link.expires_at = max(invitee.link.expires_at, _expiry(round_, uow.now))
+    else:
         reissue_link(uow, round_, invitation_id)
     contact = get_or_create_contact(uow.session, invitee)
     contact.email = ", ".join(addresses)
