@@ -98,6 +98,7 @@ def test_the_public_and_invitees_read_a_note_on_an_invitation_signed_on_paper(sq
         (consultation,), planner = office.rows(Consultation), office.browser("planner")
         for url in (f"/participation/TH-55/invitations/{consultation.id}", f"/plans/{office.key}/invitation"):
             assert planner.get(url).text.count(NOTE) == 1, url
+        assert NOTE in planner.get(f"/plans/{office.key}?tab=consultations").text
 
 
 def test_an_administrator_corrects_only_the_entries_of_administrators(office):

@@ -13,7 +13,11 @@ from workflows.plans.process.correction_notes import related
 from workflows.plans.process.correction_notes.errors import OriginalNotFound
 from workflows.plans.process.correction_notes.originals import correctable_original, may_correct
 from workflows.plans.queries.registers import DecisionView
-from workflows.plans.rules.correction_notes import OriginalKind, corrected_tasks_by_decision
+from workflows.plans.rules.correction_notes import (
+    OriginalKind,
+    corrected_original_of_signature,
+    corrected_tasks_by_decision,
+)
 
 
 def install_correction_notes(app: Flask) -> None:
@@ -22,6 +26,7 @@ def install_correction_notes(app: Flask) -> None:
         correction_texts,
         correction_url,
         corrected_task_of,
+        signature_corrections,
         public_plan_corrections,
         sealed_file_corrections,
         case_corrections,
@@ -50,6 +55,12 @@ def corrected_task_of(decision: Decision | DecisionView) -> str | None:
     """Return the task whose notes belong to a decision."""
     with current_or_new_reading() as read:
         return decision.task_id or corrected_tasks_by_decision(read.session).get(decision.id)
+
+
+def signature_corrections(task_id: str, *, is_public: bool = False) -> list[str]:
+    """Describe the notes on a signature, whether it was given online or on paper."""
+    with current_or_new_reading() as read:
+        return correction_texts(*corrected_original_of_signature(read.session, task_id), is_public=is_public)
 
 
 def public_plan_corrections(document: Document) -> list[str]:

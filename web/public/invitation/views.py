@@ -29,7 +29,6 @@ from workflows.participation.invitations.queries import is_meeting_open
 from workflows.participation.opinions.public_queries import as_public
 from workflows.participation.opinions.rounds import round_of
 from workflows.plans.queries.letters import invitation_of
-from workflows.plans.rules.correction_notes import corrected_original_of_signature
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -116,7 +115,6 @@ def _render_invitation(
             code=code,
             expires_as_planned=invitee.link.is_valid(read.now),
             meeting_details=details,
-            original=corrected_original_of_signature(read.session, details.signing_task_id),
             is_open=is_meeting_open(read.session, round_),
             comments=replies.comments_of(read.session, invitee),
             qr=qr_code_svg(personal_url(invitee)),
