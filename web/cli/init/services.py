@@ -73,9 +73,15 @@ def write_services(
 def build_service(path: Path, settings: Settings, account: str) -> systemd.Service:
     """Return the parameters of the systemd units, including the folders to which the services write."""
     file = sqlite_file(settings.database_url)
-    writable = [settings.data_dir, None if file is None else file.parent, settings.audit_export_dir]
+    writable = [settings.data_dir, None if file is None else file.parent]
     folders = dict.fromkeys(folder.absolute() for folder in writable if folder is not None)
-    return systemd.Service(account=account, settings=path, folders=list(folders), backups=settings.backup_dir)
+    return systemd.Service(
+        account=account,
+        settings=path,
+        folders=list(folders),
+        backups=settings.backup_dir,
+        anchors=settings.audit_export_dir,
+    )
 
 
 def _units_text(path: Path, settings: Settings, account: str) -> str:

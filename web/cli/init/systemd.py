@@ -60,8 +60,9 @@ class Service:
 
     account: str
     settings: Path
-    folders: Sequence[Path]  # the folders to which the services write
+    folders: Sequence[Path]  # the folders that every service needs and writes to
     backups: Path | None = None  # the folder for nightly backups
+    anchors: Path | None = None  # the folder to which the worker exports audit anchors
 
 
 def units_of(service: Service) -> dict[str, str]:
@@ -74,14 +75,17 @@ def units_of(service: Service) -> dict[str, str]:
             service, "Saanphaen, the pages", web + _RESTART_OPTIONS.format(restart="on-failure")
         ),
         "saanphaen-worker@.service": _unit(
-            service, "Saanphaen, what falls due (%i)", worker + _RESTART_OPTIONS.format(restart="always")
+            service,
+            "Saanphaen, what falls due (%i)",
+            worker + _RESTART_OPTIONS.format(restart="always"),
+            optional_folder=service.anchors,
         ),
     }
     units = {name: text + _START_AT_BOOT for name, text in units.items()}
     if service.backups is not None:
         backup = f"Type=oneshot\nExecStart={program} backup"
         units["saanphaen-backup.service"] = _unit(
-            service, "Saanphaen, a backup", backup, extra_folders=[service.backups]
+            service, "Saanphaen, a backup", backup, optional_folder=service.backups
         )
         units["saanphaen-backup.timer"] = _TIMER.format(description="a backup every night", time=BACKUP_AT)
     # Exit status 3 means that there are only warnings.
@@ -102,9 +106,14 @@ def write_units(folder: Path, service: Service) -> Iterator[tuple[Path, bool]]:
         yield path, is_new
 
 
-def _unit(service: Service, description: str, start: str, *, extra_folders: Sequence[Path] = ()) -> str:
-    folders = [*service.folders, *extra_folders]
-    used = [service.settings, Path(sys.prefix), *folders]
+def _unit(service: Service, description: str, start: str, *, optional_folder: Path | None = None) -> str:
+    """Return the text of a service unit. It may also write to `optional_folder`, but starts without that folder."""
+    writable = [str(folder) for folder in service.folders]
+    used = [service.settings, Path(sys.prefix), *service.folders]
+    if optional_folder is not None:
+        # systemd refuses to start a service if a writable path without this prefix is missing.
+        writable.append(f"-{optional_folder.absolute()}")
+        used.append(optional_folder.absolute())
     return _UNIT.format(
         description=description,
         account=service.account,
@@ -112,7 +121,7 @@ def _unit(service: Service, description: str, start: str, *, extra_folders: Sequ
         start=start,
         hides_homes="no" if _any_below(used, _HOMES) else "yes",
         own_temporary="no" if _any_below(used, _TEMPORARY) else "yes",
-        folders=" ".join(_quote_argument(str(path)) for path in folders),
+        folders=" ".join(_quote_argument(path) for path in writable),
     )
 
 

@@ -48,15 +48,17 @@ def verify(units: list[str]) -> str:
 
 
 def test_systemd_takes_the_units(tmp_path: Path) -> None:
-    about = build_service(tmp_path / "100 % ของจังหวัด", SETTINGS, "root")
+    settings = replace(SETTINGS, audit_export_dir=Path("/mnt/audit anchors"))
+    about = build_service(tmp_path / "100 % ของจังหวัด", settings, "root")
     paths = [str(path).replace("@.", "@1.") for path, _is_new in write_units(tmp_path, about)]
 
     assert verify(paths) == ""
     started = {name for name in SYSTEMD_START_COMMAND.split() if name.startswith("saanphaen-")}
     assert {name if "." in name else f"{name}.service" for name in started} <= {Path(path).name for path in paths}
-    web, backup = (tmp_path / f"saanphaen-{name}.service" for name in ("web", "backup"))
+    web, worker, backup = (tmp_path / f"saanphaen-{name}.service" for name in ("web", "worker@", "backup"))
     assert "\nReadWritePaths=/var/lib/saanphaen\n" in web.read_text()
-    assert "\nReadWritePaths=/var/lib/saanphaen /var/backups/saanphaen\n" in backup.read_text()
+    assert '\nReadWritePaths=/var/lib/saanphaen "-/mnt/audit anchors"\n' in worker.read_text()
+    assert "\nReadWritePaths=/var/lib/saanphaen -/var/backups/saanphaen\n" in backup.read_text()
 
     web.write_text(web.read_text().replace("UMask=0077", "UMask=0077 # for itself"))
     assert "OnCalendar=*-*-* 02:15 Asia/Bangkok\n" in (tmp_path / "saanphaen-backup.timer").read_text()
