@@ -130,6 +130,12 @@ def test_one_button_verifies_chains_and_the_anchors_kept_outside(drafting: Produ
     assert "ไม่ได้ตรวจลายมือชื่อ" not in proof(auditor)
     assert key.id not in proof(auditor)
 
+    share = (tmp_path / "sent").rename(tmp_path / "share")
+    auditor.post("/audit/check")
+    assert "ที่เก็บนอกฐานข้อมูลใช้งานไม่ได้" in proof(auditor)
+    assert html.fromstring(auditor.get("/audit").text).xpath("//*[@id='proof']/*[contains(@class, 'notice-due')]")
+    share.rename(tmp_path / "sent")
+
     next_key = SigningKey.create(tmp_path / "next.pem")
     (tmp_path / "next.pem.pub").write_bytes(next_key.public.pem)
     settings = dataclasses.replace(settings, audit_key=tmp_path / "next.pem")

@@ -19,6 +19,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import AnchorSeries, EngineError, ProcessEngine, PublicKey, SignedAnchor, UnitOfWork, read_anchors
+from web.administration.audit.anchors.export_folder import is_export_folder_unavailable
 from web.administration.operations.models import AuditRun
 from web.core.config.settings import Settings
 from workflows.core.jobs.leases import Save
@@ -57,6 +58,7 @@ class VerificationResult:
     replaced_keys: dict[str, int] = field(default_factory=dict)
     # the same for every other key except the current one
     other_keys: dict[str, int] = field(default_factory=dict)
+    is_folder_unavailable: bool = False  # whether the export folder was missing or lacked the last exported anchor
 
     @property
     def anchored_at(self) -> dt.datetime | None:
@@ -191,13 +193,16 @@ class Verifier(QueueRunner[VerifyAudit]):
             unanchored=max(0, report.entries - covered),
             replaced_keys=replaced_keys,
             other_keys={key: last for key, last in series.last_sequence_by_key.items() if key in other_ids},
+            is_folder_unavailable=is_export_folder_unavailable(self._engine, self._settings.audit_export_dir),
         )
 
     def _add_exported_anchors(self, series: AnchorSeries) -> int:
         """Add the anchors in the export folder, if it is readable, and return their highest number or 0."""
         folder = self._settings.audit_export_dir
         last = 0
-        if folder is None or not any(os.access(path, os.R_OK) for path in folder.glob("anchor-*.txt")):
+        if folder is None or not os.access(folder, os.R_OK):
+            return last
+        if not any(os.access(path, os.R_OK) for path in folder.glob("anchor-*.txt")):
             return last
 
         def read_and_track_last() -> Iterator[SignedAnchor]:

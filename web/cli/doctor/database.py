@@ -30,6 +30,7 @@ from engine import (
     words_are_indexed,
 )
 from web.administration.audit.anchors.delivery import anchor_delivery_channels
+from web.administration.audit.anchors.export_folder import is_export_folder_unavailable
 from web.administration.audit.anchors.latest import count_undelivered_anchors, has_unanchored_entries, latest_anchor_at
 from web.administration.operations.models import WorkerSign
 from web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL, how_to_start_a_worker
@@ -124,8 +125,8 @@ def _check_open_database(settings: Settings, database: Engine) -> Iterator[Docto
             yield from single_sign_on(read.session, settings)
             if settings.emergency_account:
                 yield emergency_account(read.session, settings)
-            if settings.audit_key is not None:
-                yield _check_anchors(read.session, read.now, settings)
+        if settings.audit_key is not None:
+            yield _check_anchors(engine, settings)
     finally:
         engine.close()
 
@@ -322,16 +323,17 @@ def _check_deliveries(session: Session, now: dt.datetime) -> DoctorFinding:
     return good("messages", _l("All messages have been delivered or were queued recently."), **facts)
 
 
-def _check_anchors(session: Session, now: dt.datetime, settings: Settings) -> DoctorFinding:
+def _check_anchors(engine: ProcessEngine, settings: Settings) -> DoctorFinding:
     """Check that anchors (signed checkpoints of the audit log) are made and sent out on time.
 
-    The check fails if there are new entries and the last anchor is older than two intervals. It warns about a missing
-    export folder, and about unsent anchors once the last one is more than 15 minutes old.
+    The check fails if there are new entries and the last anchor is older than two intervals. It warns about an
+    unavailable export folder, and about unsent anchors once the last one is more than 15 minutes old.
     """
-    latest = latest_anchor_at(session)
-    has_new_entries = has_unanchored_entries(session)
-    age = now - latest if latest is not None else None
-    waiting = count_undelivered_anchors(session, anchor_delivery_channels(settings))
+    with engine.reading() as read:
+        latest = latest_anchor_at(read.session)
+        has_new_entries = has_unanchored_entries(read.session)
+        age = read.now - latest if latest is not None else None
+        waiting = count_undelivered_anchors(read.session, anchor_delivery_channels(settings))
     facts = {"undelivered": waiting, "age_seconds": None if age is None else round(age.total_seconds())}
     if has_new_entries and age is not None and age > 2 * settings.audit_interval:
         message = _l(
@@ -339,13 +341,11 @@ def _check_anchors(session: Session, now: dt.datetime, settings: Settings) -> Do
             minutes=int(age.total_seconds() // 60),
         )
         return failing("anchors", message, **facts)
-    folder = settings.audit_export_dir
-    # Unlike `Path.is_dir`, this function raises no error if a parent folder is inaccessible.
-    if folder is not None and not os.path.isdir(folder):  # noqa: PTH112
+    if is_export_folder_unavailable(engine, settings.audit_export_dir):
         message = _l(
-            "The export folder %(folder)s for audit anchors is missing or inaccessible. Mount or create it, or correct"
-            " SAANPHAEN_AUDIT_EXPORT_DIR.",
-            folder=str(folder),
+            "The export folder %(folder)s for audit anchors is missing, inaccessible or lacks the last exported anchor."
+            " Mount it, restore its files or correct SAANPHAEN_AUDIT_EXPORT_DIR.",
+            folder=str(settings.audit_export_dir),
         )
         return warning("anchors", message, **facts)
     if waiting and age is not None and age > _LONG_DELAY:

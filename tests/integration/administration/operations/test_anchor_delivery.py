@@ -140,6 +140,31 @@ def test_they_are_written_to_a_folder_and_sent_by_mail_once(
         assert signed.hash in body.get_content()
 
 
+def test_anchors_wait_while_the_export_folder_is_not_mounted(
+    engine: ProcessEngine, clock: ManualClock, tmp_path: Path
+) -> None:
+    folder = tmp_path / "out"
+    deliveries = Deliveries(engine, Settings(audit_export_dir=folder))
+    engine.start("p")
+    engine.run_due()
+    assert deliveries.send() == 1
+    share = folder.rename(tmp_path / "share")
+    clock.advance(hours=2)
+    engine.start("p")
+    engine.run_due()
+
+    assert deliveries.send() == 0
+    folder.mkdir()
+    clock.advance(minutes=6)
+    assert deliveries.send() == 0
+    assert list(folder.iterdir()) == []
+
+    share.replace(folder)
+    clock.advance(minutes=6)
+    assert deliveries.send() == 1
+    assert len(list(folder.iterdir())) == 2
+
+
 @pytest.mark.both_databases
 def test_mail_that_cannot_leave_is_tried_again_later(
     engine: ProcessEngine, clock: ManualClock, clerk: ScriptedSmtp

@@ -14,10 +14,12 @@ from tests.integration.administration.operations.conftest import Installation, b
 from tests.support.engine.bpmn import process
 from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.scripted_smtp import scripted_smtp_server
+from web.administration.audit.anchors.delivery import Deliveries
 from web.administration.operations.models import WorkerSign
 from web.cli.init.administrator import FirstAdministrator, make_administrator
 from web.cli.init.cron import cron_file
 from web.core.config import service_files
+from web.core.config.settings import Settings
 from web.core.config.settings_file import MACHINE
 from workflows.notifications.models import Delivery
 
@@ -223,7 +225,7 @@ def test_a_key_that_others_may_read_or_that_is_none_is_found(healthy: Installati
     assert checks(healthy)["anchors_key"][0] == "failing"
 
 
-def test_a_missing_export_folder_for_anchors_is_a_warning(healthy: Installation, tmp_path: Path) -> None:
+def test_a_missing_or_unmounted_export_folder_for_anchors_is_a_warning(healthy: Installation, tmp_path: Path) -> None:
     folder = tmp_path / "exported-anchors"
     healthy.environment["SAANPHAEN_AUDIT_EXPORT_DIR"] = str(folder)
 
@@ -233,6 +235,17 @@ def test_a_missing_export_folder_for_anchors_is_a_warning(healthy: Installation,
 
     folder.mkdir()
     assert checks(healthy)["anchors"][0] == "good"
+
+    healthy.work(1)
+    engine = healthy.open()
+    engine.take_anchors(SigningKey.read(Path(healthy.environment["SAANPHAEN_AUDIT_KEY"])))
+    Deliveries(engine, Settings(audit_export_dir=folder)).send()
+    engine.close()
+    assert checks(healthy)["anchors"][0] == "good"
+
+    folder.rename(tmp_path / "share")
+    folder.mkdir()
+    assert checks(healthy)["anchors"] == ("warning", message)
 
 
 def test_anchors_that_are_not_made_any_more_are_found(healthy: Installation) -> None:

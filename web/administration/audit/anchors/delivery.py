@@ -21,6 +21,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import ProcessEngine, SignedAnchor, file_name
+from web.administration.audit.anchors.export_folder import FOLDER_CHANNEL, lacks_last_exported_anchor
 from web.administration.audit.anchors.latest import latest_anchor_number
 from web.administration.audit.anchors.models import AnchorDelivery
 from web.core.config.settings import Settings
@@ -32,7 +33,6 @@ log = logging.getLogger("web.audit.anchors.delivery")
 _CLAIM_DURATION: Final = dt.timedelta(hours=1)  # for each anchor, because a mail server can be slow
 _RETRY_DELAY: Final = dt.timedelta(minutes=5)  # after a failure
 _BATCH_SIZE: Final = 20
-_FOLDER: Final = "folder"
 _ALL_MAILBOXES: Final = "mail"  # the channel that all mailboxes shared in earlier releases
 Deliver = Callable[[SignedAnchor], object]
 
@@ -46,8 +46,7 @@ class Deliveries(Runner):
         super().__init__(engine)
         self._channels: dict[str, Deliver] = {}
         if settings.audit_export_dir is not None:
-            folder = settings.audit_export_dir
-            self._channels[_FOLDER] = lambda signed: write_anchor(folder, signed)
+            self._channels[FOLDER_CHANNEL] = partial(self._export, settings.audit_export_dir)
         for mailbox in settings.audit_mail_to:
             self._channels[_channel_of(mailbox)] = partial(mail_anchor, settings, mailbox)
 
@@ -59,6 +58,12 @@ class Deliveries(Runner):
     def send(self) -> int:
         """Send all undelivered anchors on every channel, and return the number of deliveries."""
         return sum(self._send_on_channel(channel, deliver) for channel, deliver in self._channels.items())
+
+    def _export(self, folder: Path, signed: SignedAnchor) -> None:
+        """Write an anchor beside the previous one, so that it never lands on the disk below an unmounted share."""
+        if lacks_last_exported_anchor(self._engine, folder):
+            raise FileNotFoundError(f"Expected the last exported anchor in {folder}, but it is not there.")
+        write_anchor(folder, signed)
 
     def _send_on_channel(self, channel: str, deliver: Deliver) -> int:
         sent = 0
@@ -93,9 +98,9 @@ class Deliveries(Runner):
             delivery = uow.session.get(AnchorDelivery, channel)
             if delivery is None:
                 # A new folder gets all anchors. A new mailbox starts at the latest, so that it is not flooded.
-                start_after = 0 if channel == _FOLDER else max(0, latest_anchor_number(uow.session) - 1)
+                start_after = 0 if channel == FOLDER_CHANNEL else max(0, latest_anchor_number(uow.session) - 1)
                 if (
-                    channel != _FOLDER
+                    channel != FOLDER_CHANNEL
                     and (legacy_delivery := uow.session.get(AnchorDelivery, _ALL_MAILBOXES)) is not None
                 ):
                     start_after = legacy_delivery.delivered
@@ -134,7 +139,7 @@ class Deliveries(Runner):
 
 def anchor_delivery_channels(settings: Settings) -> list[str]:
     """Return the configured delivery channels: one for the folder and one for each mailbox."""
-    folder = [] if settings.audit_export_dir is None else [_FOLDER]
+    folder = [] if settings.audit_export_dir is None else [FOLDER_CHANNEL]
     return folder + [_channel_of(mailbox) for mailbox in settings.audit_mail_to]
 
 
