@@ -21,6 +21,7 @@ from werkzeug.datastructures import FileStorage
 from engine import NotAuthorized
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.files.pdf_text import bare
+from tests.support.files.scanner_outage import scanner_outage
 from tests.support.plans import seals
 from tests.support.plans.content_files import example
 from tests.support.plans.exchange import Installation, connect, data_in, texts
@@ -132,7 +133,8 @@ def test_two_provinces_and_their_cluster_consolidate_projects_by_exchanging_pdf_
     check = cluster.planner.post("/check", {"file": (io.BytesIO(from_lampang), "offers.pdf")}).text
     assert "File issued by" in check
     assert "Signed by" not in check
-    lampang.submit("/exchange", "/exchange/sent")
+    with scanner_outage():
+        lampang.submit("/exchange", "/exchange/sent")
     assert "0017.2/101" in lampang.planner.get(f"/confirmations/{lampang.office.rows(ApprovalRequest)[-1].id}").text
     assert not lampang.office.engine.tasks(element_id="record_cluster_letter")
 

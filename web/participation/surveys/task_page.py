@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from io import BytesIO
 from typing import Final
 
 import structlog
@@ -19,6 +18,7 @@ from web.core.task_panels.slots import Contribution
 from web.processes.tasks.form_drafts.unsent_answers import MAX_COMPLETIONS_READ
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
+from workflows.core.files.kinds import KIND_OF_TYPE, PDF
 from workflows.core.form_values import mapping, number, text
 from workflows.participation.documents.surveys import results_report, summary_report
 from workflows.participation.stakeholders.permissions import ParticipationAccess
@@ -102,7 +102,7 @@ def _attach_report(task: Task) -> None:
     try:
         with heavy_computation():
             pdf = print_report(report, "pdf")
-        stored = composition().files.put(BytesIO(pdf))
+        stored = composition().files.put_generated(pdf, KIND_OF_TYPE[PDF])
         transact(
             lambda uow: attach_file(uow, key, stored, name=_REPORT_FILE_NAME, role=FileRole.SURVEY, to_edition=False)
         )

@@ -67,6 +67,10 @@ class FileStore(Protocol):
         """Store an accepted file. Identical content is stored only once."""
         ...
 
+    def put_generated(self, content: bytes, kind: FileKind) -> StoredFile:
+        """Store a file that the application generated, without a virus scan."""
+        ...
+
     def open(self, sha256: str) -> BinaryIO:
         """Open stored bytes for reading."""
         ...
@@ -117,6 +121,21 @@ class DirectoryStore:
     def put_opaque(self, source: IO[bytes]) -> StoredFile:
         """Store bytes that only a parser will read. Their type is not checked, so they must never be served."""
         incoming = self._receive(source, self._inspect_opaque)
+        incoming.keep()
+        return incoming.stored
+
+    def put_generated(self, content: bytes, kind: FileKind) -> StoredFile:
+        """Store a file that the application generated. The virus scanner and the accepted types apply only to uploads.
+
+        Raises:
+            FileRefused: The file is too large, is not of this kind, or fails the built-in checks.
+            StoreFull: The disk is full.
+        """
+
+        def inspect(path: Path) -> str:
+            return recognise_file_kind(path, name="", declared="", kinds=[kind], limits=self._limits).media_type
+
+        incoming = self._receive(io.BytesIO(content), inspect)
         incoming.keep()
         return incoming.stored
 

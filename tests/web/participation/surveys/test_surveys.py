@@ -7,6 +7,7 @@ from lxml import html
 from openpyxl import load_workbook
 
 from tests.support.files.pdf_text import bare, bare_text_of
+from tests.support.files.scanner_outage import scanner_outage
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.stakeholders import fill_register
 from tests.support.participation.surveys import results_of, submit
@@ -186,7 +187,8 @@ def test_the_survey_task_counts_every_survey_and_attaches_their_report(office, p
     url = f"/tasks/{office.task('survey').id}"
     form = dict(html.fromstring(planner.get(url).text).xpath("//form[@data-draft]")[0].form_values())
     assert form["v:respondents"] == "96"
-    assert planner.post(f"{url}/complete", form).status_code == 303
+    with scanner_outage():
+        assert planner.post(f"{url}/complete", form).status_code == 303
     (report,) = [one for one in office.rows(PlanFile) if one.role == "survey"]
     with office.app.extensions[EXTENSION].files.open(report.sha256) as file:
         printed = bare_text_of(file.read())

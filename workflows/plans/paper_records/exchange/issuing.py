@@ -7,7 +7,6 @@ cluster's plan, the cluster's answers to those offers, or an edition (version) o
 from __future__ import annotations
 
 import datetime as dt
-import io
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
@@ -171,9 +170,7 @@ def build_sent_letter_command(
         raise NothingToIssue
     names = (read_file(offer.content.encode()).items[offer.uid].body.name for offer in offers)
     notes = dict.fromkeys(offer.note for offer in offers)
-    incoming = files.receive(io.BytesIO(issued.pdf), also=[SEALED_PDF])
-    incoming.keep()
-    scan = Attachment(file_name(document, issued), incoming.stored)
+    scan = Attachment(file_name(document, issued), files.put_generated(issued.pdf, SEALED_PDF))
     letter = recording.Letter(issued.letter_number, issued.letter_date, scan)
     return RecordSentFile(task.id, letter, {"projects": "\n".join(names), "summary": "\n".join(notes)})
 
