@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import pytest
 
-from engine import SYSTEM, NotAuthorized
+from engine import SYSTEM, Actor, NotAuthorized
 from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
 from tests.support.plans.registration import refusal
 from web.organization.accounts.unattended_tasks import find_unattended_tasks
@@ -19,8 +19,11 @@ from workflows.notifications.models import Notification
 from workflows.organization.approvals import requests
 from workflows.organization.approvals.lifecycle import RequestAnswered
 from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.authority import OwnWork
+from workflows.organization.positions.appointments import appoint
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from workflows.plans.commands import attach_file
 from workflows.plans.models import (
     ClusterInput,
     Cycle,
@@ -225,6 +228,20 @@ def test_a_wet_signature_needs_the_governors_consent_and_cites_the_edition(nan):
     assert (signed.edition_hash, signed.paper_id) == (nan.rows(Edition)[-1].hash, paper.id)
     assert (paper.kind, paper.recorded_by, paper.confirmed_by) == ("wet_signature", "secretary", "planner")
     assert nan.open() == ["record_letter"]
+
+
+def test_an_author_cannot_sign_on_paper(nan):
+    as_planner = Actor("governor", nan.positions["planner"])
+    with nan.engine.unit_of_work(SYSTEM) as uow:
+        appoint(uow.session, "governor", as_planner.capacity, start=uow.now, actor=SYSTEM, now=uow.now)
+    with nan.engine.unit_of_work(as_planner) as uow:
+        attach_file(uow, nan.key, nan.file().stored, name="plan.pdf", role=FileRole.PLAN)
+    nan.start_after("committee")
+    nan.allow_wet_signatures()
+
+    with pytest.raises(OwnWork):
+        nan.do("governor", "sign_submission", "sign")
+    assert refusal(nan, nan.signature(), "secretary") == ("signer_is_author", None)
 
 
 def test_a_waiting_signature_is_checked_again_and_expires_when_the_governor_signs_online(nan):

@@ -79,6 +79,13 @@ class WetSignaturesOff(DomainError):
     user_message = N_("The signer has not allowed signatures on paper. Ask them to allow it or to sign online.")
 
 
+class SignerIsAuthor(DomainError):
+    """Expected a signer who did not write the plan. Ask a substitute to sign online."""
+
+    code = "signer_is_author"
+    user_message = N_("The signer wrote this plan and cannot sign it, even on paper. Ask a substitute to sign online.")
+
+
 class PlanMovedOn(DomainError):
     """Expected the plan to wait for this record, but it is paused or at another step. Check the plan's page."""
 

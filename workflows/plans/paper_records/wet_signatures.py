@@ -15,6 +15,7 @@ from workflows.core.calendar import day_of
 from workflows.core.form_values import text
 from workflows.organization.approvals.commands import ApprovalTarget
 from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.authority import OwnWork
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.positions.capacities import holders_of, may_act_in
 from workflows.organization.roles import group
@@ -23,7 +24,7 @@ from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNIN
 from workflows.plans.handover.shown_content import ensure_shown_editions_unchanged, parse_shown_editions
 from workflows.plans.models import Document, PaperRecordKind, WetSignatureConsent
 from workflows.plans.paper_records import recording
-from workflows.plans.paper_records.errors import PlanMovedOn, WetSignaturesOff
+from workflows.plans.paper_records.errors import PlanMovedOn, SignerIsAuthor, WetSignaturesOff
 from workflows.plans.paper_records.recording import LETTER_DATE_FIELD
 from workflows.plans.paper_records.task_letters import TaskLetter
 from workflows.plans.schedule.reference_dates import PlanDay, TaskMilestones
@@ -38,7 +39,11 @@ _DATES_BEFORE_SIGNATURE: Final = (PlanDay.COMMITTEE, PlanDay.REGIONAL, PlanDay.N
 
 @dataclass(frozen=True)
 class RecordSignature(TaskLetter):
-    """Record what the signer signed or returned by hand, on exactly the edition that the secretary saw."""
+    """Record what the signer signed or returned by hand, on exactly the edition that the secretary saw.
+
+    The signer is the person who allowed wet signatures, and must not be an author of the plan. The secretary signs
+    nothing, and so may be one.
+    """
 
     kind = "wet_signature"
 
@@ -51,8 +56,11 @@ class RecordSignature(TaskLetter):
         if not is_signature(task, document):
             raise PlanMovedOn
         recording.ensure_position(uow, secretary_of(document))
-        if not wet_signatures_allowed(uow.session, document, uow.now):
+        signer = _consenting_signer(uow.session, document, uow.now)
+        if signer is None:
             raise WetSignaturesOff
+        if isinstance(uow.tasks.refusal("claim", task, Actor(signer)), OwnWork):
+            raise SignerIsAuthor
         days = TaskMilestones(uow.session, task, today=day_of(uow.now))
         earliest = max(filter(None, map(days.of, _DATES_BEFORE_SIGNATURE)), default=None)
         recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=LETTER_DATE_FIELD)
@@ -90,9 +98,7 @@ def secretary_of(document: Document) -> str:
 
 def wet_signatures_allowed(session: Session, document: Document, at: dt.datetime) -> bool:
     """Return whether the current signer allows wet signatures. Consent does not pass to a successor."""
-    consents = select(WetSignatureConsent).where(WetSignatureConsent.position == _signer_position(document))
-    last = session.scalar(consents.order_by(WetSignatureConsent.id.desc()).limit(1))
-    return last is not None and last.allowed and last.person_id in _signers_in_office(session, document, at)
+    return _consenting_signer(session, document, at) is not None
 
 
 def may_set_wet_signature_consent(read: UnitOfWork, document: Document, actor: Actor, *, allowed: bool) -> bool:
@@ -116,6 +122,15 @@ def set_wet_signature_consent(uow: UnitOfWork, document: Document, *, allowed: b
         )
         uow.session.add(consent)
         uow.session.flush()
+
+
+def _consenting_signer(session: Session, document: Document, at: dt.datetime) -> str | None:
+    """Return the person who has allowed wet signatures, if they are still in office."""
+    consents = select(WetSignatureConsent).where(WetSignatureConsent.position == _signer_position(document))
+    last = session.scalar(consents.order_by(WetSignatureConsent.id.desc()).limit(1))
+    if last is None or not last.allowed:
+        return None
+    return last.person_id if last.person_id in _signers_in_office(session, document, at) else None
 
 
 def _signer_position(document: Document) -> str:
