@@ -14,8 +14,14 @@ from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.screening import MILLION, screened, submit_projects
 from tests.support.plans.paper_records import A_PDF, ADOPTED, ago, decided
 from workflows.budget.action_plans.ministries.answers import answers_for_project
+from workflows.budget.action_plans.ministries.errors import EntryMissing
 from workflows.budget.action_plans.ministries.models import AgencyPlan, MinistryAnswer, Objection
-from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
+from workflows.budget.action_plans.ministries.objections import (
+    AddAgencyPlan,
+    RaiseObjection,
+    RecordObjectionReply,
+    RecordObjectionWithdrawal,
+)
 from workflows.budget.action_plans.screening.commands import record_results
 from workflows.budget.action_plans.screening.models import ScreeningEntry
 from workflows.budget.action_plans.screening.results import ScreeningResult
@@ -24,6 +30,7 @@ from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.models import BudgetYear
 from workflows.core.calendar import day_of
 from workflows.core.spreadsheets import workbook_bytes
+from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import add_unit
 
@@ -198,7 +205,12 @@ def test_the_governors_objection_gives_the_agency_a_task(office):
     task = office.task("answer_objection")
     assert (task.candidate_groups, day_of(task.due_at)) == (("agency@TH-55-A1",), ago(-15))
     assert "ซ้ำกับฝายของจังหวัด" in agency.get(f"/tasks/{task.id}").text
+    withdrawal = {"agency_plan_id": plan.id, "outcome": "withdrawn", "reply": "ถอน", "letter": "นน 1", "dated": ADOPTED}
+    with pytest.raises(EntryMissing):
+        office.submit(RecordObjectionReply(**withdrawal))
+    office.submit(RecordObjectionWithdrawal(**withdrawal, file=office.file()))
     office.do("agency", "answer_objection", "adjusted", comment="ย้ายพื้นที่แล้ว")
+    assert office.rows(ApprovalRequest)[-1].state == "outdated"
     assert "ย้ายพื้นที่แล้ว" in governor.get(url).text
     office.employ("outsider", "central_team@TH")
     assert "แผนเกษตร" not in office.browser("outsider").get(url).text
@@ -221,7 +233,19 @@ def test_planners_record_an_objection_and_its_reply_from_paper(office, result):
     assert "answer_objection" not in office.open()
     office.confirm(int(request.rpartition("/")[2]))
     assert "answer_objection" in office.open()
-    assert planner.post(f"{url}/reply", letter() | {"v:result": result, "v:reason": "คนละพื้นที่"}).status_code == 303
+    reply = letter() | {"v:result": result, "v:reason": "คนละพื้นที่"}
+    response = planner.post(f"{url}/reply", reply)
+    if result == "withdrawn":
+        assert "answer_objection" in office.open()
+        assert invalid(response) == ["file"]
+        request = planner.post(f"{url}/reply", reply | {"file": (io.BytesIO(A_PDF), "scan.pdf")}).location
+        number = int(request.rpartition("/")[2])
+        assert "คนละพื้นที่" in planner.get(request).text
+        assert "คนละพื้นที่" in planner.get(f"{url}/reply?again={number}").text
+        assert "answer_objection" in office.open()
+        office.confirm(number)
+        assert office.rows(ApprovalRequest)[-1].state == "approved"
+    assert "คนละพื้นที่" in planner.get(f"{office.url}/agency-plans").text
     assert [(one.outcome, one.reply) for one in office.rows(Objection)] == [(result, "คนละพื้นที่")]
     assert "answer_objection" not in office.open()
 

@@ -26,7 +26,7 @@ from web.core.text.value_messages import INVALID_YEAR
 from web.organization.approvals.forms import earlier_command, send_for_confirmation
 from workflows.budget.action_plans.ministries.answers import RecordAnswer, answer_history
 from workflows.budget.action_plans.ministries.models import MinistryAnswer
-from workflows.budget.action_plans.ministries.objections import RecordObjection
+from workflows.budget.action_plans.ministries.objections import RecordObjection, RecordObjectionWithdrawal
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.typed_values.years import parse_year
@@ -146,7 +146,20 @@ class ReplyForm(Form):
     reason = LongText(_l("Summary of the letter"), limit=2000)
     letter = Text(_l("Letter number"), limit=100)
     dated = Day(_l("Letter date"), within=UNTIL_TODAY)
-    file = Upload(_l("Scan of the letter (optional)"), required=False)
+    file = Upload(
+        _l("Scan of the letter"), required=False, hint=_l("Needed for a withdrawal, which a second person confirms.")
+    )
+
+    def __init__(self, read: Reading) -> None:
+        super().__init__()
+        if earlier := earlier_command(read, RecordObjectionWithdrawal):
+            self.initial = {
+                "result": earlier.outcome,
+                "reason": earlier.reply,
+                "letter": earlier.letter,
+                "dated": earlier.dated,
+                "file": earlier.file,
+            }
 
 
 def require_position(*positions: str) -> None:

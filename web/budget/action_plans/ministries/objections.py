@@ -1,7 +1,7 @@
 """The pages for agencies' annual plans and the governor's objections.
 
 Agencies report their own plans under the province's action plan. An objection gives the agency a task to reply. If a
-planner records it from a paper letter, a second person must confirm it.
+planner records it or its withdrawal from a paper letter, a second person must confirm it.
 """
 
 from __future__ import annotations
@@ -39,10 +39,12 @@ from workflows.budget.action_plans.ministries.models import AgencyPlan, Objectio
 from workflows.budget.action_plans.ministries.objections import (
     OBJECTION,
     REPLY,
+    WITHDRAWN,
     AddAgencyPlan,
     RaiseObjection,
     RecordObjection,
     RecordObjectionReply,
+    RecordObjectionWithdrawal,
     governor_of,
     plan_with_document,
     selectable_agencies,
@@ -160,10 +162,10 @@ def record_reply(document_id: int, agency_plan_id: int) -> FormResponse:
         document = visible_action_plan(read, document_id)
         require_position(planner_group_of(document))
         about = _agency_plan_labels(read, document, agency_plan_id)
-    form = ReplyForm()
+        form = ReplyForm(read)
 
     def command() -> RecordObjectionReply:
-        return RecordObjectionReply(
+        return (RecordObjectionWithdrawal if form.result == WITHDRAWN else RecordObjectionReply)(
             agency_plan_id=agency_plan_id,
             outcome=form.result,
             reply=form.reason,
@@ -218,7 +220,9 @@ def _describe_letter(read: Reading, command: RaiseObjection | RecordObjectionRep
         facts += [(_("Letter number"), command.letter), (_("Letter date"), long_date(command.dated))]
     result_url = url_for("objections.page", document_id=document.id)
     if isinstance(command, RecordObjectionReply):
-        return CommandDescription([*facts, (str(REPLIES[command.outcome]), command.reply)], "", result_url)
+        facts.append((str(REPLIES[command.outcome]), command.reply))
+        form_url = url_for("objections.record_reply", document_id=document.id, agency_plan_id=plan.id)
+        return CommandDescription(facts, "", result_url, form_url)
     facts += [(_("Reason"), command.reason), (_("Reply due"), long_date(command.due_on))]
     form_url = url_for("objections.raise_objection", document_id=document.id, agency_plan_id=plan.id)
     return CommandDescription(facts, _("The agency gets a task to reply."), result_url, form_url)
@@ -229,3 +233,4 @@ describes(AddAgencyPlan, _l("Agency's annual plan"), _describe_plan)
 describes(RaiseObjection, _l("Governor's objection"), _describe_letter)
 describes(RecordObjection, _l("Governor's objection"), _describe_letter)
 describes(RecordObjectionReply, _l("Reply to an objection"), _describe_letter)
+describes(RecordObjectionWithdrawal, _l("Withdrawal of an objection"), _describe_letter)

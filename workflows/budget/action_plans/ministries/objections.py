@@ -9,7 +9,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, ClassVar, Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -23,6 +23,7 @@ from workflows.core.database.handler_context import ActorContext
 from workflows.core.form_values import text
 from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.approvals.requests import expire
 from workflows.organization.assignees import AGENCY_OBJECTION
 from workflows.organization.models import Unit
 from workflows.organization.positions.capacities import filter_filled_positions
@@ -51,7 +52,6 @@ _AGENCY_ROLE_REASON: Final = Reason(
     "คำตอบต้องมาจากหน่วยงานที่ถูกทักท้วง ไม่ใช่จากผู้ทักท้วง",
 )
 WITHDRAWN: Final = "withdrawn"
-OUTCOMES: Final = ("adjusted", "explained", WITHDRAWN)
 # The title of the process instance: "Objection to an annual plan".
 SUBJECT: Final = "ข้อทักท้วงแผนประจำปี"
 
@@ -189,9 +189,13 @@ class RecordObjection(RaiseObjection):
 
 @dataclass(frozen=True, kw_only=True)
 class RecordObjectionReply(_CommandWithFile):
-    """Record the agency's reply or the governor's withdrawal from a letter, which ends the agency's task."""
+    """Record the agency's reply from a letter, which ends the agency's task.
+
+    A stored request of this kind can also have the outcome `withdrawn`, but a new one cannot.
+    """
 
     kind = "agency_objection_reply"
+    outcomes: ClassVar[Collection[str]] = REPLY.outcomes
 
     agency_plan_id: int
     outcome: str
@@ -203,11 +207,12 @@ class RecordObjectionReply(_CommandWithFile):
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
         plan, document = plan_with_document(uow.session, self.agency_plan_id)
         ensure_position(uow, planner_group_of(document))
-        for name, value in (("result", self.outcome in OUTCOMES), ("reason", self.reply), ("letter", self.letter)):
+        for name, value in (("result", self.outcome in self.outcomes), ("reason", self.reply), ("letter", self.letter)):
             if not value:
                 raise EntryMissing(field=name)
-        ensure_date(uow, self.dated, earliest=self._require_open_objection(uow).dated, field="dated")
-        return ApprovalTarget(document.unit, f"objection:{plan.id}", get_unit(uow.session, plan.office).name_th)
+        objection = self._require_open_objection(uow)
+        ensure_date(uow, self.dated, earliest=objection.dated, field="dated")
+        return ApprovalTarget(document.unit, _reply_subject(objection), get_unit(uow.session, plan.office).name_th)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -233,7 +238,32 @@ class RecordObjectionReply(_CommandWithFile):
         return objection
 
 
-OBJECTION_COMMANDS: Final = (AddAgencyPlan, RaiseObjection, RecordObjection, RecordObjectionReply)
+@dataclass(frozen=True, kw_only=True)
+class RecordObjectionWithdrawal(RecordObjectionReply):
+    """Record that the governor has withdrawn an objection on paper. A second person compares it with the scan.
+
+    The agency can still reply while the request waits, and the request then expires.
+    """
+
+    kind = "agency_objection_withdrawal"
+    needs_second = True
+    outcomes = (WITHDRAWN,)
+
+    @override
+    def check(self, uow: UnitOfWork) -> ApprovalTarget:
+        target = super().check(uow)
+        if self.file is None:
+            raise EntryMissing(field="file")
+        return target
+
+
+OBJECTION_COMMANDS: Final = (
+    AddAgencyPlan,
+    RaiseObjection,
+    RecordObjection,
+    RecordObjectionReply,
+    RecordObjectionWithdrawal,
+)
 
 
 def plan_with_document(session: Session, agency_plan_id: int) -> tuple[AgencyPlan, Document]:
@@ -245,6 +275,11 @@ def plan_with_document(session: Session, agency_plan_id: int) -> tuple[AgencyPla
 def open_objection(session: Session, plan: AgencyPlan) -> Objection | None:
     """Return the objection that awaits a reply."""
     return session.scalar(select(Objection).filter_by(agency_plan_id=plan.id, outcome=""))
+
+
+def _reply_subject(objection: Objection) -> str:
+    """Return the subject of the approval requests that settle an objection."""
+    return f"objection-reply:{objection.id}"
 
 
 def _await_reply(_acting: ActorContext, objection: Objection, _event: engine.events.TaskEvent) -> None:
@@ -264,6 +299,7 @@ def _ensure_latest(acting: ActorContext, objection: Objection, _event: engine.ev
 
 def _record_reply(acting: ActorContext, objection: Objection, event: engine.events.TaskCompleted) -> None:
     """Copy the reply from the completed task, unless a reply on paper has been recorded."""
+    expire(acting.session, _reply_subject(objection), acting.now)
     if objection.reply_request_id is None:
         objection.outcome = event.outcome or "explained"
         objection.reply = text(event.variables, "comment")
@@ -277,6 +313,7 @@ def has_objections(session: Session, plan_ids: Collection[int]) -> bool:
 
 
 def _withdraw_if_unanswered(acting: ActorContext, objection: Objection, _event: engine.events.InstanceEvent) -> None:
+    expire(acting.session, _reply_subject(objection), acting.now)
     if not objection.outcome:
         objection.outcome = WITHDRAWN
         objection.replied_on = day_of(acting.now)
