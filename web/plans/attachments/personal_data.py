@@ -79,7 +79,11 @@ def _concerns(name: str, check: DocumentCheck) -> Iterator[Concern]:
         )
         yield Concern(Severity.WARNING, text, code="book-findings")
     if not check.is_read:
-        text = _("“%(name)s” could not be checked for personal data. Read it before it is published.", name=name)
+        text = _(
+            "“%(name)s” could not be checked. Before it is published, read it for personal data and unreleased "
+            "statistics.",
+            name=name,
+        )
         yield Concern(Severity.WARNING, text, code="book-unread")
     elif check.unread_pages:
         text = _(
@@ -89,7 +93,11 @@ def _concerns(name: str, check: DocumentCheck) -> Iterator[Concern]:
         )
         yield Concern(Severity.WARNING, text, code="book-unread")
     if check.is_read:
-        text = _("The check of “%(name)s” for personal data misses pictures and names without a title.", name=name)
+        text = _(
+            "“%(name)s” is published with any unreleased statistics in it. The check for personal data misses "
+            "pictures and names without a title.",
+            name=name,
+        )
         yield Concern(Severity.NOTE, text, code="book-checked")
 
 

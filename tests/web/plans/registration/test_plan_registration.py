@@ -96,6 +96,7 @@ def test_the_second_person_sees_the_personal_data_in_the_book(product, monkeypat
     sent = send(browser_of(product, PLANNER), filled(book=upload(book, "book.docx")))
     page = html.fromstring(browser_of(product, "governor@TH-52").get(sent.location).text)
     assert "080-000-0123" in page.xpath("string(//*[@data-book-findings])")
+    assert "สถิติที่ยังไม่เผยแพร่" in page.xpath("string(//*[@data-book-checked])")
 
 
 @pytest.mark.both_databases
