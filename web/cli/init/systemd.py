@@ -110,6 +110,8 @@ def _unit(service: Service, description: str, start: str, *, optional_folder: Pa
     """Return the text of a service unit. It may also write to `optional_folder`, but starts without that folder."""
     writable = [str(folder) for folder in service.folders]
     used = [service.settings, Path(sys.prefix), *service.folders]
+    if service.anchors is not None:
+        used.append(service.anchors.absolute())  # The Audit page and `doctor` read the folder.
     if optional_folder is not None:
         # systemd refuses to start a service if a writable path without this prefix is missing.
         writable.append(f"-{optional_folder.absolute()}")

@@ -25,7 +25,7 @@ from web.cli.init.choices import InstallationChoices, settings_text
 from web.cli.init.cron import cron_file, rotation_file
 from web.cli.init.proxies import nginx_file, pgbouncer_file
 from web.cli.init.services import SYSTEMD_START_COMMAND, build_service, write_services
-from web.cli.init.systemd import write_units
+from web.cli.init.systemd import units_of, write_units
 from web.core.config import service_files
 from web.core.config.settings import Settings
 from web.core.config.settings_file import MACHINE
@@ -45,6 +45,15 @@ def verify(units: list[str]) -> str:
         [program("systemd-analyze"), "verify", "--man=no", *units], capture_output=True, text=True, check=False
     )
     return done.stderr
+
+
+@pytest.mark.parametrize(("folder", "option"), [("/home/auditor", "ProtectHome=no"), ("/var/tmp/a", "PrivateTmp=no")])
+def test_every_service_can_read_the_exported_anchors(folder, option):
+    service = build_service(MACHINE, replace(SETTINGS, audit_export_dir=Path(folder)), "root")
+    units = units_of(service)
+
+    assert option in units["saanphaen-web.service"]
+    assert option in units["saanphaen-doctor.service"]
 
 
 def test_systemd_takes_the_units(tmp_path: Path) -> None:
