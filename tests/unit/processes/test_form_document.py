@@ -127,6 +127,18 @@ def test_an_option_keeps_its_value_and_what_else_it_says_when_it_is_called_other
     assert "reasonRequiredFor" not in radio["saanphaen"]
 
 
+def test_a_renamed_choice_in_a_row_still_requires_its_reason():
+    choice = {
+        "type": "radio",
+        "values": [{"label": "Yes", "value": "yes"}, {"label": "No", "value": "no"}],
+        "saanphaen": {"reason": "why", "reasonRequiredFor": ["no"]},
+    }
+
+    write_options(choice, [{"label": "Yes", "code": "yes"}, {"label": "Never", "code": "no"}])
+
+    assert [option.get("reasonRequired") for option in choice["values"]] == [None, True]
+
+
 def test_a_mark_tells_of_changes_in_the_component_itself_and_not_in_what_it_holds() -> None:
     found = document()
     group = found.parts()[2]

@@ -81,6 +81,7 @@ def write_options(component: Component, rows: Sequence[OptionRow]) -> None:
     if len(labelled_rows) == len(current_rows) and all(map(_is_unchanged, labelled_rows, current_rows)):
         return
     old_options = dict(zip((row["code"] for row in current_rows), _stored_options(component), strict=True))
+    codes_with_reason = {row["code"] for row in current_rows if row["reason"]}
     codes_by_label = {row["label"]: row["code"] for row in current_rows}
     options: list[Component] = []
     codes: list[str] = []
@@ -88,7 +89,10 @@ def write_options(component: Component, rows: Sequence[OptionRow]) -> None:
         existing_code = codes_by_label.get(row["label"], "")
         code = row.get("code") or existing_code or _code_for_label(component, str(row["label"]), codes)
         codes.append(code)
-        options.append(_updated_option(old_options.get(code, old_options.get(existing_code)), code, row))
+        old_code = code if code in old_options else existing_code
+        # Only the rows of an outcome have a cell for the reason. Other options keep their requirement.
+        with_reason = {"reason": old_code in codes_with_reason, **row}
+        options.append(_updated_option(old_options.get(old_code), code, with_reason))
     component["values"] = options
     if isinstance(component.get("saanphaen"), dict):
         component["saanphaen"].pop("reasonRequiredFor", None)  # Each option now has its own `reasonRequired`.
