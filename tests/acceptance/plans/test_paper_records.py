@@ -242,6 +242,9 @@ def test_an_author_cannot_sign_on_paper(nan):
     with pytest.raises(OwnWork):
         nan.do("governor", "sign_submission", "sign")
     assert refusal(nan, nan.signature(), "secretary") == ("signer_is_author", None)
+    page = nan.browser("secretary").get(f"/plans/{nan.key}/from-paper")
+    assert page.status_code == 200
+    assert "/from-paper/tasks/" not in page.text
 
 
 def test_a_waiting_signature_is_checked_again_and_expires_when_the_governor_signs_online(nan):

@@ -59,7 +59,7 @@ from workflows.plans.documents.official_letters.printing import (
 )
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.models import Document
-from workflows.plans.paper_records.wet_signatures import is_signature, wet_signatures_allowed
+from workflows.plans.paper_records.wet_signatures import is_signature, wet_signature_refusal
 from workflows.plans.schedule.cycles import plan_key
 
 _LETTERS_URL: Final = "/plans/<cycle>/<unit>/letters"
@@ -179,9 +179,9 @@ def _serve_draft(letter_context: LetterContext, suffix: str) -> Response:
         order = build_letter_order(
             read, _with_form_input(read, letter_context), site=composition().settings.printed_site_url
         )
-        if is_signature(letter_context.task, letter_context.document) and wet_signatures_allowed(
-            read.session, letter_context.document, read.now
-        ):
+        task = letter_context.task
+        document = letter_context.document
+        if is_signature(task, document) and not wet_signature_refusal(read, task, document):
             order = replace(order, facts=replace(order.facts, is_draft=False))  # this print is signed by hand
     with RENDERING_LOCK:
         body = order.print(suffix)[0][suffix]

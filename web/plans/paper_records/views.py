@@ -81,7 +81,7 @@ def index(cycle: str, unit: str) -> str:
         options = [
             (task_letter_form.format_task_title(read, task, kind), plan_url(".record", document.plan_key, task.id))
             for task, kind in recordable_tasks(read, document, actor.groups)
-            if allowed or kind is not RecordSignature
+            if kind is not RecordSignature or not wet_signatures.wet_signature_refusal(read, task, document)
         ]
         if includes_planner_group(actor.groups, document.level, unit) and before_adoption.recordable_stages(
             read, document

@@ -83,7 +83,7 @@ class SignerIsAuthor(DomainError):
     """Expected a signer who did not write the plan. Ask a substitute to sign online."""
 
     code = "signer_is_author"
-    user_message = N_("The signer wrote this plan and cannot sign it, even on paper. Ask a substitute to sign online.")
+    user_message = N_("The signer worked on this plan and cannot sign it on paper. Ask a substitute to sign online.")
 
 
 class PlanMovedOn(DomainError):

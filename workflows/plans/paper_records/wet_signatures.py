@@ -12,6 +12,7 @@ from typing_extensions import override
 
 from engine import Actor, NotAuthorized, Task
 from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
 from workflows.core.form_values import text
 from workflows.organization.approvals.commands import ApprovalTarget
 from workflows.organization.approvals.models import ApprovalRequest
@@ -56,11 +57,8 @@ class RecordSignature(TaskLetter):
         if not is_signature(task, document):
             raise PlanMovedOn
         recording.ensure_position(uow, secretary_of(document))
-        signer = _consenting_signer(uow.session, document, uow.now)
-        if signer is None:
-            raise WetSignaturesOff
-        if isinstance(uow.tasks.refusal("claim", task, Actor(signer)), OwnWork):
-            raise SignerIsAuthor
+        if refusal := wet_signature_refusal(uow, task, document):
+            raise refusal
         days = TaskMilestones(uow.session, task, today=day_of(uow.now))
         earliest = max(filter(None, map(days.of, _DATES_BEFORE_SIGNATURE)), default=None)
         recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=LETTER_DATE_FIELD)
@@ -99,6 +97,16 @@ def secretary_of(document: Document) -> str:
 def wet_signatures_allowed(session: Session, document: Document, at: dt.datetime) -> bool:
     """Return whether the current signer allows wet signatures. Consent does not pass to a successor."""
     return _consenting_signer(session, document, at) is not None
+
+
+def wet_signature_refusal(read: UnitOfWork, task: Task, document: Document) -> DomainError | None:
+    """Return why a signing task cannot be signed on paper, or None if it can."""
+    signer = _consenting_signer(read.session, document, read.now)
+    if signer is None:
+        return WetSignaturesOff()
+    if isinstance(read.tasks.refusal("claim", task, Actor(signer)), OwnWork):
+        return SignerIsAuthor()
+    return None
 
 
 def may_set_wet_signature_consent(read: UnitOfWork, document: Document, actor: Actor, *, allowed: bool) -> bool:
