@@ -11,19 +11,24 @@ from collections.abc import Collection
 from flask_babel import gettext as _
 
 from web.core.text import labels
+from workflows.plans.content.public_editions import is_publishable_type
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import FileView
-from workflows.plans.states import WITHHOLDABLE
+from workflows.plans.states import WITHHOLDABLE, FileRole
 
 
 def describe_partner_access(page: PlanPage, file_id: int) -> str:
-    """Return a message that states a file's role and whether partners can read it."""
+    """Return a message that states a file's role and whether partners or the public can read it."""
     file = next((candidate for candidate in _files(page) if candidate.id == file_id), None)
     if file is None:
         return ""
     kind = labels.file_role(file.role, page.summary.level)
     if file.partners == "now":
         return str(_("It is kept as “%(kind)s”: partners can read it from now on.", kind=kind))
+    if file.role == FileRole.PLAN and file.partners != "never" and is_publishable_type(file.media_type):
+        return str(
+            _("It is kept as “%(kind)s”: anybody can download it once it is consulted on or announced.", kind=kind)
+        )
     if file.partners in {"later", "submitted"}:
         return str(
             _("It is kept as “%(kind)s”: partners will read it once it is consulted on or handed in.", kind=kind)

@@ -49,5 +49,9 @@ def public_edition_files(session: Session, document: Document, number: int | Non
     if edition is None or edition.state == EditionState.DRAFT:
         return []
     role_files = (file for file in files_of(session, edition) if file.role == role)
-    # A spreadsheet filed as the plan is more likely a list of people.
-    return [file for file in role_files if not file.withheld and "spreadsheet" not in file.media_type]
+    return [file for file in role_files if not file.withheld and is_publishable_type(file.media_type)]
+
+
+def is_publishable_type(media_type: str) -> bool:
+    """Return whether the public may get a file of this type. A spreadsheet is more likely a list of people."""
+    return "spreadsheet" not in media_type

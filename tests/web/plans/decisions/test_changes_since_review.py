@@ -46,6 +46,7 @@ def test_the_signer_reads_of_other_minutes_and_every_answer_and_the_centre_keeps
     part = planner.post(f"{address}/files", sent, content_type="multipart/form-data", headers={"HX-Request": "true"})
     assert words_at(part, "//*[@data-at-the-centre]").startswith(f"{kept} หากต้องการส่งฉบับที่ 4 แทน โปรดขอให้")
     assert not words_at(part, "//*[contains(@class, 'notice-done')]")
+    assert "ประชาชนจะดาวน์โหลดได้" in part.text
     assert words_at(part, "//section[starts-with(@id, 'edition-')]/h3").startswith("ฉบับที่ 4")
     add(story, "แผน.pdf", text="อีกครั้ง")
     assert f"{kept} เพิ่ม 1 ไฟล์ในฉบับที่ 4" in words_at(planner.get(address), "//*[@id='messages']")
