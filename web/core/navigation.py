@@ -65,7 +65,7 @@ MENUS: Final[Mapping[str, tuple[tuple[NavigationSection, ...], ...]]] = {
         (WORK, PROCESSES, INCIDENTS, PEOPLE, SETUP),
         (PLANS, FISCAL_YEAR, PARTICIPATION, DATA, DEADLINES, AUDIT),
     ),
-    "auditor": ((AUDIT, *_PLANNING[1:]), (PROCESSES, INCIDENTS, SETUP)),
+    "auditor": ((AUDIT, PLANS, FISCAL_YEAR, DEADLINES, PARTICIPATION, DATA, PEOPLE), (PROCESSES, INCIDENTS, SETUP)),
     "governor": _HEADS,
     "deputy_governor": _HEADS,
     "cluster_head": _HEADS,
