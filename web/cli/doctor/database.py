@@ -348,9 +348,10 @@ def _check_anchors(engine: ProcessEngine, settings: Settings) -> DoctorFinding:
             folder=str(settings.audit_export_dir),
         )
         return warning("anchors", message, **facts)
-    if waiting and age is not None and age > _LONG_DELAY:
+    if waiting:
         message = _l("Anchors of the audit trail that were not sent yet: %(count)s.", count=waiting)
-        return warning("anchors", message, **facts)
+        finding = warning if age is not None and age > _LONG_DELAY else good
+        return finding("anchors", message, **facts)
     return good("anchors", _l("The anchors of the audit trail are up to date."), **facts)
 
 

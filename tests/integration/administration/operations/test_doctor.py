@@ -238,10 +238,16 @@ def test_a_missing_or_unmounted_export_folder_for_anchors_is_a_warning(healthy: 
 
     healthy.work(1)
     engine = healthy.open()
-    engine.take_anchors(SigningKey.read(Path(healthy.environment["SAANPHAEN_AUDIT_KEY"])))
+    key = SigningKey.read(Path(healthy.environment["SAANPHAEN_AUDIT_KEY"]))
+    engine.take_anchors(key)
     Deliveries(engine, Settings(audit_export_dir=folder)).send()
+    assert checks(healthy)["anchors"] == ("good", "The anchors of the audit trail are up to date.")
+
+    healthy.work(1)
+    with engine.unit_of_work() as uow:
+        uow.anchors.take(key)
     engine.close()
-    assert checks(healthy)["anchors"][0] == "good"
+    assert checks(healthy)["anchors"] == ("good", "Anchors of the audit trail that were not sent yet: 1.")
 
     folder.rename(tmp_path / "share")
     folder.mkdir()
