@@ -93,7 +93,10 @@ DATA: Final = (
     ),
     ("state of a data object", "The state is accepted but does not affect execution."),
     ("property of a process or activity", "The property becomes a variable if a data association targets it."),
-    ("input/output specification, inputs and outputs of events", "These name the targets of data associations."),
+    (
+        "input/output specification, inputs and outputs of events",
+        "These name the sources and targets of data associations.",
+    ),
     (
         "data association with a source, a transformation or assignments",
         "The association becomes an input or output mapping in FEEL.",
