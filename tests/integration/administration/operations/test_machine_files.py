@@ -25,7 +25,7 @@ from web.cli.init.choices import InstallationChoices, settings_text
 from web.cli.init.cron import cron_file, rotation_file
 from web.cli.init.proxies import nginx_file, pgbouncer_file
 from web.cli.init.services import SYSTEMD_START_COMMAND, build_service, write_services
-from web.cli.init.systemd import units_of, write_units
+from web.cli.init.systemd import _HOMES, _TEMPORARY, units_of, write_units
 from web.core.config import service_files
 from web.core.config.settings import Settings
 from web.core.config.settings_file import MACHINE
@@ -47,9 +47,9 @@ def verify(units: list[str]) -> str:
     return done.stderr
 
 
-@pytest.mark.parametrize(("folder", "option"), [("/home/auditor", "ProtectHome=no"), ("/var/tmp/a", "PrivateTmp=no")])
+@pytest.mark.parametrize(("folder", "option"), [(_HOMES[0], "ProtectHome=no"), (_TEMPORARY[0], "PrivateTmp=no")])
 def test_every_service_can_read_the_exported_anchors(folder, option):
-    service = build_service(MACHINE, replace(SETTINGS, audit_export_dir=Path(folder)), "root")
+    service = build_service(MACHINE, replace(SETTINGS, audit_export_dir=Path(folder) / "anchors"), "root")
     units = units_of(service)
 
     assert option in units["saanphaen-web.service"]
