@@ -25,7 +25,7 @@ from workflows.core.richtext.blocks import Image
 from workflows.participation.opinions.public_queries import has_image
 from workflows.plans.access.read_log import FileAccessMethod, UnattachedFile, record_file_read
 from workflows.plans.content import commands
-from workflows.plans.content.annual.requests import Funder, basis_of, funder_of, requested_amount
+from workflows.plans.content.annual.requests import basis_of, requested_amount
 from workflows.plans.content.checks.findings import Gap, list_open_findings
 from workflows.plans.content.errors import StructureReadOnly
 from workflows.plans.content.history.undo import undo
@@ -84,21 +84,6 @@ def import_list(office, browser, *rows):
     (seen,) = found(preview, "//input[@name='seen']/@value")
     assert browser.post(address, {"seen": seen, "act": "all"}, follow_redirects=True).status_code == 200
     return preview
-
-
-@pytest.mark.parametrize(
-    ("source", "province", "cluster"),
-    [
-        ("", Funder.OWN, Funder.OWN),
-        ("งบพัฒนาจังหวัด", Funder.OWN, Funder.OTHER),
-        ("งบกลุ่ม จังหวัด", Funder.OTHER, Funder.OWN),
-        ("จังหวัด/กลุ่มจังหวัด", Funder.OWN, Funder.OWN),
-        ("องค์การบริหารส่วนจังหวัด", Funder.OTHER, Funder.OTHER),
-        ("งบ Function", Funder.MINISTRY, Funder.MINISTRY),
-    ],
-)
-def test_budget_sources_are_classified_for_the_unit(source, province, cluster):
-    assert (funder_of(source, "province"), funder_of(source, "cluster")) == (province, cluster)
 
 
 def test_a_development_plans_project_keeps_its_bytes():

@@ -17,7 +17,6 @@ from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing_pages import AGRI, plan
 from workflows.notifications.messages import list_notifications
 from workflows.plans.content import commands
-from workflows.plans.content.annual.requests import Funder, funder_of
 from workflows.plans.content.call.drafts import send_drafts
 from workflows.plans.content.call.errors import CallClosed, DraftsUnsent
 from workflows.plans.content.call.invitations import close_call, invite
@@ -27,6 +26,7 @@ from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Party
 from workflows.plans.content.offers.answering import OfferReply, record_offer_answer
 from workflows.plans.content.offers.sending import withdraw
+from workflows.plans.content.projects.funders import Funder, funder_of
 from workflows.plans.content.queries import working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.errors import PlanNotFound
@@ -179,4 +179,4 @@ def test_a_planner_imports_paper_proposals_into_an_intake_that_is_listed_nowhere
         assert read.session.scalars(select(Offer.province)).all() == [OFFICE] * 3
         activities = working_copy(read, intake_key(PLAN)).every(Activity)
     funders = [funder_of(activity.body.money[0].source, "province") for activity in activities]
-    assert funders == [Funder.MINISTRY, Funder.OTHER, Funder.OWN]
+    assert funders == [Funder.MINISTRY, Funder.OTHER, Funder.PROVINCE]

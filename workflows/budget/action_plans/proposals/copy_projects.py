@@ -19,7 +19,7 @@ from workflows.budget.action_plans.proposals.initial_content import (
     lock_for_proposals,
 )
 from workflows.budget.ledger.owners import is_own_office
-from workflows.plans.content.annual.requests import Funder, funder_of, request_of
+from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.checks.cluster_findings import accepted_by_cluster
 from workflows.plans.content.linking.planned_projects import find_drafted_plan, match_proposals, planned_projects
 from workflows.plans.content.objects.annual_values import Request
@@ -30,6 +30,7 @@ from workflows.plans.content.objects.values import Kind, Link, Party, Typed
 from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.projects.amounts import requested_amounts
 from workflows.plans.content.projects.batches import ProjectBatch
+from workflows.plans.content.projects.funders import Funder, funder_of
 from workflows.plans.content.projects.lead_offices import project_lead_offices
 from workflows.plans.content.projects.served_provinces import provinces_served
 from workflows.plans.content.similarity.similar_pairs import project_name_key
@@ -182,7 +183,7 @@ def _build_candidate(
     activities = source.parts(project.uid, Activity)
     amounts = [money for money in requested_amounts(activities, year) if money.satang]
     level = source.frame.level
-    unit_amounts = [money for money in amounts if funder_of(money.source, level) is Funder.OWN]
+    unit_amounts = [money for money in amounts if funder_of(money.source, level) is Funder(level)]
     ministry_amounts = [money for money in amounts if funder_of(money.source, level) is Funder.MINISTRY]
     satang = sum(money.satang for money in unit_amounts or ministry_amounts)
     ministry = ministry_amounts[0].source.strip() if ministry_amounts and not unit_amounts else ""

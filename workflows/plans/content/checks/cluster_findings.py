@@ -10,13 +10,13 @@ from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.plans.content.annual.requests import Funder, funder_of
 from workflows.plans.content.checks.finding_types import ContentFinding, Gap
 from workflows.plans.content.models import ContentObject, Offer
 from workflows.plans.content.objects.kinds import Activity
 from workflows.plans.content.objects.tree import Content, PlanFrame
 from workflows.plans.content.offers.queries import ACCEPTED_OFFER_STATES
 from workflows.plans.content.projects.amounts import requested_amounts
+from workflows.plans.content.projects.funders import Funder, funder_of
 from workflows.plans.models import Cycle, Document
 from workflows.plans.states import DocumentState, PlanLevel
 
@@ -59,4 +59,7 @@ def cluster_findings(content: Content, accepted_uids: Collection[str]) -> list[C
 
 def _requests_own_budget(content: Content, uid: str) -> bool:
     amounts = requested_amounts(content.parts(uid, Activity))
-    return any(amount.satang and funder_of(amount.source, content.frame.level) is Funder.OWN for amount in amounts)
+    return any(
+        amount.satang and funder_of(amount.source, content.frame.level) is Funder(content.frame.level)
+        for amount in amounts
+    )

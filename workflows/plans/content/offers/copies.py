@@ -9,7 +9,6 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.annual.requests import Funder, funder_of
 from workflows.plans.content.models import Offer
 from workflows.plans.content.new_plan.copying import add_detached
 from workflows.plans.content.objects.codec import to_json
@@ -18,7 +17,6 @@ from workflows.plans.content.objects.tree import Item, ObjectOrigin
 from workflows.plans.content.objects.values import Link
 from workflows.plans.content.offers.errors import NothingToMergeInto
 from workflows.plans.content.offers.events import Act, Side
-from workflows.plans.content.offers.funding import source_of_total
 from workflows.plans.content.offers.merged import with_project_defaults
 from workflows.plans.content.offers.queries import (
     OfferWithState,
@@ -26,6 +24,7 @@ from workflows.plans.content.offers.queries import (
     offered_content,
 )
 from workflows.plans.content.offers.record import Proposal, load_proposals
+from workflows.plans.content.projects.funders import Funder, funder_of, source_of_total
 from workflows.plans.content.storage.working_copy import WorkingCopy
 from workflows.plans.states import PlanLevel
 
@@ -117,7 +116,7 @@ def _funded_by(item: Item[Body], funder: str) -> Item[Body]:
 def _source_for(funder: str) -> str:
     """Name a funder in words that cannot be read as the province's budget."""
     wordings = funder, f"{funder} ({_OTHER_SOURCE})", _OTHER_SOURCE
-    return next(wording for wording in wordings if funder_of(wording, PlanLevel.PROVINCE) is not Funder.OWN)
+    return next(wording for wording in wordings if funder_of(wording, PlanLevel.PROVINCE) is not Funder.PROVINCE)
 
 
 def _drop_outdated(

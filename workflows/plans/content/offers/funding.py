@@ -7,9 +7,8 @@ from collections.abc import Collection, Iterable
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.annual.requests import Funder, funder_of
 from workflows.plans.content.new_plan.copying import copies_by_origin
-from workflows.plans.content.objects.kinds import Activity, Body, Project
+from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Money, Stage
@@ -17,6 +16,7 @@ from workflows.plans.content.offers.events import Requested, Scope, Side
 from workflows.plans.content.offers.queries import last_sealed_edition
 from workflows.plans.content.offers.record import Proposal
 from workflows.plans.content.projects.amounts import requested_amounts
+from workflows.plans.content.projects.funders import Funder, funder_of, source_of_total
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
 from workflows.plans.data_requests.inputs import is_signed
@@ -80,7 +80,8 @@ class PlanRequests:
             return Requested.OWN
         # A province that names the cluster's budget relies on the receiver, and not on a third party.
         if any(
-            side is Side.RECEIVER or funder_of(amount.source, PlanLevel.CLUSTER) is not Funder.OWN for amount in amounts
+            side is Side.RECEIVER or funder_of(amount.source, PlanLevel.CLUSTER) is not Funder.CLUSTER
+            for amount in amounts
         ):
             return Requested.OTHER
         return Requested.NOTHING if uid in self.content.items else Requested.ABSENT
@@ -114,13 +115,10 @@ class PlanRequests:
 
     def _is_own(self, source: str) -> bool:
         """Accept the province's budget in a cluster's plan too, because a copy keeps its original's source."""
-        return any(funder_of(source, level) is Funder.OWN for level in (self.content.frame.level, PlanLevel.PROVINCE))
+        return any(
+            funder_of(source, level) is Funder(level) for level in (self.content.frame.level, PlanLevel.PROVINCE)
+        )
 
 
 def _amounts_of(activities: Iterable[Item[Activity]]) -> list[Money]:
     return [amount for amount in requested_amounts(list(activities)) if amount.satang]
-
-
-def source_of_total(body: Body) -> str:
-    """Return the funding source that a project keeps as text while it has no yearly amounts."""
-    return next((entry.text for entry in body.typed if entry.field == "source"), "")

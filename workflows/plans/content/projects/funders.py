@@ -1,0 +1,154 @@
+"""Decides who pays each amount of a plan, and sums the amounts by funder.
+
+An amount's funding source says who pays, and a blank source means the plan's own budget. A plan requests only its own
+money, and lists the rest under its funder. Writers type the source as free text, so patterns classify it. Amounts are
+in satang (1/100 baht).
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+from functools import lru_cache
+from typing import Final, NamedTuple
+
+from workflows.plans.content.objects.kinds import Activity, Body, Project
+from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
+from workflows.plans.content.objects.values import Stage
+
+ASKED_OF: Final = "ขอประสาน"
+"""Begins a source that names the body which a local government asks to pay."""
+CLUSTER_SOURCE: Final = "งบกลุ่มจังหวัด"
+PROVINCE_SOURCE: Final = "งบจังหวัด"
+# Local governments, businesses, communities, state enterprises, funds and loans.
+_OUTSIDE_FUNDER: Final = re.compile(
+    r"อปท|อบจ|อบต|เทศบาล|องค์การบริหารส่วน|ท้องถิ่น|เอกชน|ชุมชน|รัฐวิสาหกิจ|กองทุน|เงินกู้|อื่น|local|private"
+)
+_MINISTRY: Final = re.compile("กระทรวง|กรม|สำนักนายก|ส่วนราชการ|งบปกติ|ฟังก์ชั|function|ministry")
+_CLUSTER: Final = re.compile("กลุ่มจังหวัด|กลุ่มจว|cluster")
+_PROVINCE: Final = re.compile("(?<!กลุ่ม)(?<!ส่วน)(?:จังหวัด|จว)|provinc")
+
+
+class Funder(StrEnum):
+    """Whose budget an amount is to come from. A plan's own funder is `Funder(level)`."""
+
+    PROVINCE = "province"
+    CLUSTER = "cluster"
+    MINISTRY = "ministry"
+    OTHER = "other"
+
+
+class FundedAmount(NamedTuple):
+    """An amount that a plan lists for a project."""
+
+    uid: str  # of the activity, or of the project if the amount is its total without years
+    year: int | None
+    satang: int
+    source: str  # as typed
+    funder: Funder
+    origin: ObjectOrigin | None  # from where the activity or project was copied
+
+
+@dataclass(frozen=True, slots=True)
+class FunderTotals:
+    """What a plan lists under each funder."""
+
+    own_funder: Funder
+    by_funder: Mapping[Funder, int]  # the yearly amounts, with the plan's own budget first
+    without_year: int  # the totals of projects that have no yearly amounts
+
+    @property
+    def own(self) -> int:
+        """The yearly amounts that the plan requests from its own budget."""
+        return self.by_funder[self.own_funder]
+
+    @property
+    def total(self) -> int:
+        """The yearly amounts of all funders."""
+        return sum(self.by_funder.values())
+
+
+@lru_cache(maxsize=1024)
+def funder_of(source: str, level: str, *, asks_ministry: bool = False, is_copied: bool = False) -> Funder:
+    """Return who pays an amount with this source in a plan of this level.
+
+    A source that names the plan's own budget beside others means its own budget. Two conventions of stored plans
+    override the text. If an action plan's request `asks_ministry`, its own amounts are the ministry's. If a cluster's
+    amount `is_copied` from a province, the province's budget means the cluster's.
+    """
+    own = Funder(level)
+    funder = _named_funder(re.sub(r"[\s.\u200b]", "", source).lower(), own)
+    if is_copied and funder is Funder.PROVINCE:
+        funder = own
+    return Funder.MINISTRY if asks_ministry and funder is own else funder
+
+
+def funded_amounts(content: Content, project: Item[Project]) -> list[FundedAmount]:
+    """Return what a project lists, without zeros. `content.map_projects(funded_amounts)` caches it for all projects."""
+    level = content.frame.level
+    asks_ministry = bool(project.body.request and project.body.request.ministry)
+    listed: list[tuple[Item[Body], int | None, int, str]] = [
+        (activity, amount.year, amount.satang, amount.source)
+        for activity in content.parts(project.uid, Activity)
+        for amount in activity.body.money
+        if amount.satang and amount.stage is Stage.ASKED
+    ]
+    if not listed and project.body.stated_total:
+        listed = [(project, None, project.body.stated_total, source_of_total(project.body))]
+    return [
+        FundedAmount(
+            item.uid,
+            year,
+            satang,
+            source,
+            funder_of(source, level, asks_ministry=asks_ministry, is_copied=item.derived_from is not None),
+            item.derived_from,
+        )
+        for item, year, satang, source in listed
+    ]
+
+
+def satang_of(amounts: Iterable[FundedAmount], *funders: Funder) -> int:
+    """Return the sum of the amounts that these funders pay."""
+    return sum(amount.satang for amount in amounts if amount.funder in funders)
+
+
+def totals_by_funder(content: Content, uids: Collection[str] | None = None) -> FunderTotals:
+    """Sum the amounts of some projects, or of all. Other funders appear only if they have money."""
+    own = Funder(content.frame.level)
+    sums: Counter[Funder] = Counter()
+    without_year = 0
+    for uid, amounts in content.map_projects(funded_amounts).items():
+        for amount in amounts if uids is None or uid in uids else ():
+            if amount.year is None:
+                without_year += amount.satang
+            else:
+                sums[amount.funder] += amount.satang
+    by_funder = {own: sums[own]} | {funder: sums[funder] for funder in Funder if sums[funder]}
+    return FunderTotals(own, by_funder, without_year)
+
+
+def source_of_total(body: Body) -> str:
+    """Return the funding source that a project keeps as text while it has no yearly amounts."""
+    return next((entry.text for entry in body.typed if entry.field == "source"), "")
+
+
+def _named_funder(text: str, own: Funder) -> Funder:
+    other = Funder.PROVINCE if own is Funder.CLUSTER else Funder.CLUSTER
+    own_level, other_level = (_CLUSTER, _PROVINCE) if own is Funder.CLUSTER else (_PROVINCE, _CLUSTER)
+    if text.startswith(ASKED_OF):  # Many offices have their province in their name.
+        body = text.removeprefix(ASKED_OF).removeprefix("สำนักงาน")
+        if _OUTSIDE_FUNDER.search(body) and not _MINISTRY.match(body):
+            return Funder.OTHER
+        if not (own_level.match(body) or other_level.match(body)):
+            return Funder.MINISTRY
+    if own_level.search(text):
+        return own
+    if _MINISTRY.search(text):
+        return Funder.MINISTRY
+    if other_level.search(text):
+        return other
+    return Funder.OTHER if _OUTSIDE_FUNDER.search(text) else own
