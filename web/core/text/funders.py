@@ -1,0 +1,18 @@
+"""Names the funders of a plan's money."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+
+from workflows.plans.content.projects.funders import Funder
+
+FUNDER_LABELS: Final[Mapping[Funder, LazyString]] = {
+    Funder.PROVINCE: _l("Province"),
+    Funder.CLUSTER: _l("Cluster"),
+    Funder.MINISTRY: _l("Ministries"),
+    Funder.OTHER: _l("Other funders"),
+}
