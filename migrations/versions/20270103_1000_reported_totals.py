@@ -127,8 +127,8 @@ def upgrade() -> None:
         " upgraded_after_report = (SELECT coalesce(max(id), 0) FROM progress_report)"
         f" WHERE year_id IN ({_AFFECTED_YEARS})"
     )
-    # The worker checks these proposals again, and ends the tasks for offices' proposals that were declined.
-    op.execute("UPDATE proposal_task SET plan_state = '' WHERE kind = 'disagreement' AND run != ''")
+    # The worker checks all proposals again, ends the obsolete tasks, and tells clusters what they can now pick.
+    op.execute("UPDATE proposal_task SET plan_state = 'upgraded' WHERE kind = 'disagreement'")
 
 
 def downgrade() -> None:

@@ -10,6 +10,7 @@ from tests.upgrades.conftest import MANIFESTS, on_both_databases
 from tests.upgrades.office import Office
 from workflows.budget.upgrade.changed_amounts import COMPARED_AMOUNTS
 from workflows.install import deploy_definitions
+from workflows.notifications.models import Notification
 
 WITH_RULES = [version for version, manifest in MANIFESTS.items() if "steps" in manifest]
 _CORRECTED_BAHT = {
@@ -79,8 +80,18 @@ def test_accepted_offers_keep_their_amounts_and_events(released, open_office):
     expected = released.manifest["funding"]
     office = open_office("funding")
 
-    if released.folder.name == "2fb75b350":  # This release let an office dispute the province's refusal.
-        expected["proposals"]["declined after acceptance"]["disagreements"].clear()
-        expected["tasks"].remove("agency@TH-55-A1")
-        expected["tasks"].remove("province_strategy@TH-55")
-    assert funding.describe(office) | {"moment": expected["moment"]} == expected
+    found = funding.describe(office)
+    assert found["amounts"] == expected["amounts"]
+    for name, stored in expected["proposals"].items():
+        proposal = found["proposals"][name]
+        added = {act for _side, act, *_rest in proposal["events"][len(stored["events"]) :]}
+        assert (proposal["state"], proposal["events"][: len(stored["events"])]) == (stored["state"], stored["events"])
+        assert added <= {"report"}
+    disagreements = {name: proposal["disagreements"] for name, proposal in found["proposals"].items()}
+    assert {name: kinds for name, kinds in disagreements.items() if kinds} == {
+        **{name: ["funded_twice"] for name in ("requested twice", "explained", "with a ministry", "merged")},
+        **{name: ["funded_by_nobody"] for name in ("raised", "declined")},
+    }
+    assert found["tasks"] == ["province_strategy@TH-55"]
+    (notice,) = (row for row in office.rows(Notification) if row.facts.get("how") == "pickable")
+    assert notice.facts["name"] == "requested twice · marked · with a ministry"

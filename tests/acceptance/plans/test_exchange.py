@@ -36,7 +36,7 @@ from workflows.core.richtext.blocks import Block, Run
 from workflows.data.releases.commands import withdraw
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.plans.commands import reissue_due
-from workflows.plans.content.checks.cluster_findings import accepted_by_cluster
+from workflows.plans.content.checks.funding_findings import requested_by_cluster
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.annual_values import Evidence
 from workflows.plans.content.objects.kinds import Activity, Issue, Project, Section
@@ -486,15 +486,16 @@ def test_a_project_that_the_cluster_accepted_is_not_requested_twice_unnoticed(pa
 
     lampang.receive(cluster.issue("answers:TH-52:0"))
 
-    (finding,) = texts(lampang.page("/findings?kind=in_cluster_plan"), "//li[@data-finding]")
-    assert "ประมง" in finding
     content = lampang.content()
     with lampang.office.engine.reading() as read:
-        accepted = accepted_by_cluster(read.session, replace(content.frame, fiscal_year=2029))
-        assert not accepted_by_cluster(read.session, replace(content.frame, fiscal_year=2033))
-    assert accepted == set(uids)
+        accepted = requested_by_cluster(read.session, replace(content.frame, fiscal_year=2029))
+        assert not requested_by_cluster(read.session, replace(content.frame, fiscal_year=2033))
+    assert set(accepted) == set(uids)
     candidates = list_candidate_projects(content, Content(content.frame, []), accepted)
-    assert [candidate.needs_money_this_year for candidate in candidates] == [False, False]
+    assert {(candidate.satang > 0, candidate.needs_money_this_year) for candidate in candidates} == {
+        (True, True),
+        (False, False),
+    }
     lampang.office.start_after("committee")
     signing = lampang.office.browser("governor").get(f"/tasks/{lampang.office.task('sign_submission').id}")
     assert "ประมง" in texts(signing, "//*[@data-open-disagreements]")[0]

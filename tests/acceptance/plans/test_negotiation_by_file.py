@@ -15,6 +15,7 @@ from sqlalchemy import select
 from tests.support.plans import seals
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from tests.support.plans.proposals import propose_for_office
+from tests.support.plans.random_negotiations import RandomNegotiations
 from tests.support.speedups.sampling import rounds
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
@@ -25,6 +26,7 @@ from workflows.plans.content.objects.values import Money
 from workflows.plans.content.offers.answering import OfferReply, possible_outcomes, record_offer_answer
 from workflows.plans.content.offers.events import Side
 from workflows.plans.content.offers.follow_up import acknowledge
+from workflows.plans.content.offers.marking import funder_to_mark, mark_funder
 from workflows.plans.content.offers.queries import find_offer_holder, offered_content
 from workflows.plans.content.offers.record import load_proposals
 from workflows.plans.content.offers.sending import offer_projects, withdraw
@@ -44,7 +46,7 @@ from workflows.processes.bindings.binding import stop_instance
 UNITS = {Side.SENDER: "TH-52", Side.RECEIVER: "NU1"}
 OTHER = {Side.SENDER: Side.RECEIVER, Side.RECEIVER: Side.SENDER}
 MOVES = {
-    Side.SENDER: ["revise", "revise", "withdraw", "unfund", "acknowledge"],
+    Side.SENDER: ["revise", "revise", "withdraw", "unfund", "mark", "mark", "raise", "acknowledge"],
     Side.RECEIVER: ["taken", "taken", "merged", "returned", "referred", "declined", "remove", "acknowledge"],
 }
 PROJECTS = ["coffee", "road", "weir"]
@@ -80,6 +82,10 @@ class Planner:
                     copy.change(f"{uid}-work", Activity(name="งาน", money=money))
                 if money:
                     offer_projects(uow, self.key, [uid], note="ใช้ร่วมกัน")
+            elif move == "raise":
+                with edit_working_copy(uow, self.key) as copy:
+                    money = (Money(year=2028, satang=number * 100, source="งบกลุ่มจังหวัด"),)
+                    copy.change(f"{uid}-work", Activity(name="งาน", money=money))
             elif proposal := self.proposals(uow).get(uid):
                 self._respond(uow, move, proposal, number)
 
@@ -88,6 +94,8 @@ class Planner:
         reason = f"เหตุผล {number}"
         if move == "withdraw":
             withdraw(uow, self.key, row.id, reason)
+        elif move == "mark" and (funder := funder_to_mark(proposal, working_copy(uow, self.key))):
+            mark_funder(uow, self.key, row.id, funder)
         elif move == "acknowledge" and proposal.open_disagreements(self.side):
             acknowledge(uow, self.key, row.id, reason)
         elif move == "remove" and proposal.state == "taken":
@@ -181,6 +189,13 @@ class Mail:
     def send(self, side, version=2, **choices):
         return self.deliver(side, self.write(side, version), **choices)
 
+    def settle(self):
+        """Send both files, and then any that a task asks for: an answer can change what the province's plan lacks."""
+        for side in Side:
+            self.send(side)
+        if "unsent" in self.planners[Side.SENDER].tasks():
+            self.send(Side.SENDER)
+
     def misbehave(self, side, chance):
         """Write a file that may never arrive, and deliver any file of the past."""
         if chance.random() < 0.4:
@@ -202,6 +217,13 @@ def install(sqlite_template, tmp_path_factory):
 @pytest.fixture
 def mail(install):
     return Mail({side: Planner(install(UNITS[side]), side) for side in Side})
+
+
+def test_any_command_keeps_one_rule_of_whose_money_a_project_is(tmp_path):
+    with closing(RandomNegotiations(tmp_path)) as negotiations:
+        for seed in range(rounds(3, 20)):
+            negotiations.search(seed)
+    assert negotiations.accepted["mark"]
 
 
 @pytest.mark.parametrize("game", range(rounds(1, 12)))
@@ -230,8 +252,7 @@ def test_random_negotiations_end_the_same_on_two_servers_as_on_one(install, mail
                 planners[side].assert_money_counts_once()
         if uid == projects[-1]:
             mail.misbehave(side, chance)
-    for side in Side:
-        mail.send(side)
+    mail.settle()
     for side in Side:
         assert (separate[side].positions(), separate[side].tasks()) == (shared[side].positions(), shared[side].tasks())
 
@@ -239,13 +260,11 @@ def test_random_negotiations_end_the_same_on_two_servers_as_on_one(install, mail
         side = chance.choice(list(Side))
         separate[side].play(chance.choice(MOVES[side]), chance.choice(PROJECTS), number)
         mail.misbehave(side, chance)
-    for side in Side:
-        mail.send(side)
+    mail.settle()
     assert separate[Side.SENDER].positions() == separate[Side.RECEIVER].positions()
     separate[Side.RECEIVER].assert_money_counts_once()
-    for index, side in enumerate(Side):
-        disagrees = any(position[3][index] for position in separate[side].positions().values())
-        assert ("disagreement" in separate[side].tasks()) == disagrees
+    disagrees = any(position[3][0] for position in separate[Side.SENDER].positions().values())
+    assert ["disagreement" in separate[side].tasks() for side in Side] == [disagrees, False]
 
 
 def test_version_1_carries_what_it_can_and_version_2_completes_the_record(mail):
@@ -266,7 +285,8 @@ def test_version_1_carries_what_it_can_and_version_2_completes_the_record(mail):
     ]
     assert mail.send(Side.SENDER, 1, still_offered=("road",)) == []
     assert mail.send(Side.SENDER, 1) == ["road"]
-    assert list(cluster.tasks()) == ["disagreement"]
+    with cluster.office.engine.reading() as read:
+        assert cluster.proposals(read)["road"].awaits_answer
 
     for side in Side:
         mail.send(side)

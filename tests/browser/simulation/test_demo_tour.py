@@ -61,7 +61,7 @@ def consolidate(page, engine):
     assert not has_thai(page.locator("main").inner_text())
     click(page, "My work", "link")
     open_task(page, "Settle proposals")
-    expect(page.locator("[data-proposal]").first).to_contain_text("Both plans request the same money")
+    expect(page.locator("[data-proposal]").first).to_contain_text("Requested twice")
     assert not has_thai(page.locator("main").inner_text())
     click(page, "My work", "link")
     open_task(page, "Consolidate the projects")

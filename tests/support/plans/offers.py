@@ -49,10 +49,10 @@ class PlanDrafters:
         with self.product.engine.reading() as read:
             return queries.working_copy(read, self.key)
 
-    def ask_for(self, uid: str, baht: int, at: int = 0) -> None:
+    def ask_for(self, uid: str, baht: int, at: int = 0, source: str = "") -> None:
         activity = self.content().parts(uid, Activity)[at]
         with self.product.engine.unit_of_work(self.actor) as uow:
-            body = replace(activity.body, money=(Money(year=2028, satang=baht * 100),))
+            body = replace(activity.body, money=(Money(year=2028, satang=baht * 100, source=source),))
             commands.change(uow, self.key, activity.uid, body, revision=activity.revision)
 
     def offer(self, *uids: str, **typed: object) -> int:

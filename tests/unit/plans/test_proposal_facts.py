@@ -46,8 +46,7 @@ def test_a_total_without_years_is_requested_from_its_source(side, act, source, e
     )
     requests = PlanRequests(Content(FRAME, [project]))
     proposal = proposal_after(side, act)
-    assert (requests.requested(proposal, side), requests.satang(proposal, side)) == expected
-    assert requests.totals({"road"}) == (expected[1], 500 - expected[1])
+    assert (requests.report(proposal, side, {}).requested, requests.satang(proposal, side, {})) == expected
 
 
 @pytest.mark.parametrize("act", [Act.PROPOSE, Act.WITHDRAW])

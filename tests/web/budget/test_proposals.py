@@ -109,7 +109,7 @@ def test_picking_copies_one_year_once_and_the_structure_is_read_only(office):
 
 def test_the_picker_marks_a_project_that_the_cluster_accepted(office, monkeypatch):
     monkeypatch.setattr(
-        "workflows.budget.action_plans.proposals.copy_projects.accepted_by_cluster", lambda *_: {"weir"}
+        "workflows.budget.action_plans.proposals.copy_projects.requested_by_cluster", lambda *_: {"weir"}
     )
 
     page = html.fromstring(office.browser("planner").get(url(office, "pick?scope=all")).text)

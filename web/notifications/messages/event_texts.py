@@ -39,6 +39,7 @@ _OFFER_TEXTS: Final[Mapping[str, LazyString]] = {
         "The cluster has removed activities of “%(name)s”, with their budget, from “%(into)s”."
     ),
     OfferFate.RESTORED: _l("The cluster has restored the parts of “%(name)s” that it had removed."),
+    OfferFate.PICKABLE: _l("You can now pick these accepted projects for the action plan, with their money: %(name)s"),
 }
 _RELAY_TEXTS: Final[Mapping[str, LazyString]] = {
     **_OFFER_TEXTS,

@@ -50,6 +50,7 @@ from workflows.plans.content.diff.substance import is_plan_level
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Indicator, Project, Target
 from workflows.plans.content.projects.budget_totals import money_by_issues, money_by_source, unread_amounts
+from workflows.plans.content.projects.funders import totals_by_funder
 from workflows.plans.content.storage.outdated_books import find_outdated_books
 from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.editions.edition_status import signature_on
@@ -138,6 +139,7 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             name_of=name_of,
             project_count=len(content.every(Project)),
             total_satang=sum(money.values()),
+            funders=totals_by_funder(content),
             kinds=KINDS,
             by_year=sorted(money.items()),
             by_issue=money_by_issues(content, mark_unmatched),

@@ -67,9 +67,9 @@ from workflows.plans.content.editing.comments import open_comments
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.events import Disagreement
-from workflows.plans.content.offers.follow_up import disagreements_once_signed
 from workflows.plans.content.overview import overview_of
 from workflows.plans.content.projects.budget_totals import unread_amounts
+from workflows.plans.content.projects.funders import totals_by_funder
 from workflows.plans.content.queries import count_unreviewed_objects
 from workflows.plans.content.storage.images import filter_damaged_content
 from workflows.plans.content.storage.outdated_books import find_outdated_books
@@ -312,6 +312,7 @@ def _findings_context(read: Reading, task: Task, document: Document, file: PlanF
         "for_planner": cause_lines(for_planner),
         # The number of projects, their total budget, and the number of unreadable amounts.
         "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
+        "funders": totals_by_funder(content),
         # Indicators whose baseline covers only part of a year.
         "part_year": [
             indicator.body for indicator in part_year_indicators(read.session, content) if not document.is_action_plan
@@ -330,16 +331,9 @@ def _findings_context(read: Reading, task: Task, document: Document, file: PlanF
 
 
 def _is_shown_as_disagreement(read: Reading, document: Document, finding: ContentFinding) -> bool:
-    if finding.code != Gap.IN_CLUSTER_PLAN:
-        return False
-    if document.is_action_plan:
-        return any(
-            disagreement.kind is Disagreement.FUNDED_TWICE and uid == finding.uid
-            for uid, disagreement in disagreements_about_requests(read.session, document)
-        )
-    return any(
-        disagreement.kind is Disagreement.FUNDED_TWICE and disagreement.proposal.uid == finding.uid
-        for disagreement in disagreements_once_signed(read.session, document)
+    return finding.code == Gap.IN_CLUSTER_PLAN and any(
+        disagreement.kind is Disagreement.REQUESTED_TWICE and uid == finding.uid
+        for uid, disagreement in disagreements_about_requests(read.session, document)
     )
 
 

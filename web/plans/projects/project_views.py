@@ -22,6 +22,7 @@ from web.core.composition import Reading, reading, transact
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
+from web.core.text.funders import FUNDER_LABELS
 from web.plans.editions.object_descriptions import describe_object
 from web.plans.projects.amount_questions import AmountQuestion
 from web.plans.projects.blueprint import blueprint
@@ -59,9 +60,10 @@ from workflows.plans.content.editing.chapter_text import diff_segments
 from workflows.plans.content.editing.merging_save import SaveOutcome
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
 from workflows.plans.content.objects.kinds import Activity, Indicator, Project
-from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.offers.queries import offers_in_projects
+from workflows.plans.content.projects.funders import funded_amounts
 from workflows.plans.content.projects.served_provinces import provinces_served, source_province_by_activity
 from workflows.plans.content.storage.working_copy import new_uid
 from workflows.plans.errors import PlanNotFound
@@ -215,8 +217,17 @@ def render_project_page(
         ],
         # the source province of each activity, if the project merges several offers
         whose=source_province_by_activity(content, project.uid),
+        payers=_payers(content, project),
         entry_words=describe_form_entry,
     )
+
+
+def _payers(content: Content, project: Item[Project]) -> dict[str, str]:
+    """Name the funders of each activity that has money, as its funding source is understood."""
+    funders: dict[str, dict[str, None]] = {}
+    for amount in funded_amounts(content, project):
+        funders.setdefault(amount.uid, {})[str(FUNDER_LABELS[amount.funder])] = None
+    return {uid: " · ".join(labels) for uid, labels in funders.items()}
 
 
 def conflicts_context(read: Reading, space: Workspace, outcome: SaveOutcome) -> dict[str, Any]:

@@ -42,10 +42,10 @@ from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.kinds import Project, ProjectSet
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.offers.funding import PlanRequests
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.projects.batches import SavedStep
 from workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
+from workflows.plans.content.projects.funders import totals_by_funder
 from workflows.plans.content.projects.summaries import ProjectSummary
 from workflows.plans.content.storage.working_copy import get_writable_plan
 
@@ -100,7 +100,7 @@ def grid_page(
             set_form=set_form or SetForm(sets[selected_set].body.name if selected_set in sets else ""),
             pagination=project_page,
             satang=by_year.total(),
-            funding_totals=PlanRequests(space.whole).totals({project.uid for project in projects}),
+            funders=totals_by_funder(space.whole, {project.uid for project in projects}),
             lines=page_projects,
             names=short_names((project.name for project in page_projects), NAME_LENGTH),
             is_narrowed=listing.is_filtered,

@@ -22,6 +22,7 @@ from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Horizon, YearValue
 from workflows.plans.content.projects.budget_totals import unread_amounts
+from workflows.plans.content.projects.funders import FunderTotals, totals_by_funder
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.models import PlanFile
@@ -52,6 +53,7 @@ class EditionOverview:
 
     vision: str
     issues: tuple[IssueMoney, ...]
+    funders: FunderTotals
     unreadable_count: int  # the number of unreadable amounts, which no sum includes
     indicators: tuple[tuple[Indicator, YearValue | None], ...]  # each with its last target
     indicator_count: int
@@ -98,6 +100,7 @@ def overview_of(content: Content) -> EditionOverview:
     return EditionOverview(
         vision=next((target.body.name for target in visions if target.body.name), ""),
         issues=_money_by_issue(content),
+        funders=totals_by_funder(content),
         unreadable_count=unread_amounts(content),
         indicators=tuple(indicators[:MAX_INDICATORS]),
         indicator_count=len(indicators),

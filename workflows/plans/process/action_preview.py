@@ -26,7 +26,7 @@ from workflows.core.calendar import end_of
 from workflows.organization.models import Position, PositionAppointment
 from workflows.organization.roles import unit_of
 from workflows.organization.units import get_unit
-from workflows.plans.content.offers.queries import filter_current_offers, offers_to
+from workflows.plans.content.offers.record import load_proposals
 from workflows.plans.data_requests.inputs import members_without_input
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import (
@@ -286,14 +286,10 @@ def _closed_cluster_intake_effects(uow: UnitOfWork, event: engine.events.TaskCom
     cycle = uow.session.get_one(Cycle, cluster.cycle_id)
     for member in members_without_input(uow.session, cycle, cluster):
         yield Effect(fate=SideEffectKind.CLOSED, name=cluster.title, unit=member.unit, subject=key, key=key)
-    for offer in filter_current_offers(offers_to(uow.session, cluster)).values():
-        if offer.awaits_answer:
-            yield Effect(
-                fate=SideEffectKind.UNANSWERED,
-                name=offer.row.name,
-                unit=offer.row.province,
-                key=f"offer:{offer.row.id}",
-            )
+    for proposal in load_proposals(uow.session, cluster):
+        if proposal.awaits_answer:
+            offer_key = f"offer:{proposal.current.row.id}"
+            yield Effect(fate=SideEffectKind.UNANSWERED, name=proposal.name, unit=proposal.sender, key=offer_key)
 
 
 def _ended_plan_effects(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:

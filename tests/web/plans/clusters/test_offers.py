@@ -239,7 +239,7 @@ def _late(cluster: PlanDrafters, lampang: PlanDrafters, lamphun: PlanDrafters, r
     assert fetch_texts(lampang.browser, f"/plans/{LAMPANG}/projects", "//tr//@data-offer-state") == ["taken"], (
         "not the declined"
     )
-    assert len(lampang.reads("//*[@data-stays]")) == 1
+    assert lampang.reads("//@data-mark") == ["cluster"]
     for side, form in ((cluster, "กจ"), (lampang, "จ")):
         offered = fetch_texts(
             side.browser, f"/plans/{side.key}?tab=documents", "//*[@id='upload-role']/*[@value='forms']"

@@ -24,7 +24,7 @@ from workflows.plans.models import Document
 
 AGENCY, LOCAL = "agency@TH-52-AGRI", "local_government@TH-52-PAO"
 PROPOSALS = f"/plans/{LAMPANG}/proposals"
-BOTH = ["cluster_office", "province_strategy"]
+PROVINCE = ["province_strategy"]
 
 
 @pytest.fixture
@@ -82,23 +82,27 @@ def test_a_return_and_each_disagreement_give_tasks_that_end_with_their_cause(pro
     assert tasks(product) == []
 
     cluster.answer(second, "taken")
-    assert (disagreements(lampang), roles_with_tasks(product)) == (["funded_twice"], BOTH)
-    lampang.ask_for(uid, 20)
-    third = lampang.offer(uid)
-    remove(lampang, uid)
-    assert disagreements(cluster) == ["revised_after_acceptance"]
-    cluster.answer(third, "taken")
-    assert (tasks(product), cluster.content().money()) == ([], {2028: 2_000})
+    assert (disagreements(lampang), roles_with_tasks(product)) == (["funded_twice"], PROVINCE)
+    assert lampang.reads("//@data-mark") == ["cluster"]
+    for _click in range(2):
+        assert lampang.send(f"{lampang.offers}/{second}/funder?funder=cluster", {})[0] == 303
+    assert (tasks(product), lampang.reads("//@data-mark | //@data-changed")) == ([], [])
+    assert lampang.send(f"{lampang.offers}/{second}/funder?funder=province", {})[0] == 409
 
-    cluster.answer(third, "declined")
-    assert (disagreements(cluster), cluster.content().money()) == (["funded_by_nobody"], {})
+    lampang.ask_for(uid, 40, source="งบกลุ่มจังหวัด")
+    assert (disagreements(cluster), roles_with_tasks(product)) == (["funded_by_nobody"], PROVINCE)
+    third = lampang.offer(uid)
+    assert (tasks(product), cluster.reads("//@data-group")) == ([], ["waiting"])
     cluster.answer(third, "taken")
+    assert (tasks(product), cluster.content().money()) == ([], {2028: 4_000})
+
     assert lampang.send(f"{lampang.offers}/{third}/withdraw", {"reason": "ส่งผิด"})[0] == 303
-    assert (disagreements(cluster), roles_with_tasks(product)) == (["withdrawn_but_accepted"], BOTH)
-    assert (cluster.reads("//@data-position"), cluster.content().money()) == (["withdrawn"], {2028: 2_000})
+    assert (tasks(product), cluster.reads("//@data-group | //@data-position")) == ([], ["waiting", "withdrawn"])
     assert "ส่งผิด" in cluster.told()
     assert [cluster.answer(third, outcome)[0] for outcome in ("taken", "declined")] == [409, 303]
-    assert (tasks(product), cluster.content().money()) == ([], {})
+    assert (disagreements(lampang), cluster.content().money()) == (["funded_by_nobody"], {})
+    assert lampang.send(f"{lampang.offers}/{third}/funder?funder=province", {})[0] == 303
+    assert (tasks(product), lampang.reads("//@data-funding")) == ([], ["sender"])
 
 
 def test_an_explanation_holds_for_one_side_until_the_facts_change(product, cluster, lampang):
@@ -109,16 +113,16 @@ def test_an_explanation_holds_for_one_side_until_the_facts_change(product, clust
     assert product.browser(governor.id, governor.capacity).post(url, {"explanation": "ก"}).status_code == 403
     assert lampang.browser.post(url, {"explanation": "ก", "basis": "older"}).status_code == 409
     assert lampang.browser.post(url, {"explanation": "คนละพื้นที่"}).status_code == 303
-    assert (disagreements(lampang), disagreements(cluster)) == ([], ["funded_twice"])
-    product.engine.complete(tasks(product)[0].id, {"reason": "คนละพื้นที่"}, cluster.actor)
-    assert (tasks(product), disagreements(cluster)) == ([], [])
+    assert (tasks(product), disagreements(lampang), disagreements(cluster)) == ([], [], ["funded_twice"])
+    assert cluster.browser.post(f"{cluster.offers}/{offer}/explain", {"explanation": "คนละพื้นที่"}).status_code == 303
+    assert disagreements(cluster) == []
 
     cluster.answer(offer, "declined")
     cluster.answer(offer, "taken")
     with product.engine.unit_of_work() as uow:
         uow.instances.cancel(tasks(product)[0].instance_id, reason="ยกเลิก")
     product.engine.run_due()
-    assert roles_with_tasks(product) == BOTH
+    assert roles_with_tasks(product) == PROVINCE
 
     cluster.ask_for(cluster.content().every(Project)[0].uid, 40)
     assert cluster.answer(offer, "declined")[0] == 422, "an edited copy is not removed"
@@ -155,7 +159,7 @@ def test_a_province_answers_offices_together_and_each_sees_only_its_own(product,
     assert lampang.browser.post(url, {"reason": "ถอนแทน"}).status_code == 403
     assert agency.post(url.removesuffix(str(fire)) + str(market), {"reason": "ถอนแทน"}).status_code == 404
     assert agency.post(url, {"reason": "ได้งบกรมแล้ว"}).status_code == 303
-    assert roles_with_tasks(product) == ["agency", "province_strategy"]
+    assert fetch_texts(lampang.browser, PROPOSALS, "//*[@data-group='waiting']//@data-proposal") == [str(fire)]
 
 
 def test_declining_keeps_an_accepted_version_and_is_final_for_an_office(product, lampang):
@@ -184,7 +188,7 @@ def test_a_referred_total_counts_once_and_follows_the_answer_and_the_withdrawal(
     assert lampang.reads("//@data-funding", offer) == ["nobody"]
     with product.engine.unit_of_work(agency) as uow:
         withdraw(uow, LAMPANG, offer, "ได้งบกรมแล้ว")
-    assert "withdrawn_but_accepted" in disagreements(lampang)
+    assert disagreements(lampang) == ["funded_by_nobody"]
     lampang.answer(offer, "declined")
     assert (cluster.reads("//@data-position"), tasks(product)) == (["withdrawn"], [])
 
@@ -215,11 +219,11 @@ def test_a_declined_referral_is_work_for_the_province_and_a_project_without_mone
     lampang.answer(proposal, "referred", to_cluster="1")
     assert tasks(product) == []
     cluster.answer(cluster.reads("//@data-proposal")[0], "declined", "ไม่ใช่งานร่วม")
-    assert (disagreements(lampang), roles_with_tasks(product)) == (["not_funded_by_cluster"], ["province_strategy"])
+    assert (disagreements(lampang), roles_with_tasks(product)) == (["funded_by_nobody"], ["province_strategy"])
     agency = product.browser(product.holder(AGENCY).actor.id)
-    assert fetch_texts(agency, PROPOSALS, "//*[@data-group='disagreement']//@data-funding") == ["nobody"]
-    assert len(fetch_texts(agency, PROPOSALS, "//*[@data-act='relay']")) == 2
+    assert fetch_texts(agency, PROPOSALS, "//@data-funding") == ["nobody", "nobody"]
     page = f"{lampang.offers}/{proposal}"
+    assert len(fetch_texts(agency, page, "//*[@data-act='relay']")) == 2
     assert fetch_texts(agency, page, "//@data-cluster-answer") == ["declined"]
     assert "ไม่ใช่งานร่วม" in fetch_texts(agency, page, "//*[@data-linked]")[0]
     (notifications,) = fetch_texts(agency, "/notifications", "//main")
@@ -261,13 +265,12 @@ def test_a_declined_merge_is_funded_until_the_cluster_accepts_its_host_without_i
 
 def test_a_withdrawal_tells_tasks_of_one_name_apart(product, cluster, lampang):
     offer = lampang.offer(lampang.write(FIRE, "5208", 65, "งบกลุ่มจังหวัด"))
-    cluster.answer(offer, "taken")
-    returned = {"outcome": "returned", "reason": "ลดวงเงิน", "due": product.day(7).isoformat(), "turn": "1"}
+    returned = {"outcome": "returned", "reason": "ลดวงเงิน", "due": product.day(7).isoformat(), "turn": "0"}
     assert cluster.send(f"{cluster.offers}/{offer}", returned)[0] == 303
 
     (changes,) = fetch_texts(lampang.browser, f"/take-back/cluster_offer/{offer}", "//*[@data-consequences]")
 
-    assert (changes.count("ที่สองฝ่ายยังไม่ตรงกัน แผน"), changes.count("ที่ส่งกลับให้แก้ไข แผน")) == (2, 1)
+    assert (changes.count("ที่สองฝ่ายยังไม่ตรงกัน แผน"), changes.count("ที่ส่งกลับให้แก้ไข แผน")) == (1, 1)
 
 
 @pytest.mark.parametrize("database_url", ["sqlite"], indirect=True)  # Only SQLite's statements are traced.
@@ -304,4 +307,4 @@ def test_a_carried_disagreement_follows_the_next_cycles_plan(product, cluster, l
     remove(later, uid)
     assert (disagreements(later), tasks(product)) == ([], [])
     set_state(later.key, "cancelled")
-    assert roles_with_tasks(product) == BOTH
+    assert roles_with_tasks(product) == PROVINCE

@@ -12,6 +12,7 @@ from flask_babel import lazy_gettext as _l
 from workflows.plans.content.offers.events import Act, Disagreement, Requested, Side
 from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.content.offers.record import Funding, Position, Proposal
+from workflows.plans.content.projects.funders import Funder
 
 POSITION_LABELS: Final[Mapping[Position, LazyString]] = {
     Position.PROPOSED: _l("Proposal sent"),
@@ -43,22 +44,16 @@ FUNDING_LABELS: Final[Mapping[Funding, LazyString]] = {
     Funding.UNKNOWN: _l("Not known"),
 }
 DISAGREEMENT_LABELS: Final[Mapping[Disagreement, LazyString]] = {
-    Disagreement.WITHDRAWN_BUT_ACCEPTED: _l("Withdrawn, but still accepted"),
-    Disagreement.FUNDED_TWICE: _l("Both plans request the same money"),
-    Disagreement.FUNDED_BY_NOBODY: _l("Accepted earlier, but no plan requests the money"),
-    Disagreement.NOT_FUNDED_BY_CLUSTER: _l("Passed on to the cluster, which does not fund it"),
-    Disagreement.REVISED_AFTER_ACCEPTANCE: _l("Revised after it was accepted"),
+    Disagreement.REQUESTED_TWICE: _l("Requested twice"),
+    Disagreement.NOT_FUNDED: _l("Not funded"),
 }
-REMEDIES: Final[Mapping[Disagreement, LazyString]] = {
-    Disagreement.WITHDRAWN_BUT_ACCEPTED: _l("The receiver can decline it, or the sender can propose it again."),
-    Disagreement.FUNDED_TWICE: _l(
-        "The sender can remove the project or change its funding source, or the receiver can change its answer."
-    ),
-    Disagreement.FUNDED_BY_NOBODY: _l(
-        "One plan must request the money again, or the sender can withdraw the proposal."
-    ),
-    Disagreement.NOT_FUNDED_BY_CLUSTER: _l("Fund it from the province's budget, refer it again or decline it."),
-    Disagreement.REVISED_AFTER_ACCEPTANCE: _l("The plan has an earlier revision until the receiver accepts this one."),
+EXPLANATIONS: Final[Mapping[Disagreement, LazyString]] = {
+    Disagreement.REQUESTED_TWICE: _l("The province and the cluster both request this money from their own budgets."),
+    Disagreement.NOT_FUNDED: _l("The province relies on the cluster for money that the cluster does not request."),
+}
+MARK_LABELS: Final[Mapping[Funder, LazyString]] = {
+    Funder.CLUSTER: _l("Mark as the cluster's money"),
+    Funder.PROVINCE: _l("Mark as the province's money"),
 }
 REQUEST_LABELS: Final[Mapping[Requested, LazyString]] = {
     Requested.OWN: _l("The plan requests its own budget"),

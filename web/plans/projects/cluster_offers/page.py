@@ -38,6 +38,7 @@ from workflows.plans.content.new_plan.copying import copies_by_origin
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.answering import possible_outcomes
 from workflows.plans.content.offers.events import Side
+from workflows.plans.content.offers.marking import funder_to_mark, plan_to_mark
 from workflows.plans.content.offers.merged import (
     parts_from_offers,
     remnants_of_offer,
@@ -61,15 +62,16 @@ from workflows.plans.content.offers.queries import (
     offers_to,
 )
 from workflows.plans.content.offers.record import Position, Proposal, load_proposals
-from workflows.plans.content.offers.sending import member_provinces, offer_hash
+from workflows.plans.content.offers.sending import changed_since_offered, member_provinces
 from workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
+from workflows.plans.content.projects.funders import Funder
 from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 from workflows.plans.content.similarity.across_plans import Proximity
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.data_requests.inputs import is_signed, takes_only_addenda
 from workflows.plans.models import Document
 from workflows.plans.queries.registers import inputs_to
-from workflows.plans.states import PlanLevel
+from workflows.plans.states import FINAL_STATES, PlanLevel
 
 OFFER_STATE_LABELS: Final[Mapping[OfferState, LazyString]] = {
     OfferState.OPEN: _l("waiting for the cluster's answer"),
@@ -108,7 +110,8 @@ OFFER_LABELS: Final = {
     "answers": labels.ANSWER_LABELS,
     "funding": labels.FUNDING_LABELS,
     "disagreements": labels.DISAGREEMENT_LABELS,
-    "remedies": labels.REMEDIES,
+    "explanations": labels.EXPLANATIONS,
+    "marks": labels.MARK_LABELS,
     "requests": labels.REQUEST_LABELS,
     "acts": labels.ACT_LABELS,
     "outcomes": labels.OUTCOME_LABELS,
@@ -138,7 +141,7 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
         return {"cluster": None}
     proposals = load_proposals(read.session, cluster, Offer.province == unit)
     table = table_context(read, workspace, proposals, Side.SENDER)
-    changed = {proposal.uid for proposal in proposals if has_changed(content, proposal.current)}
+    changed = _changed_uids(read, content, [proposal.current for proposal in proposals])
     already_offered = {proposal.uid for proposal in proposals if _is_with_receiver(proposal)} - changed
     query = OfferQuery()
     words = sought_words(query.text)
@@ -170,7 +173,7 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
         "is_signed": is_signed(cluster),
         **table,
         **list_context(workspace, is_from_office=False),
-        "has_taken": any(proposal.acceptance and proposal.uid in content.items for proposal in proposals),
+        "marks": _marks(read, workspace, table["rows"]),
         "changed": changed,
         "lines": projects,
         # the pagination of the projects
@@ -241,8 +244,12 @@ def single_offer_context(
         "resized": _changed_budgets(read, workspace, proposal.holder, [offered]),
     }
     if side is Side.SENDER:
-        is_changed = has_changed(workspace.content, offered)
-        return context | {"has_changed": is_changed, "may_revise": is_changed or not _is_with_receiver(proposal)}
+        is_changed = bool(_changed_uids(read, workspace.content, [offered]))
+        return context | {
+            "has_changed": is_changed,
+            "may_revise": is_changed or not _is_with_receiver(proposal),
+            "marks": {} if office else _marks(read, workspace, [proposal]),
+        }
     outcomes = possible_outcomes(proposal) if may_speak and workspace.may_write else []
     return context | _answer_form_context(read, workspace, offered, offer_content) | {"outcomes": outcomes}
 
@@ -257,8 +264,19 @@ def _linked_proposal(read: Reading, proposal: Proposal) -> Proposal | None:
 
 def _is_with_receiver(proposal: Proposal) -> bool:
     """Return whether proposing the same revision again would change nothing."""
-    is_accepted = proposal.state in ACCEPTED_OFFER_STATES and proposal.position is not Position.WITHDRAWN
-    return is_accepted or proposal.awaits_answer
+    is_standing = proposal.position is not Position.WITHDRAWN
+    return is_standing and (proposal.state in ACCEPTED_OFFER_STATES or proposal.awaits_answer)
+
+
+def _marks(read: Reading, workspace: Workspace, proposals: Sequence[Proposal]) -> dict[Proposal, Funder]:
+    """Return the funder under which the user can list each proposal's money to agree with the cluster."""
+    if not proposals:
+        return {}
+    plan = plan_to_mark(read.session, workspace.document)
+    if plan.state in FINAL_STATES or not may_draft(current_user, plan):
+        return {}
+    draft = get_working_content(read.session, plan)
+    return {proposal: funder for proposal in proposals if (funder := funder_to_mark(proposal, draft))}
 
 
 def project_offers_context(read: Reading, workspace: Workspace, uid: str) -> dict[str, Any] | None:
@@ -272,7 +290,7 @@ def project_offers_context(read: Reading, workspace: Workspace, uid: str) -> dic
         return None
     key = workspace.document.unit, uid
     offer = filter_current_offers(offers_of_project(read.session, cluster, key)).get(key)
-    return {"own": offer, "has_changed": offer is not None and has_changed(workspace.content, offer)}
+    return {"own": offer, "has_changed": bool(offer and _changed_uids(read, workspace.content, [offer]))}
 
 
 def offers_in_cluster_plan(read: Reading, province: Document) -> dict[str, OfferWithState]:
@@ -283,14 +301,9 @@ def offers_in_cluster_plan(read: Reading, province: Document) -> dict[str, Offer
     return {uid: offer for uid, offer in latest_by_uid.items() if offer.state in ACCEPTED_OFFER_STATES}
 
 
-def has_changed(content: Content, offered: OfferWithState) -> bool:
-    """Return whether a province's project has changed since it was offered."""
-    row = offered.row
-    return (
-        offered.state not in VOID_OFFER_STATES
-        and row.uid in content.items
-        and offer_hash(content, row.uid) != row.sha256
-    )
+def _changed_uids(read: Reading, content: Content, offers: Sequence[OfferWithState]) -> set[str]:
+    standing = [offer for offer in offers if offer.state not in VOID_OFFER_STATES]
+    return changed_since_offered(read.session, content, standing)
 
 
 def _answer_form_context(

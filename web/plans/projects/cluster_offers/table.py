@@ -1,4 +1,4 @@
-"""Builds the table of proposals and the record beside it, for either side."""
+"""Builds the table of proposals and the record of one, for either side."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ from workflows.organization.units import unit_names
 from workflows.plans.content.models import ProposalEvent
 from workflows.plans.content.objects.kinds import Issue
 from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.offers.events import Act, Disagreement, Side
-from workflows.plans.content.offers.funding import PlanRequests
+from workflows.plans.content.offers.events import Act, Side
+from workflows.plans.content.offers.funding import PlanRequests, accepted_amounts
 from workflows.plans.content.offers.issues import issues_by_proposal
 from workflows.plans.content.offers.queries import OfferWithState, indexed_projects
 from workflows.plans.content.offers.record import Funding, Position, Proposal
@@ -37,7 +37,7 @@ GROUP_LABELS: Final = {
 
 
 class TableQuery(Query):
-    """The filters of the table. The record beside it is that of its first row."""
+    """The filters of the table."""
 
     name = Code()
     sender = Code()
@@ -80,6 +80,7 @@ def table_context(read: Reading, workspace: Workspace, proposals: Sequence[Propo
     budgets |= _read_budgets(read, [*unindexed, *(revision for proposal in shown for revision in proposal.revisions)])
     names = _unit_names(read, proposals)
     requests = _own_requests(read, workspace)
+    accepted = accepted_amounts(read.session, matching)
     standing = [proposal for proposal in matching if proposal.position is not Position.WITHDRAWN]
     rows_by_group: dict[str, list[Proposal]] = {}
     for proposal in shown:
@@ -101,8 +102,7 @@ def table_context(read: Reading, workspace: Workspace, proposals: Sequence[Propo
             {(proposal.sender, names[proposal.sender]) for proposal in proposals}, key=lambda pair: pair[1]
         ),
         "total": sum(budgets[proposal.current.row.sha256].satang for proposal in standing),
-        "total_in_plan": sum(requests.satang(proposal, side) for proposal in matching),
-        "record": _record(read, shown[0], side, requests) if shown else None,
+        "total_in_plan": sum(requests.satang(proposal, side, accepted) for proposal in matching),
     }
 
 
@@ -117,8 +117,7 @@ def record_context(read: Reading, workspace: Workspace, proposal: Proposal, side
 
 
 def _group_of(proposal: Proposal, side: Side) -> str:
-    is_with_province = Disagreement.NOT_FUNDED_BY_CLUSTER in proposal.open_disagreements(Side.RECEIVER)
-    if proposal.open_disagreements(side) or is_with_province:
+    if proposal.open_disagreements(side):
         return "disagreement"
     if proposal.open_return:
         return "returned"
@@ -137,7 +136,7 @@ def _record(read: Reading, proposal: Proposal, side: Side, requests: PlanRequest
     return {
         "proposal": proposal,
         "sides": list(Side),
-        "satang": requests.satang(proposal, side),
+        "satang": requests.satang(proposal, side, accepted_amounts(read.session, [proposal])),
         "edition": requests.edition,
         "history": _history(proposal),
         "authors": directory().names_of(read.session, authors),
@@ -145,13 +144,16 @@ def _record(read: Reading, proposal: Proposal, side: Side, requests: PlanRequest
 
 
 def _history(proposal: Proposal) -> list[ProposalEvent]:
-    """Return the events as they became known, without the reports that only repeat the act before them."""
+    """Return the events as they became known, without the reports that only repeat the act or report before them."""
     shown = set()
     for side in Side:
         events = proposal.events_of(side)
+        requested = ""
         for previous, event in zip([None, *events], events, strict=False):
-            if event.act != Act.REPORT or previous is None or previous.act == Act.REPORT or previous.at != event.at:
+            follows_act = previous is not None and previous.act != Act.REPORT and previous.at == event.at
+            if event.act != Act.REPORT or not (follows_act or event.target == requested):
                 shown.add(event)
+            requested = event.target if event.act == Act.REPORT else requested
     return [event for event in proposal.events if event in shown]
 
 

@@ -22,7 +22,7 @@ from web.plans.checks.display import is_own_plan
 from web.plans.panels.late_inputs import addendum_sender
 from web.plans.plan_page.page import may_draft
 from web.plans.projects.blueprint import blueprint
-from web.plans.projects.cluster_offers.labels import DISAGREEMENT_LABELS, proposal_url
+from web.plans.projects.cluster_offers.labels import DISAGREEMENT_LABELS, EXPLANATIONS, proposal_url
 from web.plans.working_copy import plan_url_arguments, reads_working_copy
 from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
 from workflows.plans.content.checks.funding_findings import disagreements_about_requests
@@ -44,7 +44,7 @@ from workflows.plans.content.offers.queries import (
     offers_sent_by,
     offers_to,
 )
-from workflows.plans.content.offers.record import open_disagreements
+from workflows.plans.content.offers.record import load_proposals, open_disagreements
 from workflows.plans.data_requests.inputs import find_cluster, takes_only_addenda
 from workflows.plans.editions.lifecycle import find_document, get_document
 from workflows.plans.editions.required_files import (
@@ -102,7 +102,7 @@ def follow_up_slots(read: Reading, task: Task) -> Contribution | None:
     lines = []
     for proposal, side in proposals_of_task(read.session, record, read.now):
         returned = proposal.open_return if record.kind == TaskKind.RETURNED else None
-        disagreements = " · ".join(str(DISAGREEMENT_LABELS[kind]) for kind in proposal.open_disagreements(side))
+        disagreements = " ".join(str(EXPLANATIONS[kind]) for kind in proposal.open_disagreements(side))
         lines.append(
             {
                 "name": proposal.name,
@@ -129,27 +129,29 @@ def offering_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def waiting_slots(read: Reading, task: Task) -> Contribution | None:
-    """Show a cluster's planners and signer how many offers are unanswered.
+    """Show a plan's planners and signer how many proposals are unanswered.
 
-    The task that settles an addendum counts only that province's late offers.
+    The task that settles an addendum counts only that province's late offers. A province's call has its own list, so
+    its signer is told only of withdrawn or revised proposals that are in the plan.
     """
     is_signing = task.element_id in {SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP}
     is_sending = is_signing or SendingStep(task.process_id, task.element_id) in SUBMISSION_STEPS
-    cluster = _plan_of_open_task(read, task) if task.process_id == "cluster-plan" or is_sending else None
-    if cluster is None or cluster.level != PlanLevel.CLUSTER:
-        return None
-    if not (may_draft(current_user, cluster) or (is_signing and is_own_plan(cluster))):
+    plan = _plan_of_open_task(read, task) if task.process_id == "cluster-plan" or is_sending else None
+    if plan is None or plan.is_action_plan or not (may_draft(current_user, plan) or (is_signing and is_own_plan(plan))):
         return None
     is_addendum = task.element_id == _SETTLE_ADDENDUM_STEP
-    conditions = (Offer.province == addendum_sender(task), Offer.input_id.is_not(None)) if is_addendum else ()
+    senders = Offer.province == addendum_sender(task) if is_addendum else Offer.province != plan.unit
     waiting = [
-        offer
-        for offer in filter_current_offers(offers_to(read.session, cluster, *conditions)).values()
-        if offer.awaits_answer
+        proposal
+        for proposal in load_proposals(read.session, plan, senders)
+        if proposal.awaits_answer
+        and (proposal.current.addendum or not is_addendum)
+        and (proposal.listed_uid or not proposal.is_from_office)
     ]
     if not waiting:
         return None
-    url = _offers_url(cluster) if reads_working_copy(read, cluster) else ""
+    endpoint = "projects.offers" if plan.level == PlanLevel.CLUSTER else "projects.proposals"
+    url = url_for(endpoint, **plan_url_arguments(plan.plan_key)) if reads_working_copy(read, plan) else ""
     context = {"count": len(waiting), "address": url, "is_addendum": is_addendum}
     template = "projects/slots/offers.html"
     return Contribution(template, context)

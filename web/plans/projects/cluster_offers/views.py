@@ -20,6 +20,7 @@ from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, signed_in
+from web.core.text.funders import FUNDER_LABELS
 from web.core.withdrawals.views import take_back
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.access import open_proposal, open_proposals
@@ -38,8 +39,10 @@ from workflows.organization.geography import clusters
 from workflows.plans.content.models import Offer
 from workflows.plans.content.offers.answering import answer_together, record_offer_answer
 from workflows.plans.content.offers.follow_up import acknowledge
+from workflows.plans.content.offers.marking import mark_funder
 from workflows.plans.content.offers.queries import OfferState, get_offer_holder, get_offer_with_history
 from workflows.plans.content.offers.sending import OFFER_ENTRY, offer_projects
+from workflows.plans.content.projects.funders import Funder
 from workflows.plans.content.similarity.duplicate_search import (
     DuplicateSearchRunner,
     SearchProgress,
@@ -57,13 +60,21 @@ _SEARCH_LOCK: Final = threading.Lock()
 
 blueprint.add_app_template_global(offers_title)
 blueprint.add_app_template_global(proposal_url)
-blueprint.record_once(lambda state: state.app.jinja_env.globals.update(offer_words=OFFER_LABELS))
+blueprint.record_once(
+    lambda state: state.app.jinja_env.globals.update(offer_words=OFFER_LABELS, funder_labels=FUNDER_LABELS)
+)
 
 
 class ProgressQuery(Query):
     """The search that a page waits for."""
 
     search_hash = Code(name="of")
+
+
+class FunderChoice(Query):
+    """The funder that a button names."""
+
+    funder = Code()
 
 
 class RevisionQuery(Query):
@@ -254,6 +265,22 @@ def explain_disagreement(cycle: str, unit: str, offer_id: int) -> Response:
         return make_response(_offer_page(cycle, unit, offer_id, explanation=form), form.status)
     flash(_("Your reason is saved in the proposal's history."), "done")
     return redirect(url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id), code=303)
+
+
+@blueprint.post("/offers/<int:offer_id>/funder")
+@signed_in
+@describe_route(_l("Mark as the cluster's money"), expect.DRAFT_EDITORS.not_found)
+def mark_offer(cycle: str, unit: str, offer_id: int) -> Response:
+    """List an offered project's money under the cluster, or under the province again."""
+    with reading() as read:
+        key = open_proposal(read, cycle, unit, offer_id)[0].key
+    funder = Funder.PROVINCE if FunderChoice().funder == Funder.PROVINCE else Funder.CLUSTER
+    is_for_next_edition = transact(lambda uow: mark_funder(uow, key, offer_id, funder))
+    if is_for_next_edition:
+        flash(_("The next edition will name this funder. The signed edition stays as it is."), "done")
+    else:
+        flash(_("The plan now lists this project's money under: %(funder)s", funder=FUNDER_LABELS[funder]), "done")
+    return redirect(form_source_url() or url_for("projects.offers", cycle=cycle, unit=unit), code=303)
 
 
 @blueprint.post("/offers/<int:offer_id>")

@@ -20,7 +20,7 @@ from workflows.budget.action_plans.proposals.initial_content import (
 )
 from workflows.budget.ledger.owners import is_own_office
 from workflows.plans.content.annual.requests import request_of
-from workflows.plans.content.checks.cluster_findings import accepted_by_cluster
+from workflows.plans.content.checks.funding_findings import requested_by_cluster
 from workflows.plans.content.linking.planned_projects import find_drafted_plan, match_proposals, planned_projects
 from workflows.plans.content.objects.annual_values import Request
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
@@ -30,7 +30,7 @@ from workflows.plans.content.objects.values import Kind, Link, Party, Typed
 from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.projects.amounts import requested_amounts
 from workflows.plans.content.projects.batches import ProjectBatch
-from workflows.plans.content.projects.funders import Funder, funder_of
+from workflows.plans.content.projects.funders import Funder, funded_amounts, stated_source
 from workflows.plans.content.projects.lead_offices import project_lead_offices
 from workflows.plans.content.projects.served_provinces import provinces_served
 from workflows.plans.content.similarity.similar_pairs import project_name_key
@@ -97,7 +97,7 @@ def list_candidate_projects(
 ) -> list[CandidateProject]:
     """Return the projects of the development plan `source` that can still be picked, in their order there.
 
-    The projects `in_cluster_plan` are not due, because the cluster requests their money.
+    The cluster requests money for the projects `in_cluster_plan`, so any that the province requests too are marked.
     """
     matches = match_proposals(plan, source)
     linked_last = sorted(plan.every(Project), key=lambda proposal: request_of(proposal.body).from_plan)
@@ -107,8 +107,8 @@ def list_candidate_projects(
         namesake = namesakes.get(project.uid)
         if project.uid not in plan.items and not (namesake and request_of(namesake.body).from_plan):
             candidate = _build_candidate(source, project, plan.frame.fiscal_year, namesake)
-            if project.uid in in_cluster_plan:
-                candidate = replace(candidate, needs_money_this_year=False, is_in_cluster_plan=True)
+            if project.uid in in_cluster_plan and not candidate.ministry:
+                candidate = replace(candidate, is_in_cluster_plan=True)
             unpicked.append(candidate)
     return unpicked
 
@@ -117,7 +117,7 @@ def find_candidates(
     read: UnitOfWork, document: Document, plan: Content, share: OfficeShare | None
 ) -> list[CandidateProject]:
     """Return the unpicked projects that the holder of `share` may read. The draft's version replaces the sealed one."""
-    in_cluster_plan = accepted_by_cluster(read.session, plan.frame)
+    in_cluster_plan = requested_by_cluster(read.session, plan.frame)
     edition = find_source_edition(read.session, document)
     source = edition.content(read.session) if edition else Content(plan.frame, ())
     sealed = list_candidate_projects(source, plan, in_cluster_plan)
@@ -181,10 +181,9 @@ def _build_candidate(
     source: Content, project: Item[Project], year: int, namesake: Item[Project] | None
 ) -> CandidateProject:
     activities = source.parts(project.uid, Activity)
-    amounts = [money for money in requested_amounts(activities, year) if money.satang]
-    level = source.frame.level
-    unit_amounts = [money for money in amounts if funder_of(money.source, level) is Funder(level)]
-    ministry_amounts = [money for money in amounts if funder_of(money.source, level) is Funder.MINISTRY]
+    amounts = [amount for amount in funded_amounts(source, project) if amount.year == year]
+    unit_amounts = [amount for amount in amounts if amount.funder == source.frame.level]
+    ministry_amounts = [amount for amount in amounts if amount.funder is Funder.MINISTRY]
     satang = sum(money.satang for money in unit_amounts or ministry_amounts)
     ministry = ministry_amounts[0].source.strip() if ministry_amounts and not unit_amounts else ""
     needs_money_this_year = (
@@ -276,7 +275,7 @@ def _annual_parts(source: Content, project: Item[Project], year: int) -> Iterato
     }
     for part in source.subtree(project.uid)[1:]:
         if other_year_uids.isdisjoint((part.uid, part.parent)):
-            yield Item(uid=part.uid, parent=part.parent, body=_restrict_to_year(part.body, year))
+            yield Item(uid=part.uid, parent=part.parent, body=_restrict_to_year(source, part, year))
 
 
 def _fill_from_plan(proposed: Project, planned: Project) -> Project:
@@ -292,9 +291,12 @@ def _fill_from_plan(proposed: Project, planned: Project) -> Project:
     )
 
 
-def _restrict_to_year(body: Body, year: int) -> Body:
+def _restrict_to_year(source: Content, part: Item[Body], year: int) -> Body:
+    body = part.body
     if isinstance(body, Activity):
-        body = replace(body, money=tuple(money for money in body.money if money.year == year))
+        amounts = (money for money in body.money if money.year == year)
+        stated = (replace(money, source=stated_source(source.frame, part, money)) for money in amounts)
+        body = replace(body, money=tuple(stated))
     elif isinstance(body, Indicator):
         body = replace(body, values=tuple(year_value for year_value in body.values if year_value.year == year))
     return replace(body, answers=(), typed=_unparsed_texts_for_year(body, year))

@@ -7,7 +7,6 @@ screening result and flagship flag.
 from __future__ import annotations
 
 import datetime as dt
-import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
@@ -34,9 +33,8 @@ from workflows.imports.readers.sheets import OpenedFile, column_to_letters
 from workflows.imports.readers.tables import table_below
 from workflows.imports.readers.values.areas import AreaLookup, thai_area_name
 from workflows.plans.content.project_reader.reader import ProjectLine, read_projects
+from workflows.plans.content.projects.funders import is_area_money
 
-# Matches other funders: ministries, departments, local governments and the private sector.
-_OTHER_SOURCE: Final = re.compile("กระทรวง|กรม|อปท|อบจ|อบต|เทศบาล|ท้องถิ่น|เอกชน")
 _SAMPLED_PLACES: Final = 200
 
 
@@ -88,7 +86,7 @@ def read_year_list(
     lines = []
     has_years = any(any(project.money.values()) for project in reading.lines)
     for project in reading.lines:
-        if not project.name or _OTHER_SOURCE.search(project.source or ""):
+        if not project.name or not is_area_money(project.source or ""):
             findings.append(unused_row(project.at, [project.source or "", project.name]))
         elif has_years and not any(project.money.values()):
             findings.append(unused_row(project.at, [project.name]))

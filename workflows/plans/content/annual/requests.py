@@ -27,12 +27,16 @@ def request_of(project: Project) -> Request:
     return project.request or _DEFAULT_REQUEST
 
 
+def requested_funder(frame: PlanFrame, project: Project) -> Funder:
+    """Return whose budget a project asks for: a ministry's if the request names one, or else the unit's own."""
+    return funder_of("", frame.level, asks_ministry=bool(request_of(project).ministry))
+
+
 def is_requested(frame: PlanFrame, project: Project, amount: Money) -> bool:
     """Return whether an amount is for the plan's fiscal year, and comes from the budget that the project asks for."""
-    asks_ministry = bool(request_of(project).ministry)
-    asked = Funder.MINISTRY if asks_ministry else Funder(frame.level)
+    funder = funder_of(amount.source, frame.level, asks_ministry=bool(request_of(project).ministry))
     is_due = amount.stage is Stage.ASKED and amount.year == frame.fiscal_year
-    return is_due and funder_of(amount.source, frame.level, asks_ministry=asks_ministry) is asked
+    return is_due and funder is requested_funder(frame, project)
 
 
 def requested_by_activity(content: Content, project: Item[Project]) -> dict[str, int]:

@@ -1,4 +1,4 @@
-"""Finds the requests for money that conflict with the cluster's plan or with the development plan."""
+"""Finds an action plan's requests for money that conflict with the cluster's plan or with the development plan."""
 
 from __future__ import annotations
 
@@ -9,21 +9,21 @@ from sqlalchemy.orm import Session
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.money import format_baht
 from workflows.plans.content.annual.requests import requested_amount
-from workflows.plans.content.checks.cluster_findings import accepted_by_cluster, cluster_findings, names_in_cluster_plan
 from workflows.plans.content.checks.finding_types import ContentFinding, Gap
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.linking.planned_projects import find_development_plan, planned_projects
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.name_matching import matching_key
-from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.tree import Content, PlanFrame
 from workflows.plans.content.offers.events import Side
 from workflows.plans.content.offers.funding import PlanRequests
-from workflows.plans.content.offers.record import OpenDisagreement, open_disagreements
+from workflows.plans.content.offers.record import OpenDisagreement, open_disagreements, proposals_in_period
+from workflows.plans.content.projects.funders import Funder, funded_amounts, satang_of
 from workflows.plans.content.similarity.similar_pairs import project_name_key
 from workflows.plans.data_requests.inputs import is_signed
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document
-from workflows.plans.states import is_action_key
+from workflows.plans.states import VOID_STATES, PlanLevel, is_action_key
 
 FUNDING_GAPS: Final = frozenset({Gap.IN_CLUSTER_PLAN, Gap.ABOVE_PLAN})
 
@@ -31,11 +31,21 @@ FUNDING_GAPS: Final = frozenset({Gap.IN_CLUSTER_PLAN, Gap.ABOVE_PLAN})
 @once_per_reading
 def funding_findings(session: Session, content: Content) -> list[ContentFinding]:
     """Return the findings about money that the cluster requests too, or that exceeds the development plan."""
-    if not content.every(Project):
+    if not (is_action_key(content.frame.plan) and content.every(Project)):
         return []
-    if not is_action_key(content.frame.plan):
-        return cluster_findings(content, accepted_by_cluster(session, content.frame))
-    return cluster_findings(content, _proposals_in_cluster_plan(session, content)) + _excess_findings(session, content)
+    return _cluster_findings(session, content) + _excess_findings(session, content)
+
+
+@once_per_reading
+def requested_by_cluster(session: Session, frame: PlanFrame) -> dict[str, str]:
+    """Return the names of a province's projects whose money its cluster requests in this period, by uid."""
+    plan = find_development_plan(session, frame) if frame.level == PlanLevel.PROVINCE else None
+    proposals = proposals_in_period(session, plan) if plan else ()
+    return {
+        proposal.uid: proposal.name
+        for proposal, _side in proposals
+        if proposal.is_requested_by_cluster and proposal.holder.state not in VOID_STATES
+    }
 
 
 @once_per_reading
@@ -63,17 +73,18 @@ def _project_uid(disagreement: OpenDisagreement) -> str:
     return proposal.acceptance.target if proposal.acceptance else proposal.listed_uid
 
 
-def _proposals_in_cluster_plan(session: Session, content: Content) -> set[str]:
-    """Return the proposals that the cluster accepted. One that the province's plan has dropped is known by its name."""
-    accepted = names_in_cluster_plan(session, content.frame)
-    uids = {uid for uid, _name in accepted}
-    keys = {matching_key(name) for _uid, name in accepted}
+def _cluster_findings(session: Session, content: Content) -> list[ContentFinding]:
+    """Report the province's requests that the cluster makes too. A dropped project is known by its name."""
+    names = requested_by_cluster(session, content.frame)
+    keys = set(map(matching_key, names.values()))
     planned = planned_projects(session, content)
-    return {
-        uid
+    amounts = content.map_projects(funded_amounts)
+    return [
+        ContentFinding(Gap.IN_CLUSTER_PLAN, uid, "name")
         for uid, key in content.map_projects(project_name_key).items()
-        if uid in uids or (planned[uid].uid in uids if uid in planned else key in keys)
-    }
+        if (uid in names or (planned[uid].uid in names if uid in planned else key in keys))
+        and satang_of(amounts[uid], Funder.PROVINCE)
+    ]
 
 
 def _excess_findings(session: Session, content: Content) -> list[ContentFinding]:

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.hooks import Hook
-from workflows.plans.content.annual.requests import is_requested
+from workflows.plans.content.annual.requests import requested_funder
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.linking.source_editions import NOT_IN_FORCE, source_for_year
 from workflows.plans.content.models import ContentObject
@@ -26,6 +26,7 @@ from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.projects.amounts import requested_amounts
+from workflows.plans.content.projects.funders import Funder, funded_amounts, satang_of
 from workflows.plans.content.similarity.similar_pairs import project_name_key
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.sealing import sealed_bytes
@@ -119,11 +120,11 @@ def _sources(session: Session, frame: PlanFrame) -> list[tuple[Content, bool]]:
 
 
 def _planned_amount(source: Content, uid: str, frame: PlanFrame, proposal: Project) -> int | None:
-    amounts = requested_amounts(source.parts(uid, Activity))
     unreadable_fields = {entry.field for part in source.subtree(uid) for entry in part.body.typed}
-    if not amounts or f"money.{frame.fiscal_year}" in unreadable_fields:
+    if not requested_amounts(source.parts(uid, Activity)) or f"money.{frame.fiscal_year}" in unreadable_fields:
         return None
-    return sum(amount.satang for amount in amounts if is_requested(frame, proposal, amount))
+    amounts = (amount for amount in source.map_projects(funded_amounts)[uid] if amount.year == frame.fiscal_year)
+    return satang_of(amounts, Funder(frame.level), requested_funder(frame, proposal))
 
 
 def _may_share_area(first: Project, second: Project) -> bool:

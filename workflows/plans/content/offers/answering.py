@@ -31,7 +31,6 @@ from workflows.plans.content.offers.errors import (
     ReturnDateMissing,
 )
 from workflows.plans.content.offers.events import (
-    CLUSTER_SOURCE,
     NO_POSITION,
     POSITION_ACTS,
     Act,
@@ -66,6 +65,7 @@ from workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Pro
 from workflows.plans.content.offers.recording import add_event
 from workflows.plans.content.offers.sending import create_offer, offer_projects, withdraw
 from workflows.plans.content.offers.texts import clean_offer_text, required_reason
+from workflows.plans.content.projects.funders import CLUSTER_SOURCE
 from workflows.plans.content.queries import edition_content
 from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers, source_plan_key
 from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
@@ -348,8 +348,8 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> s
         basis = position.reference if position else NO_POSITION
         event = add_event(uow, row, Side.RECEIVER, Act.ACCEPT, target=into, target_name=row.name, basis=basis)
         if proposal.requested_by(Side.SENDER) is None and find_source_plan(uow.session, copy.document, row) is None:
-            requested = PlanRequests(source).requested(proposal, Side.SENDER)
-            uow.session.add(new_event(row, Side.SENDER, Act.REPORT, at=uow.now, target=requested))
+            report = PlanRequests(source).report(proposal, Side.SENDER, {})
+            uow.session.add(new_event(row, Side.SENDER, Act.REPORT, at=uow.now, **proposal.columns_of(report)))
         row.turn += 1
         row.answered_at = uow.now
         row.answered_by = uow.actor.id

@@ -24,7 +24,7 @@ from workflows.plans.content.offers.queries import (
     offered_content,
 )
 from workflows.plans.content.offers.record import Proposal, load_proposals
-from workflows.plans.content.projects.funders import Funder, funder_of, source_of_total
+from workflows.plans.content.projects.funders import Funder, funder_of, paid_by, source_of_total
 from workflows.plans.content.storage.working_copy import WorkingCopy
 from workflows.plans.states import PlanLevel
 
@@ -45,13 +45,17 @@ def add_revision(
 ) -> str:
     """Create a project from a revision, or add its parts to the project `into`, and return the project's uid.
 
-    The revision's provinces are added to those that the project serves. With `funder`, all money is listed under it.
-    A project that is created again gets its `former_uid`.
+    The revision's provinces are added to those that the project serves. A cluster's copy names the cluster's
+    budget, except for the money of third parties. With `funder`, a province lists all money under it. A project that
+    is created again gets its `former_uid`.
     """
     if into is not None and not isinstance(getattr(copy.find(into), "body", None), Project):
         raise NothingToMergeInto(field="into")
-    project, *parts = (_funded_by(item, funder) for item in offered_content(session, row).subtree(row.uid))
     keeps_links = is_from_office(copy.document, row.province)
+    offered = offered_content(session, row).subtree(row.uid)
+    project, *parts = (
+        [_funded_by(item, funder) for item in offered] if keeps_links else paid_by(offered, Funder.CLUSTER)
+    )
     if into is None:
         into = add_detached(copy, [project, *parts], origin, uid=former_uid, keeps_links=keeps_links)
     elif with_parts:
@@ -62,7 +66,7 @@ def add_revision(
     host = content.items[into]
     body = host.body
     is_own_copy = host.derived_from is not None and host.derived_from.uid == row.uid
-    if keeps_links and is_own_copy and not any(content.money(into).values()):
+    if is_own_copy and not any(content.money(into).values()):
         body = body.with_typed_text("source", _source_for(funder) if funder else source_of_total(project.body))
     assert isinstance(body, Project)
     copy.change(into, replace(body, provinces=tuple(sorted({*body.provinces, *row.provinces.split()}))))
@@ -74,7 +78,8 @@ def update_project_fields(session: Session, copy: WorkingCopy, uid: str, earlier
     old, new = (offered_content(session, row).items[row.uid].body for row in (earlier, later))
     new = replace(new, links=tuple(_within_plan(link, copy) for link in new.links))
     body = copy.subtree_content(uid).items[uid].body
-    unedited = [field.name for field in fields(body) if getattr(body, field.name) == getattr(old, field.name)]
+    current, old = (compared.with_typed_text("source", "") for compared in (body, old))
+    unedited = [field.name for field in fields(body) if getattr(current, field.name) == getattr(old, field.name)]
     copy.change(uid, replace(body, **{name: getattr(new, name) for name in unedited}))
 
 
@@ -91,13 +96,13 @@ def is_unedited(session: Session, copy: WorkingCopy, uid: str, proposal: Proposa
         funder = event.target_name if event.act == Act.REFER else ""
         project, *parts = (_funded_by(item, funder) for item in offered_content(session, row).subtree(row.uid))
         merged_parts = (with_project_defaults(project.body, part) for part in parts)
-        copied |= {_written_fields(item.body) for item in (project, *parts, *merged_parts)}
-    return all(_written_fields(item.body) in copied for item in copy.subtree_content(uid).subtree(uid))
+        copied |= {_written_fields(item) for item in (project, *parts, *merged_parts)}
+    return all(_written_fields(item) in copied for item in copy.subtree_content(uid).subtree(uid))
 
 
-def _written_fields(body: Body) -> bytes:
-    """Serialise a body without what only places it in a plan or under a funder."""
-    body = replace(body, links=(), answers=()).with_typed_text("source", "")
+def _written_fields(item: Item[Body]) -> bytes:
+    """Serialise an object without what only places it in a plan or under a funder."""
+    body = replace(paid_by([item], Funder.CLUSTER)[0].body, links=(), answers=()).with_typed_text("source", "")
     return to_json(replace(body, provinces=()) if isinstance(body, Project) else body)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from enum import StrEnum
-from typing import Final
+from typing import Final, NamedTuple
 
 from workflows.plans.content.models import Offer, ProposalEvent
 
@@ -52,16 +52,23 @@ class Requested(StrEnum):
     ABSENT = "absent"  # the plan does not have the project
 
 
+class Report(NamedTuple):
+    """What one side's plan says about a project's money, as a `REPORT` event stores it."""
+
+    requested: Requested
+    relies_on_cluster: bool = False  # the province lists some of the money as the cluster's
+    leaves_gap: bool = False  # the province lists more than the cluster accepted, or the cluster requests less
+
+
 class Disagreement(StrEnum):
-    """A way in which the two sides contradict each other."""
+    """A way in which the plans of a province and its cluster contradict each other."""
 
-    WITHDRAWN_BUT_ACCEPTED = "withdrawn_but_accepted"
-    FUNDED_TWICE = "funded_twice"
-    FUNDED_BY_NOBODY = "funded_by_nobody"
-    NOT_FUNDED_BY_CLUSTER = "not_funded_by_cluster"
-    REVISED_AFTER_ACCEPTANCE = "revised_after_acceptance"
+    REQUESTED_TWICE = "funded_twice"
+    NOT_FUNDED = "funded_by_nobody"
 
 
+RETIRED_DISAGREEMENTS: Final = ("withdrawn_but_accepted", "not_funded_by_cluster", "revised_after_acceptance")
+"""Codes that stored acknowledgements and the files of release 1.0.0 can have."""
 POSITION_ACTS: Final = (Act.PROPOSE, Act.REVISE, Act.WITHDRAW)
 ACCEPTING_ACTS: Final = (Act.ACCEPT, Act.MERGE)
 ANSWER_ACTS: Final = (*ACCEPTING_ACTS, Act.RETURN, Act.REFER, Act.DECLINE, Act.DEFER)
@@ -69,8 +76,6 @@ ACTS_OF: Final = {
     Side.SENDER: frozenset({*POSITION_ACTS, Act.KEEP, Act.REPORT, Act.ACKNOWLEDGE}),
     Side.RECEIVER: frozenset({*ANSWER_ACTS, Act.REPORT, Act.ACKNOWLEDGE}),
 }
-CLUSTER_SOURCE: Final = "งบกลุ่มจังหวัด"
-"""The funder that a referral to the cluster names."""
 NO_POSITION: Final = "0" * 32
 """The basis of a copy from an edition if the cluster knew of no proposal."""
 _EMPTY_TEXTS: Final = dict.fromkeys(("reference", "reason", "target", "target_name", "scope", "basis", "file"), "")

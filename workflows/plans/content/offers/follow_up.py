@@ -1,7 +1,7 @@
 """Keeps the funding reports and the tasks of proposals in step with the facts.
 
-Each unit has at most one task for the proposals that were returned to it, one for its disagreements, and one for
-changes that await a file. A province has another when the edition that it sent to its cluster is outdated.
+Each unit has at most one task for the proposals that were returned to it, and one for changes that await a file. A
+province has another for its disagreements, and one when the edition that it sent to its cluster is outdated.
 A task ends by itself when nothing is left. Completing it records why the rest stays.
 """
 
@@ -29,8 +29,8 @@ from workflows.organization.positions.capacities import holders_of_any
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import Offer, ProposalEvent, ProposalTask
 from workflows.plans.content.offers.errors import OfferChanged
-from workflows.plans.content.offers.events import ANSWER_ACTS, Act, Requested, Scope, Side, new_event
-from workflows.plans.content.offers.funding import PlanRequests
+from workflows.plans.content.offers.events import ANSWER_ACTS, Act, Report, Requested, Scope, Side
+from workflows.plans.content.offers.funding import AcceptedAmounts, PlanRequests, accepted_amounts
 from workflows.plans.content.offers.later_plans import find_later_plan, is_carried_into
 from workflows.plans.content.offers.permissions import acting_side
 from workflows.plans.content.offers.queries import OfferState, find_offer_holder
@@ -48,6 +48,7 @@ from workflows.plans.content.offers.record import (
 from workflows.plans.content.offers.recording import add_event, update_revisions
 from workflows.plans.content.offers.relays import missing_relays
 from workflows.plans.content.offers.texts import required_reason
+from workflows.plans.content.offers.upgrade_notice import UPGRADED, notify_of_pickable_copies
 from workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
 from workflows.plans.content.storage.removed_offers import OfferFate
 from workflows.plans.editions.lifecycle import find_document, get_document, planner_group_of
@@ -103,13 +104,14 @@ def reconcile(uow: UnitOfWork, holder: Document) -> None:
     proposals = load_proposals(uow.session, holder)
     keys = {proposal.plan_key_of(side) for proposal in proposals for side in Side} - {holder.plan_key}
     plans = {key: plan for key in sorted(keys) if (plan := find_document(uow.session, key))} | {holder.plan_key: holder}
+    accepted = accepted_amounts(uow.session, proposals)
     for plan in list(plans.values()) if proposals else ():
         later = find_later_plan(uow.session, plan) or plan
         plans[later.plan_key] = later
         requests = {source: PlanRequests.of(uow.session, source) for source in dict.fromkeys((plan, later))}
         for index, proposal in enumerate(proposals):
             source = later if later is plan or is_carried_into(proposal, later) else plan
-            proposals[index] = _with_new_reports(uow, proposal, source, requests[source])
+            proposals[index] = _with_new_reports(uow, proposal, source, requests[source], accepted)
     for proposal in proposals:
         update_revisions(proposal)
     proposals = _with_new_relays(uow, holder, proposals)
@@ -135,14 +137,12 @@ def disagreements_once_signed(session: Session, plan: Document) -> list[OpenDisa
         requests = PlanRequests.of_sealed(session, plan)
     except SealBroken:
         return open_disagreements(session, plan)
+    accepted = accepted_amounts(session, [proposal for proposal, _side in proposals])
     found = []
     for proposal, side in proposals:
         signed = proposal
-        requested = _request_to_report(proposal, side, plan, requests)
-        if proposal.holder.cycle_id == plan.cycle_id and requested is not proposal.requested_by(side):
-            row = proposal.current.row
-            report = new_event(row, side, Act.REPORT, at=row.sent_at, target=requested)
-            signed = replace(proposal, events=[*proposal.events, report])
+        if proposal.holder.cycle_id == plan.cycle_id:
+            signed = proposal.with_report(side, _report_of(proposal, side, plan, requests, accepted))
         found += [OpenDisagreement(signed, kind, side) for kind in signed.open_disagreements(side)]
     return found
 
@@ -224,26 +224,29 @@ def _lock(session: Session, holder: Document) -> None:
     session.refresh(holder, with_for_update=True)
 
 
-def _request_to_report(proposal: Proposal, side: Side, plan: Document, requests: PlanRequests) -> Requested:
-    requested = requests.requested(proposal, side)
-    if plan.state in _ABANDONED_STATES and requested is not Requested.ABSENT:
-        requested = Requested.NOTHING
-    accepted = proposal.revision_of(proposal.acceptance) if side is Side.RECEIVER and proposal.acceptance else None
-    is_sealed = requests.edition and plan is proposal.holder
-    if requested is Requested.ABSENT and is_sealed and accepted and accepted.state is not OfferState.GONE:
-        requested = Requested.NOTHING  # It was accepted for the edition after the signed one.
-    return requested
+def _report_of(
+    proposal: Proposal, side: Side, plan: Document, requests: PlanRequests, accepted: AcceptedAmounts
+) -> Report:
+    report = requests.report(proposal, side, accepted)
+    if report.requested is not Requested.ABSENT:
+        return Report(Requested.NOTHING) if plan.state in _ABANDONED_STATES else report
+    revision = proposal.revision_of(proposal.acceptance) if side is Side.RECEIVER and proposal.acceptance else None
+    if requests.edition and plan is proposal.holder and revision and revision.state is not OfferState.GONE:
+        return Report(Requested.NOTHING)  # It was accepted for the edition after the signed one.
+    return report
 
 
-def _with_new_reports(uow: UnitOfWork, proposal: Proposal, plan: Document, requests: PlanRequests) -> Proposal:
+def _with_new_reports(
+    uow: UnitOfWork, proposal: Proposal, plan: Document, requests: PlanRequests, accepted: AcceptedAmounts
+) -> Proposal:
     if plan.unit not in (proposal.sender, proposal.receiver):
         return proposal
     side = Side.SENDER if proposal.sender == plan.unit else Side.RECEIVER
     current = proposal.current
-    requested = _request_to_report(proposal, side, plan, requests)
+    report = _report_of(proposal, side, plan, requests, accepted)
     events = []
-    if requested is not proposal.requested_by(side):
-        events.append(add_event(uow, current.row, side, Act.REPORT, target=requested))
+    if proposal.with_report(side, report) is not proposal:
+        events.append(add_event(uow, current.row, side, Act.REPORT, **proposal.columns_of(report)))
     if side is Side.RECEIVER and proposal.state is OfferState.KEPT and proposal.current_answer is None:
         events.append(add_event(uow, current.row, side, Act.DEFER, reason=current.reason))
     return replace(proposal, events=[*proposal.events, *events]) if events else proposal
@@ -307,9 +310,8 @@ def _open_work(
             work.setdefault((holder.unit, TaskKind.UNSENT), []).append((proposal, own_side))
         if proposal.open_return and not (proposal.is_from_office and proposal.holder.state in FINAL_STATES):
             work.setdefault((proposal.sender, TaskKind.RETURNED), []).append((proposal, Side.SENDER))
-        for side in Side:
-            if proposal.open_disagreements(side):
-                work.setdefault((proposal.unit_of(side), TaskKind.DISAGREEMENT), []).append((proposal, side))
+        if proposal.open_disagreements(Side.SENDER):
+            work.setdefault((proposal.sender, TaskKind.DISAGREEMENT), []).append((proposal, Side.SENDER))
     return work
 
 
@@ -388,8 +390,6 @@ def _stop_task(uow: UnitOfWork, task: ProposalTask, reason: str) -> None:
 def _start_task(uow: UnitOfWork, task: ProposalTask, plan: Document, due: dt.date) -> None:
     position = position_of(uow.session, task.unit)
     if task.unit != plan.unit and not holders_of_any(uow.session, [position], uow.now):
-        if task.kind == TaskKind.DISAGREEMENT:
-            return
         position = planner_group_of(plan)
     task.due = due
     year = uow.session.get_one(Cycle, plan.cycle_id).fiscal_year
@@ -473,5 +473,8 @@ class ProposalsOfMovedPlans(TimedDuty):
         query = select(Document).where(Document.id.in_(holder_ids)).order_by(Document.id).limit(_BATCH_SIZE)
         holders = uow.session.scalars(query.with_for_update(skip_locked=True)).all()
         for holder in holders:
+            own_row = uow.session.get(ProposalTask, (holder.id, holder.unit, TaskKind.DISAGREEMENT))
+            if own_row and own_row.plan_state == UPGRADED:
+                notify_of_pickable_copies(uow, holder)
             reconcile(uow, holder)
         return len(holders)

@@ -2,26 +2,30 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from functools import cached_property
+from typing import Final
 
 from sqlalchemy.orm import Session
 
+from engine import Cache
 from workflows.plans.content.new_plan.copying import copies_by_origin
-from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.rows import content_from_file
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Money, Stage
-from workflows.plans.content.offers.events import Requested, Scope, Side
+from workflows.plans.content.objects.rows import content_from_file, read_file
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.offers.events import Report, Requested, Scope, Side
 from workflows.plans.content.offers.queries import last_sealed_edition
 from workflows.plans.content.offers.record import Proposal
-from workflows.plans.content.projects.amounts import requested_amounts
-from workflows.plans.content.projects.funders import Funder, funder_of, source_of_total
+from workflows.plans.content.projects.funders import FundedAmount, Funder, funded_amounts, satang_of
 from workflows.plans.content.storage.cache import get_working_content
-from workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
+from workflows.plans.content.storage.sealing import find_content_file, intact_files, sealed_bytes
 from workflows.plans.data_requests.inputs import is_signed
 from workflows.plans.models import Document
-from workflows.plans.states import PlanLevel
+
+AcceptedAmounts = Mapping[tuple[str, str], Sequence[FundedAmount]]
+"""The amounts of each proposal's accepted revision, by the proposal's key."""
+
+_amounts_by_revision: Final = Cache[str, Sequence[FundedAmount]](5_000)
 
 
 class PlanRequests:
@@ -30,11 +34,8 @@ class PlanRequests:
     def __init__(self, content: Content, edition: int | None = None) -> None:
         self.content = content
         self.edition = edition
-        self._copies = copies_by_origin(content)
-        self._activities_by_hash: dict[str, list[Item[Activity]]] = defaultdict(list)
-        for activity in content.every(Activity):
-            if activity.derived_from:
-                self._activities_by_hash[activity.derived_from.offer].append(activity)
+        self._own = Funder(content.frame.level)
+        self._amounts_by_project = content.map_projects(funded_amounts)
 
     @classmethod
     def of(cls, session: Session, plan: Document) -> PlanRequests:
@@ -49,76 +50,77 @@ class PlanRequests:
             return cls(content_from_file(sealed_bytes(session, file.sha256)), edition.number)
         return cls(get_working_content(session, plan))
 
-    def satang(self, proposal: Proposal, side: Side) -> int:
+    def satang(self, proposal: Proposal, side: Side, accepted: AcceptedAmounts) -> int:
         """Return the money that the plan requests for a proposal from its own budget."""
-        return sum(amount.satang for amount in self._amounts(proposal, side) if self._is_own(amount.source))
+        return satang_of(self._amounts(proposal, side, accepted), self._own)
 
-    def totals(self, uids: Collection[str]) -> tuple[int, int]:
-        """Return the satang that some projects request from the plan's own budget, and from other funders."""
-        by_source: Counter[str] = Counter()
-        without_years = set(uids)
-        for activity in self.content.every(Activity):
-            for amount in activity.body.money if activity.parent in uids else ():
-                if amount.satang and amount.stage is Stage.ASKED:
-                    by_source[amount.source] += amount.satang
-                    without_years.discard(activity.parent or "")
-        for uid in without_years:
-            for amount in self._stated_total(uid):
-                by_source[amount.source] += amount.satang
-        own = sum(satang for source, satang in by_source.items() if self._is_own(source))
-        return own, by_source.total() - own
-
-    def requested(self, proposal: Proposal, side: Side) -> Requested:
+    def report(self, proposal: Proposal, side: Side, accepted: AcceptedAmounts) -> Report:
         """Classify the request. A proposal merged without its money is funded as the project that absorbed it is."""
-        amounts = self._amounts(proposal, side)
+        amounts = self._amounts(proposal, side, accepted)
         uid = proposal.uid if side is Side.SENDER else self._copy_uid(proposal)
         if side is Side.RECEIVER and (acceptance := proposal.acceptance):
             uid = acceptance.target
             if acceptance.scope == Scope.WITHOUT_PARTS:
-                amounts += self._project_amounts(uid)
-        if any(self._is_own(amount.source) for amount in amounts):
-            return Requested.OWN
-        # A province that names the cluster's budget relies on the receiver, and not on a third party.
-        if any(
-            side is Side.RECEIVER or funder_of(amount.source, PlanLevel.CLUSTER) is not Funder.CLUSTER
-            for amount in amounts
-        ):
-            return Requested.OTHER
-        return Requested.NOTHING if uid in self.content.items else Requested.ABSENT
+                amounts = [*amounts, *self._amounts_by_project.get(uid, ())]
+        funders = {amount.funder for amount in amounts}
+        relies_on_cluster = side is Side.SENDER and Funder.CLUSTER in funders
+        if self._own in funders:
+            requested = Requested.OWN
+        elif funders and not (relies_on_cluster and len(funders) == 1):
+            requested = Requested.OTHER
+        else:
+            requested = Requested.NOTHING if uid in self.content.items else Requested.ABSENT
+        if proposal.key not in accepted:
+            return Report(requested, relies_on_cluster)
+        agreed = satang_of(accepted[proposal.key], Funder.PROVINCE, Funder.CLUSTER)
+        listed = satang_of(amounts, Funder.CLUSTER)
+        return Report(requested, relies_on_cluster, listed > agreed if side is Side.SENDER else 0 < listed < agreed)
+
+    @cached_property
+    def _copy_uids(self) -> Mapping[tuple[str, str], str]:
+        return {key: item.uid for key, item in copies_by_origin(self.content).items()}
+
+    @cached_property
+    def _copied_amounts(self) -> Mapping[str | tuple[str, str], list[FundedAmount]]:
+        """The amounts of copied activities, both by their offer's hash and by the unit and uid of their original."""
+        copied: dict[str | tuple[str, str], list[FundedAmount]] = defaultdict(list)
+        for amounts in self._amounts_by_project.values():
+            for amount in amounts:
+                if amount.origin and amount.year is not None:
+                    copied[amount.origin.offer].append(amount)
+                    copied[amount.origin.unit, amount.origin.uid].append(amount)
+        return copied
 
     def _copy_uid(self, proposal: Proposal) -> str:
-        copy = self._copies.get(proposal.key)
-        return copy.uid if copy else ""
+        return self._copy_uids.get(proposal.key, "")
 
-    def _amounts(self, proposal: Proposal, side: Side) -> list[Money]:
+    def _amounts(self, proposal: Proposal, side: Side, accepted: AcceptedAmounts) -> Sequence[FundedAmount]:
+        """Return a proposal's amounts. An activity first copied in an earlier cycle keeps that offer's hash."""
         if side is Side.SENDER:
-            return self._project_amounts(proposal.uid)
-        activities = {
-            activity.uid: activity
-            for revision in proposal.revisions
-            for activity in self._activities_by_hash.get(revision.row.sha256, ())
+            return self._amounts_by_project.get(proposal.uid, ())
+        keys: set[str | tuple[str, str]] = {
+            *(revision.row.sha256 for revision in proposal.revisions),
+            *((proposal.sender, amount.uid) for amount in accepted.get(proposal.key, ())),
         }
-        for activity in self.content.parts(self._copy_uid(proposal), Activity):
-            if not (activity.derived_from and activity.derived_from.offer):  # Others were merged in.
-                activities[activity.uid] = activity
-        return _amounts_of(activities.values()) or self._stated_total(self._copy_uid(proposal))
-
-    def _project_amounts(self, uid: str) -> list[Money]:
-        return _amounts_of(self.content.parts(uid, Activity)) or self._stated_total(uid)
-
-    def _stated_total(self, uid: str) -> list[Money]:
-        """Return a total that is not divided into years as one request from the project's funding source."""
-        item = self.content.items.get(uid)
-        if item is None or not isinstance(item.body, Project) or not (total := item.body.stated_total):
-            return []
-        return [Money(year=self.content.frame.first_year, satang=total, source=source_of_total(item.body))]
-
-    def _is_own(self, source: str) -> bool:
-        """Accept the province's budget in a cluster's plan too, because a copy keeps its original's source."""
-        return any(
-            funder_of(source, level) is Funder(level) for level in (self.content.frame.level, PlanLevel.PROVINCE)
-        )
+        copied = {id(amount): amount for key in keys for amount in self._copied_amounts.get(key, ())}
+        in_copy = self._amounts_by_project.get(self._copy_uid(proposal), ())
+        added = [amount for amount in in_copy if amount.year and not (amount.origin and amount.origin.offer)]
+        amounts = copied | {id(amount): amount for amount in added}
+        return list(amounts.values()) or [amount for amount in in_copy if amount.year is None]
 
 
-def _amounts_of(activities: Iterable[Item[Activity]]) -> list[Money]:
-    return [amount for amount in requested_amounts(list(activities)) if amount.satang]
+def accepted_amounts(session: Session, proposals: Iterable[Proposal]) -> AcceptedAmounts:
+    """Read what clusters have accepted with its money. A damaged revision is left out."""
+    rows = {
+        proposal.key: proposal.revision_of(acceptance).row
+        for proposal in proposals
+        if (acceptance := proposal.acceptance) and acceptance.scope == Scope.WHOLE and not proposal.is_from_office
+    }
+    found = {row.sha256: _amounts_by_revision.get(row.sha256) for row in rows.values()}
+    missing = [sha256 for sha256, amounts in found.items() if amounts is None]
+    for sha256, body in intact_files(session, missing) if missing else ():
+        projects = read_file(body.encode()).map_projects(funded_amounts)
+        amounts = [amount for project in projects.values() for amount in project]
+        _amounts_by_revision.put(sha256, amounts)
+        found[sha256] = amounts
+    return {key: known for key, row in rows.items() if (known := found[row.sha256]) is not None}

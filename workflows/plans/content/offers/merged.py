@@ -25,6 +25,7 @@ from workflows.plans.content.offers.queries import (
     offered_content,
     offers_to,
 )
+from workflows.plans.content.projects.funders import Funder, paid_by
 from workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document
@@ -159,13 +160,13 @@ def _parts_left_by_merge(
 
 
 def _offered_parts(session: Session, row: Offer) -> dict[str, Body]:
-    """Return the bodies of an offer's parts as a merge adds them, by uid and without link targets."""
+    """Return the bodies of an offer's parts as a merge adds them, by uid."""
     project, *parts = offered_content(session, row).subtree(row.uid)
-    return {part.uid: _unlinked(with_project_defaults(project.body, part).body) for part in parts}
+    return {part.uid: _comparable(with_project_defaults(project.body, part)) for part in parts}
 
 
 def _is_unchanged(part: Item[Body], offered_parts: Mapping[str, Body]) -> bool:
-    return part.derived_from is not None and offered_parts.get(part.derived_from.uid) == _unlinked(part.body)
+    return part.derived_from is not None and offered_parts.get(part.derived_from.uid) == _comparable(part)
 
 
 def _provinces_from(content: Content, into: str, row: Offer, offers: Sequence[OfferWithState]) -> set[str]:
@@ -212,5 +213,7 @@ def _provinces_added_at(
     return {code for code, moment in added_at.items() if moment in moments}
 
 
-def _unlinked(body: Body) -> Body:
+def _comparable(part: Item[Body]) -> Body:
+    """Return a body without link targets, and with one wording for the province's and the cluster's budget."""
+    body = paid_by([part], Funder.CLUSTER)[0].body
     return replace(body, links=tuple(replace(link, uid=None) for link in body.links))

@@ -73,11 +73,6 @@ class OfferWithState:
         return self.addendum.comment if self.addendum and self.state is OfferState.KEPT else self.row.reason
 
     @property
-    def awaits_answer(self) -> bool:
-        """Whether the cluster still has to answer, which includes an offer whose project it has removed."""
-        return not self.is_withdrawn and self.state in {OfferState.OPEN, OfferState.LATE, OfferState.GONE}
-
-    @property
     def is_deferred(self) -> bool:
         """Whether the addendum was deferred to a later edition. That decision is final."""
         return self.addendum is not None and self.addendum.state == InputState.CARRIED_OVER

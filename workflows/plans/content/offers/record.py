@@ -21,15 +21,17 @@ from workflows.plans.content.models import Offer, ProposalEvent
 from workflows.plans.content.offers.events import (
     ACCEPTING_ACTS,
     ANSWER_ACTS,
-    CLUSTER_SOURCE,
     POSITION_ACTS,
     Act,
     Disagreement,
+    Report,
     Requested,
     Scope,
     Side,
+    new_event,
 )
 from workflows.plans.content.offers.queries import OfferState, OfferWithState, is_from_office, offers_to
+from workflows.plans.content.projects.funders import CLUSTER_SOURCE
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document
 from workflows.plans.states import VOID_STATES
@@ -335,9 +337,60 @@ class Proposal:
 
     @property
     def awaits_answer(self) -> bool:
-        """Whether the receiver has yet to answer."""
-        is_unanswered = self.state in {OfferState.OPEN, OfferState.LATE, OfferState.GONE}
-        return is_unanswered and self.position is not Position.WITHDRAWN
+        """Whether the receiver has yet to answer, which includes a withdrawn proposal that is still in its plan."""
+        if self.position is not Position.WITHDRAWN:
+            return self.state in {OfferState.OPEN, OfferState.LATE, OfferState.GONE}
+        is_in_a_plan = self.is_with_cluster or self.requested_by(Side.RECEIVER) is not Requested.ABSENT
+        return (self.acceptance is not None and not self.is_removed) or (self.referral is not None and is_in_a_plan)
+
+    @property
+    def is_undecided(self) -> bool:
+        """Whether the current revision has had no final answer: it is waiting, returned or kept for later."""
+        return self.state in {OfferState.OPEN, OfferState.LATE, OfferState.RETURNED, OfferState.KEPT}
+
+    @property
+    def is_requested_by_cluster(self) -> bool:
+        """Whether a province's project is in the cluster's plan, with money from the cluster's budget."""
+        return not self.is_from_office and self.requested_by(Side.RECEIVER) is Requested.OWN
+
+    def reported_by(self, side: Side) -> Report | None:
+        """Return what a side has told of its plan. A gap counts only until the next acceptance."""
+        if (requested := self.requested_by(side)) is None:
+            return None
+        event = self.last(side, Act.REPORT)
+        relies = bool(event and event.target_name == CLUSTER_SOURCE)
+        return Report(
+            requested,
+            relies_on_cluster=relies or (side is Side.SENDER and self._has_given_up_own_money(requested)),
+            leaves_gap=bool(event and self.acceptance and event.basis == basis_of(self.acceptance)),
+        )
+
+    def _has_given_up_own_money(self, requested: Requested) -> bool:
+        """Return whether the province has left an accepted project to the cluster, by whatever edit of its plan."""
+        receiver = self.reported_by(Side.RECEIVER)
+        if receiver and (receiver.leaves_gap or (receiver.requested, requested) == (Requested.OTHER, Requested.ABSENT)):
+            return False
+        return (
+            requested in {Requested.NOTHING, Requested.ABSENT}
+            and self.last(Side.RECEIVER, *ACCEPTING_ACTS) is not None
+            and self.position is not Position.WITHDRAWN
+            and not self.is_accepted_without_money
+        )
+
+    def columns_of(self, report: Report) -> dict[str, str]:
+        """Return the columns of the event that stores a report. Release 1.0.0 reads only its target."""
+        return {
+            "target": report.requested,
+            "target_name": CLUSTER_SOURCE if report.relies_on_cluster else "",
+            "basis": basis_of(self.acceptance) if report.leaves_gap else "",
+        }
+
+    def with_report(self, side: Side, report: Report) -> Proposal:
+        """Return the record as it would be after a report, or itself if the report tells nothing new."""
+        row = self.current.row
+        event = new_event(row, side, Act.REPORT, at=row.sent_at, **self.columns_of(report))
+        reported = replace(self, events=[*self.events, event])
+        return self if reported.reported_by(side) == self.reported_by(side) else reported
 
     def requested_by(self, side: Side) -> Requested | None:
         """Return what a side's plan requests, or None if that side has not told."""
@@ -367,24 +420,29 @@ class Proposal:
 
     @cached_property
     def disagreements(self) -> list[Disagreement]:
-        """The disagreements, including those that were acknowledged."""
-        is_withdrawn = self.position is Position.WITHDRAWN
-        accepted = self.revision_of(self.acceptance).row if self.acceptance and not self.is_removed else None
-        # An office has no plan that could rely on the acceptance, so the province's refusal is final.
-        decision = self.last(Side.RECEIVER, *ACCEPTING_ACTS, Act.REFER, Act.DECLINE)
-        is_refused = self.is_from_office and decision is not None and decision.act == Act.DECLINE
-        was_accepted = self.last(Side.RECEIVER, *ACCEPTING_ACTS) is not None and not is_refused
-        is_in_a_plan = self.is_with_cluster or self.requested_by(Side.RECEIVER) is not Requested.ABSENT
-        is_listed = self.referral is not None and is_in_a_plan
-        is_unfunded = self.funding is Funding.NOBODY and not is_withdrawn and not self.is_accepted_without_money
+        """The disagreements, including those that were acknowledged. An office has no plan that could disagree."""
+        if self.is_from_office:
+            return []
         applies = {
-            Disagreement.WITHDRAWN_BUT_ACCEPTED: is_withdrawn and (accepted is not None or is_listed),
-            Disagreement.FUNDED_TWICE: self.funding is Funding.BOTH,
-            Disagreement.FUNDED_BY_NOBODY: is_unfunded and was_accepted and self.relay is None,
-            Disagreement.NOT_FUNDED_BY_CLUSTER: is_unfunded and self.relay is not None and not self.open_return,
-            Disagreement.REVISED_AFTER_ACCEPTANCE: self.has_unaccepted_revision and self.awaits_answer,
+            Disagreement.REQUESTED_TWICE: self.funding is Funding.BOTH,
+            Disagreement.NOT_FUNDED: self._lacks_cluster_money(),
         }
         return [kind for kind, is_found in applies.items() if is_found]
+
+    def _lacks_cluster_money(self) -> bool:
+        """Return whether the province relies on money that the cluster has declined, dropped or not fully accepted."""
+        sender = self.reported_by(Side.SENDER)
+        receiver = self.reported_by(Side.RECEIVER)
+        if sender is None or receiver is None or not sender.relies_on_cluster:
+            return False
+        if receiver.requested is Requested.OWN:
+            return (sender.leaves_gap or receiver.leaves_gap or not self.acceptance) and not self.is_undecided
+        return not self.is_awaiting_first_answer
+
+    @property
+    def is_awaiting_first_answer(self) -> bool:
+        """Whether the receiver is still considering a project that it has never accepted."""
+        return self.is_undecided and self.last(Side.RECEIVER, *ACCEPTING_ACTS) is None
 
     @property
     def latest_acts(self) -> tuple[ProposalEvent | None, ...]:
@@ -397,11 +455,12 @@ class Proposal:
         return basis_of(*self.latest_acts, *(self.last(side, Act.REPORT) for side in Side))
 
     def open_disagreements(self, side: Side) -> list[Disagreement]:
-        """Return the disagreements that a side has not acknowledged. A province's explanation covers its office too."""
-        events = self.events if self.is_from_office and side is Side.SENDER else self.events_of(side)
-        explained = {event.target for event in events if event.act == Act.ACKNOWLEDGE and self._still_applies(event)}
-        if side is Side.SENDER:  # Only the province can find another funder.
-            explained.add(Disagreement.NOT_FUNDED_BY_CLUSTER)
+        """Return the disagreements that a side has not acknowledged."""
+        explained = {
+            event.target
+            for event in self.events_of(side)
+            if event.act == Act.ACKNOWLEDGE and self._still_applies(event)
+        }
         return [kind for kind in self.disagreements if kind not in explained]
 
     def _still_applies(self, acknowledgement: ProposalEvent) -> bool:

@@ -53,6 +53,6 @@ def _funding(offer: Proposal) -> Funding:
     """Return who funds a project that was passed on. It awaits the cluster while it is unanswered or returned."""
     if offer.requested_by(Side.RECEIVER) is Requested.OWN or offer.is_accepted_without_money:
         return Funding.CLUSTER
-    if offer.awaits_answer or offer.open_return:
+    if (offer.awaits_answer and offer.position is not Position.WITHDRAWN) or offer.open_return:
         return Funding.AWAITING_CLUSTER
     return Funding.THIRD_PARTY if offer.funding is Funding.THIRD_PARTY else Funding.NOBODY

@@ -7,7 +7,7 @@ sent as an addendum. If the cluster uses another installation, the province's ow
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import update
@@ -18,7 +18,7 @@ from workflows.organization.geography import cluster_of, province_of, provinces_
 from workflows.plans.content.models import Offer
 from workflows.plans.content.new_plan.copying import detach_with_parts
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import file_of_items
+from workflows.plans.content.objects.rows import file_of_items, read_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.errors import GainUntold, NothingOffered, OfferChanged, OfferNameless, TooManyOffers
 from workflows.plans.content.offers.events import POSITION_ACTS, Act, Scope, Side
@@ -35,10 +35,11 @@ from workflows.plans.content.offers.queries import (
 from workflows.plans.content.offers.record import Position, Proposal, load_proposals
 from workflows.plans.content.offers.recording import add_event
 from workflows.plans.content.offers.texts import clean_offer_text
+from workflows.plans.content.projects.funders import Funder, paid_by
 from workflows.plans.content.projects.project_index import index_once
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
-from workflows.plans.content.storage.sealing import store_sealed
+from workflows.plans.content.storage.sealing import intact_files, store_sealed
 from workflows.plans.content.storage.working_copy import POLICY, get_writable_plan
 from workflows.plans.data_requests.inputs import (
     ADDENDUM_MESSAGE,
@@ -89,12 +90,13 @@ def offer_projects(
         proposal.uid: proposal for proposal in load_proposals(session, cluster, Offer.province == province.unit)
     }
     edition = _next_edition(session, province)
+    changed = changed_since_offered(session, content, [proposals[uid].current for uid in uids if uid in proposals])
     new_offers = []
     for uid in dict.fromkeys(uids):
         proposal = proposals.get(uid)
         terms = _terms(proposal, note, served)
         has_new_issue = proposal is not None and proposal.awaits_answer and issue not in ("", proposal.issue_name)
-        if proposal is None or has_new_issue or not _is_already_offered(proposal, offer_hash(content, uid), *terms):
+        if proposal is None or has_new_issue or uid in changed or not _is_already_offered(proposal, *terms):
             row = create_offer(uow, cluster, content, uid, previous_offer=None, edition=edition)
             row.note, row.provinces = terms
             new_offers.append(row)
@@ -143,7 +145,8 @@ def propose_to_province(
             row = create_offer(uow, plan, source, uid, previous_offer=None, edition=edition, office=office)
             proposal = proposals.get(uid)
             row.note = note or (proposal.current.row.note if proposal else "")
-            if proposal is None or not _is_already_offered(proposal, row.sha256, row.note, row.provinces):
+            is_changed = proposal is not None and proposal.current.row.sha256 != row.sha256
+            if proposal is None or is_changed or not _is_already_offered(proposal, row.note, row.provinces):
                 rows.append(row)
         _store_revisions(uow, rows, proposals, Scope.PAPER if is_on_paper else Scope.WHOLE)
         if rows and not is_on_paper:
@@ -228,6 +231,20 @@ def offer_hash(content: Content, uid: str, *, keeps_links: bool = False) -> str:
     return hashlib.sha256(_offer_file(content, uid, keeps_links=keeps_links)).hexdigest()
 
 
+def changed_since_offered(session: Session, content: Content, offers: Iterable[OfferWithState]) -> set[str]:
+    """Return the uids of a province's projects that differ from their offers, apart from who of the two units pays."""
+    rows = [offer.row for offer in offers if offer.row.uid in content.items]
+    uids = {row.sha256: row.uid for row in rows if offer_hash(content, row.uid) != row.sha256}
+    changed = set(uids.values())
+    for sha256, body in intact_files(session, list(uids)) if uids else ():
+        uid = uids[sha256]
+        offered = paid_by(read_file(body.encode()).subtree(uid), Funder.CLUSTER)
+        current = paid_by(detach_with_parts(content, uid), Funder.CLUSTER)
+        if file_of_items(content.frame, offered) == file_of_items(content.frame, current):
+            changed.remove(uid)
+    return changed
+
+
 def member_provinces(holder: Document) -> list[str]:
     """Return the provinces that the offers in a plan can serve."""
     return provinces_overlapping(cluster_of(holder.unit) or holder.unit)
@@ -288,9 +305,9 @@ def _store_revisions(
         )
 
 
-def _is_already_offered(proposal: Proposal, sha256: str, note: str, served_provinces: str) -> bool:
+def _is_already_offered(proposal: Proposal, note: str, served_provinces: str) -> bool:
     row = proposal.current.row
-    if row.sha256 != sha256 or proposal.position is Position.WITHDRAWN:
+    if proposal.position is Position.WITHDRAWN:
         return False
     if proposal.state in {OfferState.OPEN, OfferState.LATE}:
         return (row.note, row.provinces) == (note, served_provinces)

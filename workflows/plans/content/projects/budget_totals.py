@@ -25,6 +25,8 @@ from workflows.plans.content.objects.kinds import Activity, Body, Project, Proje
 from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Stage
+from workflows.plans.content.projects.amounts import requested_amounts
+from workflows.plans.content.projects.funders import stated_source
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.models import PlanFile
@@ -165,7 +167,7 @@ def money_by_issues(content: Content, label_unmatched: Callable[[str], str]) -> 
 def money_by_source(content: Content) -> list[tuple[str | None, int]]:
     """Return the requested satang by funding source, the largest first. Amounts without a source come last, as None."""
     sums: Counter[str] = Counter()
-    for amount in (money for activity in content.every(Activity) for money in activity.body.money):
-        if amount.stage is Stage.ASKED:
-            sums[amount.source.strip()] += amount.satang
+    for activity in content.every(Activity):
+        for amount in requested_amounts([activity]):
+            sums[stated_source(content.frame, activity, amount).strip()] += amount.satang
     return [(name or None, satang) for name, satang in sorted(sums.most_common(), key=lambda pair: not pair[0])]

@@ -9,15 +9,15 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import lru_cache
 from typing import Final, NamedTuple
 
 from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
-from workflows.plans.content.objects.values import Stage
+from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
+from workflows.plans.content.objects.values import Money, Stage
 
 ASKED_OF: Final = "ขอประสาน"
 """Begins a source that names the body which a local government asks to pay."""
@@ -39,6 +39,15 @@ class Funder(StrEnum):
     CLUSTER = "cluster"
     MINISTRY = "ministry"
     OTHER = "other"
+
+
+_FUNDER_BY_PATTERN: Final = (
+    (_CLUSTER, Funder.CLUSTER),
+    (_MINISTRY, Funder.MINISTRY),
+    (_PROVINCE, Funder.PROVINCE),
+    (_OUTSIDE_FUNDER, Funder.OTHER),
+)
+"""The first pattern that a source matches decides."""
 
 
 class FundedAmount(NamedTuple):
@@ -80,9 +89,8 @@ def funder_of(source: str, level: str, *, asks_ministry: bool = False, is_copied
     amount `is_copied` from a province, the province's budget means the cluster's.
     """
     own = Funder(level)
-    funder = _named_funder(re.sub(r"[\s.\u200b]", "", source).lower(), own)
-    if is_copied and funder is Funder.PROVINCE:
-        funder = own
+    text = re.sub(r"[\s.\u200b]", "", source).lower()
+    funder = own if is_copied and _named_funder(text, Funder.PROVINCE) is Funder.PROVINCE else _named_funder(text, own)
     return Funder.MINISTRY if asks_ministry and funder is own else funder
 
 
@@ -136,19 +144,48 @@ def source_of_total(body: Body) -> str:
     return next((entry.text for entry in body.typed if entry.field == "source"), "")
 
 
+def paid_by(items: Sequence[Item[Body]], funder: Funder) -> list[Item[Body]]:
+    """List the money that a project and its parts expect from the province or the cluster under one of the two."""
+    wording = CLUSTER_SOURCE if funder is Funder.CLUSTER else PROVINCE_SOURCE
+    has_years = any(amount.satang for item in items if isinstance(item.body, Activity) for amount in item.body.money)
+    marked = []
+    for item in items:
+        body = item.body
+        if isinstance(body, Activity):
+            money = (
+                replace(amount, source=wording)
+                if amount.stage is Stage.ASKED and is_area_money(amount.source)
+                else amount
+                for amount in body.money
+            )
+            body = replace(body, money=tuple(money))
+        elif isinstance(body, Project) and body.stated_total and not has_years and is_area_money(source_of_total(body)):
+            body = body.with_typed_text("source", wording)
+        marked.append(replace(item, body=body))
+    return marked
+
+
+def stated_source(frame: PlanFrame, activity: Item[Body], amount: Money) -> str:
+    """Return an amount's source in words that name its funder wherever they are read.
+
+    They differ from the typed source only for a cluster's copy that still names the province's budget.
+    """
+    funder = funder_of(amount.source, frame.level, is_copied=activity.derived_from is not None)
+    return amount.source if funder is funder_of(amount.source, frame.level) else CLUSTER_SOURCE
+
+
+def is_area_money(source: str) -> bool:
+    """Return whether a source names the budget of a province or a cluster, and no third party."""
+    return funder_of(source, Funder.PROVINCE) in {Funder.PROVINCE, Funder.CLUSTER}
+
+
 def _named_funder(text: str, own: Funder) -> Funder:
-    other = Funder.PROVINCE if own is Funder.CLUSTER else Funder.CLUSTER
-    own_level, other_level = (_CLUSTER, _PROVINCE) if own is Funder.CLUSTER else (_PROVINCE, _CLUSTER)
     if text.startswith(ASKED_OF):  # Many offices have their province in their name.
         body = text.removeprefix(ASKED_OF).removeprefix("สำนักงาน")
         if _OUTSIDE_FUNDER.search(body) and not _MINISTRY.match(body):
             return Funder.OTHER
-        if not (own_level.match(body) or other_level.match(body)):
+        if not (_PROVINCE.match(body) or _CLUSTER.match(body)):
             return Funder.MINISTRY
-    if own_level.search(text):
+    if own is Funder.PROVINCE and _PROVINCE.search(text):
         return own
-    if _MINISTRY.search(text):
-        return Funder.MINISTRY
-    if other_level.search(text):
-        return other
-    return Funder.OTHER if _OUTSIDE_FUNDER.search(text) else own
+    return next((funder for pattern, funder in _FUNDER_BY_PATTERN if pattern.search(text)), own)

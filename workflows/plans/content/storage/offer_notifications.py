@@ -49,6 +49,7 @@ def notify_of_offers(
     merged_without_parts: bool = False,
     fate: str = "",
     into_from: str = "",
+    name: str = "",
     event: ProposalEvent | None = None,
 ) -> None:
     """Notify the writers of a plan of the current state of offers that were sent together.
@@ -56,6 +57,7 @@ def notify_of_offers(
     `fate` is what happened to the offer after it was answered, such as its removal; the answer's reason does not apply
     to that and is omitted. `into_from` is the source province of the project into which the offer was merged.
     `event` is the act to report, if it is not a new offer. An office, and not the writers, hears of its own answers.
+    `name` replaces the name of the first offer.
     """
     first = offers[0]
     has_office = document.level == PlanLevel.PROVINCE and first.province != document.unit
@@ -67,7 +69,7 @@ def notify_of_offers(
         "as": "concerned",
         "offer": first.id,
         "count": len(offers),
-        "name": first.name,
+        "name": name or first.name,
         "province": first.province,
         "how": fate or first.state,
         "into": first.into_name,

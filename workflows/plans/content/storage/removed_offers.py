@@ -6,6 +6,7 @@ This module covers only changes that the cluster makes without answering the off
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 from enum import StrEnum
 from typing import Final
@@ -17,6 +18,7 @@ from engine import UnitOfWork
 from workflows.core.hooks import Hook
 from workflows.plans.content.models import ContentObject, Offer
 from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.projects.funders import Funder, funder_of
 from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers
 from workflows.plans.models import Document
 from workflows.plans.states import PlanLevel
@@ -31,21 +33,33 @@ class OfferFate(StrEnum):
     REMOVED = "removed"
     PARTS_REMOVED = "parts_removed"  # activities that were merged into a project that stays
     RESTORED = "restored"
+    PICKABLE = "pickable"  # the upgrade has made its money the cluster's
 
 
 class OfferRemovalTracker:
     """The projects and the copied activities that one command adds and removes."""
 
-    def __init__(self) -> None:
+    def __init__(self, level: str) -> None:
+        self._level = level
         self._rows: list[ContentObject] = []
         self.has_changed_funding = False
 
     def record_funding(self, row: ContentObject, field: str, old: object, new: object) -> None:
-        """Note a change that may alter who funds a project. A different amount from the same source cannot."""
+        """Note a change that may alter who funds a project. The size of an amount matters only if the cluster pays."""
         if row.kind in (Kind.PROJECT, Kind.ACTIVITY):
-            self.has_changed_funding |= not field or (field == "money" and _sources(old) != _sources(new))
+            self.has_changed_funding |= not field or (field == "money" and self._funding(old) != self._funding(new))
         if row.kind == Kind.PROJECT:  # A total without years keeps its source as typed text.
-            self.has_changed_funding |= field == "typed" or (field == "stated_total" and bool(old) != bool(new))
+            self.has_changed_funding |= field in {"typed", "stated_total"}
+
+    def _funding(self, money: object) -> Counter[tuple[str, Funder]]:
+        funding: Counter[tuple[str, Funder]] = Counter()
+        for amount in money if isinstance(money, list) else ():
+            key = amount["stage"], funder_of(amount.get("source", ""), self._level)
+            if Funder.CLUSTER in (key[1], self._level):
+                funding[key] += amount["satang"]
+            elif amount["satang"]:
+                funding[key] = 1
+        return funding
 
     def record_change(self, row: ContentObject) -> None:
         """Record an object that was added or removed."""
@@ -93,11 +107,6 @@ def _is_passed_on(uow: UnitOfWork, plan: Document, offer: Offer) -> bool:
     """Return whether the cluster has accepted the project that a province made of an office's proposal."""
     accepted = select(Offer.id).where(Offer.province == plan.unit, Offer.uid == offer.into, Offer.into != "")
     return plan.level == PlanLevel.PROVINCE and uow.session.scalar(accepted.limit(1)) is not None
-
-
-def _sources(money: object) -> set[tuple[str, str]]:
-    amounts = money if isinstance(money, list) else []
-    return {(amount["stage"], amount.get("source", "")) for amount in amounts if amount["satang"]}
 
 
 def _source_offer_hash(row: ContentObject) -> str:

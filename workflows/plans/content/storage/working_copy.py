@@ -192,7 +192,7 @@ class WorkingCopy:
         # Objects that were just added or renamed, and to which typed links may refer.
         self._newly_named: set[str] = set()
         self._cuts = BudgetCuts()
-        self.offer_removals = OfferRemovalTracker()
+        self.offer_removals = OfferRemovalTracker(document.level)
         # Callers set this to log their changes as imported rather than as manual edits.
         self.is_import = False
         # An action plan or an intake cannot change the goals and issues that it copied from its development plan.

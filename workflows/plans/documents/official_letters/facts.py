@@ -26,6 +26,7 @@ from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.projects.budget_totals import load_file_totals
+from workflows.plans.content.projects.funders import CLUSTER_SOURCE, PROVINCE_SOURCE, Funder, totals_by_funder
 from workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
 from workflows.plans.data_requests.selection import VARIABLE, requested_names
 from workflows.plans.documents.models import Letterhead
@@ -66,6 +67,12 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 _MAX_ROWS: Final = 5_000
+_BUDGET_NAMES: Final = {
+    Funder.PROVINCE: PROVINCE_SOURCE,
+    Funder.CLUSTER: CLUSTER_SOURCE,
+    Funder.MINISTRY: "งบกระทรวง",
+    Funder.OTHER: "แหล่งอื่น",
+}
 # The national planning agency.
 _NESDC: Final = "สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ"
 _MINISTRY: Final = "กระทรวงมหาดไทย"  # The Ministry of Interior (มท) forwards circulars under its own numbers.
@@ -186,15 +193,21 @@ def _edition_fields(read: UnitOfWork, context: LetterContext) -> FieldValues:
     file = find_content_file(read.session, edition)
     if file is None or (totals := load_file_totals(read.session, file.id, file.sha256)) is None or not totals.projects:
         return fields
+    content = content_from_file(sealed_bytes(read.session, file.sha256))
     if context.document.is_action_plan:  # requests to ministries and other funders' shares are not part of the request
-        ranked = ranked_list(content_from_file(sealed_bytes(read.session, file.sha256)))
-        requested = f"{ARABIC_DIGITS_STYLE.number(ARABIC_DIGITS_STYLE.amount(ranked.total))} บาท"
-        return {**fields, "จำนวนโครงการ": f"{len(ranked.rows):,}", "งบรวม": requested}
+        ranked = ranked_list(content)
+        return {**fields, "จำนวนโครงการ": f"{len(ranked.rows):,}", "งบรวม": _baht(ranked.total)}
     unreadable_note = (
         f" (ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {totals.unreadable_count} รายการ)" if totals.unreadable_count else ""
     )
-    money = f"{ARABIC_DIGITS_STYLE.number(ARABIC_DIGITS_STYLE.amount(totals.satang))} บาท{unreadable_note}"
-    return {**fields, "จำนวนโครงการ": f"{totals.projects:,}", "งบรวม": money}
+    by_funder = totals_by_funder(content).by_funder
+    shares = " ".join(f"{_BUDGET_NAMES[funder]} {_baht(satang)}" for funder, satang in by_funder.items())
+    money = f"{_baht(totals.satang)} ({shares})" if len(by_funder) > 1 else _baht(totals.satang)
+    return {**fields, "จำนวนโครงการ": f"{totals.projects:,}", "งบรวม": f"{money}{unreadable_note}"}
+
+
+def _baht(satang: int) -> str:
+    return f"{ARABIC_DIGITS_STYLE.number(ARABIC_DIGITS_STYLE.amount(satang))} บาท"
 
 
 def _data_request_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:

@@ -21,7 +21,9 @@ from workflows.plans.content.checks.findings import Gap, classify_unparsed_text
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Programme, Project, Target
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Alignment, Baseline, Horizon, Kind, Part, Place, Stage, Typed
+from workflows.plans.content.objects.values import Alignment, Baseline, Horizon, Kind, Part, Place, Typed
+from workflows.plans.content.projects.amounts import requested_amounts
+from workflows.plans.content.projects.funders import stated_source
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.projects.served_provinces import source_province_by_activity
 from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH
@@ -165,7 +167,7 @@ class ContentFormatter:
     def sources(self, project: Item[Project]) -> Iterator[str]:
         """Yield the funding sources from which a project requests money."""
         for activity in self.content.parts(project.uid, Activity):
-            yield from (amount.source for amount in activity.body.money if amount.stage is Stage.ASKED)
+            yield from (stated_source(self.content.frame, activity, amount) for amount in requested_amounts([activity]))
 
     def budgets(self, project: Item[Project]) -> str:
         """Return the budgets that fund a project. The default is the budget of the plan's unit."""

@@ -16,7 +16,7 @@ from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.errors import TooManyOffers
 from workflows.plans.content.offers.events import POSITION_ACTS, Act, Side, new_event
 from workflows.plans.content.offers.follow_up import add_partner_events
-from workflows.plans.content.offers.funding import PlanRequests
+from workflows.plans.content.offers.funding import PlanRequests, accepted_amounts
 from workflows.plans.content.offers.queries import OfferState, OfferWithState, offered_content
 from workflows.plans.content.offers.record import Position, Proposal
 from workflows.plans.content.offers.sending import MAX_OFFERS, create_offer, offer_hash
@@ -167,9 +167,11 @@ class FileChanges:
     def _new_events(self, proposal: Proposal) -> list[ProposalEvent]:
         package = self._package
         if self._edition_requests and not any(event.reference for event in proposal.events_of(Side.SENDER)):
-            requested = self._edition_requests.requested(proposal, Side.SENDER)
-            report = new_event(proposal.current.row, Side.SENDER, Act.REPORT, at=self._issued_at, target=requested)
-            return [] if requested is proposal.requested_by(Side.SENDER) else [report]
+            accepted = accepted_amounts(self._session, [proposal])
+            report = self._edition_requests.report(proposal, Side.SENDER, accepted)
+            columns = proposal.columns_of(report)
+            event = new_event(proposal.current.row, Side.SENDER, Act.REPORT, at=self._issued_at, **columns)
+            return [] if proposal.with_report(Side.SENDER, report) is proposal else [event]
         if package.version > 1 or package.edition:
             return list(self._unknown_events(proposal))
         if package.kind is PackageKind.ANSWERS:

@@ -24,7 +24,15 @@ from workflows.plans.content.objects.kinds import Body, Indicator, Project, Sect
 from workflows.plans.content.objects.rows import MAX_OBJECTS, SCHEMA, file_of_items, item_from_entry
 from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import YEARS
-from workflows.plans.content.offers.events import ACTS_OF, Act, Disagreement, Requested, Scope, Side
+from workflows.plans.content.offers.events import (
+    ACTS_OF,
+    RETIRED_DISAGREEMENTS,
+    Act,
+    Disagreement,
+    Requested,
+    Scope,
+    Side,
+)
 from workflows.plans.content.offers.sending import MAX_OFFERS
 from workflows.plans.models import PackageKind
 from workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooNew
@@ -59,7 +67,7 @@ _ACTS_BY_KIND: Final[dict[PackageKind, frozenset[Act]]] = {
 }
 _TARGETS_BY_ACT: Final[dict[Act, frozenset[str]]] = {
     Act.REPORT: frozenset(Requested),
-    Act.ACKNOWLEDGE: frozenset(Disagreement),
+    Act.ACKNOWLEDGE: frozenset({*Disagreement, *RETIRED_DISAGREEMENTS}),
 }
 _packages: Final = Cache[bytes, ExchangePackage](2)
 

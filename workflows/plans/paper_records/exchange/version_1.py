@@ -12,7 +12,7 @@ from workflows.plans.content.offers.events import (
     NO_POSITION,
     POSITION_ACTS,
     Act,
-    Disagreement,
+    Report,
     Requested,
     Scope,
     Side,
@@ -23,7 +23,6 @@ from workflows.plans.paper_records.exchange.entries import revision_key
 from workflows.plans.paper_records.exchange.package import MAX_TEXT, AnswerEntry, AnswerOutcome, ExchangePackage
 
 _SUBSTITUTES: Final = {AnswerOutcome.RETURNED: AnswerOutcome.OPEN, AnswerOutcome.REFERRED: AnswerOutcome.DECLINED}
-_FUNDING_DISAGREEMENTS: Final = frozenset({Disagreement.FUNDED_TWICE, Disagreement.FUNDED_BY_NOBODY})
 _ACTS: Final = {
     AnswerOutcome.TAKEN: Act.ACCEPT,
     AnswerOutcome.GONE: Act.ACCEPT,
@@ -65,10 +64,10 @@ def omitted_events(proposal: Proposal, side: Side) -> list[ProposalEvent]:
     events = [event for event in proposal.events_of(side) if event.act in (Act.KEEP, Act.ACKNOWLEDGE)]
     reports = [event for event in proposal.events_of(side) if event.act == Act.REPORT]
     if side is Side.SENDER:
-        needs_report = len(reports) > 1 or not _FUNDING_DISAGREEMENTS.isdisjoint(proposal.disagreements)
+        needs_report = len(reports) > 1 or bool(proposal.disagreements)
     else:
         implied = Requested.OWN if proposal.acceptance and not proposal.is_removed else Requested.ABSENT
-        needs_report = proposal.requested_by(side) is not implied
+        needs_report = proposal.reported_by(side) != Report(implied)
         if proposal.answer and proposal.answer.act in (Act.RETURN, Act.REFER):
             events.append(proposal.answer)
     if reports and needs_report:

@@ -1,0 +1,65 @@
+"""An amount's funding source says who pays."""
+
+import pytest
+
+from workflows.budget.action_plans.proposals.copy_projects import _build_proposal, list_candidate_projects
+from workflows.plans.content.annual.requests import requested_amount
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin, PlanFrame
+from workflows.plans.content.objects.values import Money
+from workflows.plans.content.projects.budget_totals import money_by_source
+from workflows.plans.content.projects.funders import Funder, funder_of, paid_by, totals_by_funder
+
+
+def plan(level, amounts, origin=None, total=None):
+    frame = PlanFrame(plan="FY/X", unit="X", level=level, first_year=2028, last_year=2032, fiscal_year=2028)
+    money = tuple(Money(year=2028, satang=satang, source=source) for source, satang in amounts.items())
+    return Content(
+        frame,
+        [
+            Item(uid="road", body=Project(name="ถนน"), derived_from=origin),
+            Item(uid="work", parent="road", body=Activity(name="งาน", money=money), derived_from=origin),
+            Item(uid="weir", body=Project(name="ฝาย", stated_total=total)),
+        ],
+    )
+
+
+@pytest.mark.parametrize(
+    ("source", "in_province", "in_cluster"),
+    [
+        ("", "province", "cluster"),
+        ("งบพัฒนาจังหวัด", "province", "province"),
+        ("งบกลุ่ม จังหวัด", "cluster", "cluster"),
+        ("จังหวัด/กลุ่มจังหวัด", "province", "cluster"),
+        ("กลุ่มจังหวัด/กรมทางหลวง", "cluster", "cluster"),
+        ("องค์การบริหารส่วนจังหวัด", "other", "other"),
+        ("งบ Function", "ministry", "ministry"),
+        ("สำนักนายกรัฐมนตรี", "ministry", "ministry"),
+        ("ขอประสาน สำนักงานเกษตรจังหวัด", "ministry", "ministry"),
+    ],
+)
+def test_a_source_names_its_funder(source, in_province, in_cluster):
+    assert (funder_of(source, "province"), funder_of(source, "cluster")) == (in_province, in_cluster)
+
+
+def test_totals_are_split_by_funder_and_a_total_without_years_stands_apart():
+    totals = totals_by_funder(plan("province", {"กรมทางหลวง": 200, "งบกลุ่มจังหวัด": 40, "": 20}, total=7))
+    assert list(totals.by_funder.items()) == [("province", 20), ("cluster", 40), ("ministry", 200)]
+    assert (totals.own, totals.total, totals.without_year) == (20, 260, 7)
+
+
+def test_marking_leaves_the_money_of_third_parties_alone():
+    content = plan("province", {"อบจ.": 5, "": 20})
+    marked = Content(content.frame, paid_by(content.subtree("road"), Funder.CLUSTER))
+    assert totals_by_funder(marked).by_funder == {"province": 0, "cluster": 20, "other": 5}
+
+
+def test_a_stored_copy_that_names_the_province_reaches_the_clusters_action_plan_with_its_amount():
+    origin = ObjectOrigin(plan="FY/TH-54", edition=1, uid="road")
+    cluster = plan("cluster", {"งบจังหวัด": 400, "กรมทางหลวง": 50}, origin)
+    action_plan = Content(cluster.frame, ())
+    candidate = list_candidate_projects(cluster, action_plan)[0]
+    picked = Content(cluster.frame, _build_proposal(candidate, action_plan, None))
+    assert (candidate.satang, requested_amount(picked, picked.items["road"])) == (400, 400)
+    assert money_by_source(cluster) == [("งบกลุ่มจังหวัด", 400), ("กรมทางหลวง", 50)]
+    assert totals_by_funder(plan("cluster", {"งบจังหวัด": 400})).by_funder == {"cluster": 0, "province": 400}
