@@ -93,5 +93,5 @@ def test_accepted_offers_keep_their_amounts_and_events(released, open_office):
         **{name: ["funded_by_nobody"] for name in ("raised", "declined")},
     }
     assert found["tasks"] == ["province_strategy@TH-55"]
-    (notice,) = (row for row in office.rows(Notification) if row.facts.get("how") == "pickable")
-    assert notice.facts["name"] == "requested twice · marked · with a ministry"
+    (notice,) = (row for row in office.rows(Notification) if "pickable" in row.facts)
+    assert "requested twice · marked · with a ministry\"" in notice.facts

@@ -543,11 +543,11 @@ def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as
     assert [amount in printed(accepted) for amount in ("65,000,000", "30,000,000")] == [False, True]
     preview = lampang.receive(accepted)
     assert "Was: Returned for revision. Now: Accepted into the plan." in preview
-    assert "New disagreement: Both plans" in preview
+    assert "New disagreement: Requested twice" in preview
 
     lampang.do(request, 0)
     lampang.office.start_after("consultation")
-    assert "Disagreement that ends: Both plans" in cluster.receive(lampang.issue("edition:NU1:1"))
+    assert "Disagreement that ends: Requested twice" in cluster.receive(lampang.issue("edition:NU1:1"))
 
 
 def test_a_file_shows_its_size_and_can_be_timestamped_on_its_way(pair):
