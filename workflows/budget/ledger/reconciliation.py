@@ -10,9 +10,10 @@ import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import cache
 from typing import NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import Executable, bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.lines import AssignedLine, Portion
@@ -68,10 +69,15 @@ def known_sum(amounts: Iterable[int | None]) -> int | None:
     return sum(known) if known else None
 
 
+@cache
+def _reported_query() -> Executable:
+    query = select(ReportedSpending.__table__).order_by(ReportedSpending.as_of, ReportedSpending.report_id)
+    return query.where(ReportedSpending.year_id.in_(bindparam("year_ids", expanding=True)))
+
+
 def reported_figures(session: Session, year_ids: Collection[int]) -> dict[int, dict[int, list[SpendingFigure]]]:
     """Return the figures of the reports in force by year and activity id, oldest first, with one query."""
-    query = select(ReportedSpending.__table__).where(ReportedSpending.year_id.in_(year_ids))
-    rows = session.execute(query.order_by(ReportedSpending.as_of, ReportedSpending.report_id)).all()
+    rows = session.execute(_reported_query(), {"year_ids": list(year_ids)}).all()
     withdrawn = {(row.report_id, row.activity_id) for row in rows if row.is_withdrawal}
     figures: dict[int, dict[int, list[SpendingFigure]]] = {year_id: {} for year_id in year_ids}
     for row in rows:

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cache
 from typing import Final
 
-from sqlalchemy import func, select
+from sqlalchemy import Executable, bindparam, func, select
 from sqlalchemy.orm import Session, aliased
 
 from workflows.budget.ledger.contracts.values import (
@@ -80,31 +81,37 @@ def _place(year: YearContracts, share: PlacedShare, project_id: int, activity_id
         year.uncovered.append(share)
 
 
-def _read_contracts(session: Session, year_ids: Collection[int]) -> dict[int, _YearRows]:
+@cache
+def _contracts_query() -> Executable:
     home = aliased(BudgetYear)
     is_named = (YearActivity.year_id == BudgetYear.id) & (YearActivity.uid == ContractShare.activity_uid)
-    query = (
-        select(BudgetYear, home.fiscal_year, YearProject.owner, ContractVersion, ContractShare, YearActivity)
+    return (
+        select(BudgetYear.id, BudgetYear.fiscal_year, home.fiscal_year, YearProject.owner)
+        .add_columns(ContractVersion, ContractShare, YearActivity.project_id, YearActivity.id)
         .join_from(BudgetYear, home, home.unit == BudgetYear.unit)
         .join(ContractVersion, ContractVersion.year_id == home.id)
         .join(YearProject, YearProject.id == ContractVersion.project_id)
         .outerjoin(ContractShare, ContractShare.version_id == ContractVersion.id)
         .outerjoin(YearActivity, is_named)
-        .where(BudgetYear.id.in_(year_ids))
+        .where(BudgetYear.id.in_(bindparam("year_ids", expanding=True)))
         .where(
             (home.id == BudgetYear.id) | func.coalesce(ContractVersion.first_id, ContractVersion.id).in_(_CONTRACT_IDS)
         )
         .order_by(ContractVersion.id, ContractShare.id)
     )
+
+
+def _read_contracts(session: Session, year_ids: Collection[int]) -> dict[int, _YearRows]:
     years: dict[int, _YearRows] = {}
     shares: defaultdict[int, dict[ShareKey, int]] = defaultdict(dict)
-    for year, home_year, owner, row, share, activity in session.execute(query):
-        rows = years.setdefault(year.id, _YearRows(year.fiscal_year))
+    found = session.execute(_contracts_query(), {"year_ids": list(year_ids)})
+    for year_id, fiscal_year, home_year, owner, row, share, project_id, activity_id in found:
+        rows = years.setdefault(year_id, _YearRows(fiscal_year))
         first = Contract(row.id, row.year_id, home_year, row.project_id, owner)
         contract = rows.contracts.setdefault(row.first_id or row.id, first)
         _add_version(contract, row, shares[row.id])
-        if activity is not None:
-            rows.activities[activity.uid] = activity.project_id, activity.id
+        if activity_id is not None:
+            rows.activities[share.activity_uid] = project_id, activity_id
         if share is not None:
             key = ShareKey(share.fiscal_year, share.activity_uid)
             if share.moved_on and share.lapsed_year and share.lapsed_uid:
