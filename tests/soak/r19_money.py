@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 from contextlib import closing
 
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
@@ -16,7 +17,8 @@ SHORT = 4
 def run(place: SoakWorkspace, histories: int, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Play random histories. The first failure ends the run, with the few actions that cause it."""
     with closing(RandomLedgers(place.home("r19"))) as ledgers:
+        gc.freeze()  # The collector would otherwise scan the loaded modules again and again.
         for number in range(histories):
             ledgers.search(seed + number)
             tell(number + 1, histories)
-    return Outcome(f"{histories * HISTORY_LENGTH:,} actions", f"{ledgers.accepted.total():,} were not refused")
+    return Outcome(f"{histories * HISTORY_LENGTH:,} actions", f"{ledgers.accepted.total():,} changed the ledger")

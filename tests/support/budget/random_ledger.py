@@ -6,7 +6,6 @@ running. An action that refers to an earlier entry takes an index, which counts 
 
 import datetime as dt
 from collections import Counter
-from contextlib import closing
 from itertools import pairwise
 
 from sqlalchemy import select
@@ -66,20 +65,21 @@ class RandomLedgers:
     """Plays each history from the same prepared state. One engine serves all, because it keeps its compiled SQL."""
 
     def __init__(self, folder):
-        self.path = folder / "ledger.db"
+        path = folder / "ledger.db"
         self.accepted = Counter()
         clock = ManualClock(f"{TODAY}T10:00:00+07:00")
-        self.engine = install.open_engine(f"sqlite:///{self.path}", clock=clock, deploy=True)
+        self.engine = install.open_engine(f"sqlite:///{path}", clock=clock, deploy=True)
         with self.engine.unit_of_work() as uow:
             for year in _YEARS:
                 rows = [ProjectRow(f"p{year}", "ทางหลวง", [ActivityRow(f"a{year}", "งานทาง", BUDGET)])]
                 funded_year(uow, "TH-55", year, rows=rows)
         self.engine.run_due()
         self.prepared = sqlite3.connect(":memory:")
-        with closing(sqlite3.connect(self.path)) as database:
-            database.backup(self.prepared)
+        self.database = sqlite3.connect(path)
+        self.database.backup(self.prepared)
 
     def close(self):
+        self.database.close()
         self.prepared.close()
         self.engine.close()
 
@@ -88,9 +88,8 @@ class RandomLedgers:
         play_or_shrink(self.play, draw_actions(ACTIONS, seed, HISTORY_LENGTH))
 
     def play(self, actions):
-        with closing(sqlite3.connect(self.path)) as database:
-            self.prepared.backup(database)
-        ledger = Ledger(self.engine)
+        self.prepared.backup(self.database)
+        ledger = Ledger(self.engine, self.database)
         for action in actions:
             self.accepted[action.name] += ledger.perform(action)
 
@@ -102,8 +101,9 @@ def _newest(entries, index):
 class Ledger:
     """The product and a journal of the entries that it has accepted. A year, its project and its activity share an id."""
 
-    def __init__(self, engine):
+    def __init__(self, engine, database):
         self.engine = engine
+        self.database = database  # A connection of its own, which notices the engine's commits.
         self.ids = {year: number for number, year in enumerate(_YEARS, 1)}
         self.versions = []  # The stored rows of contracts, including withdrawals.
         self.reports = {}  # The year and the figure, by id.
@@ -114,21 +114,25 @@ class Ledger:
         self.positions = self._load()
 
     def perform(self, action):
-        """Do an action and check the rules. Return whether the product accepted it."""
+        """Do an action and check the rules. Return whether it stored anything."""
         before = self._amounts()
+        version = self._data_version()
         try:
             getattr(self, action.name)(*action.arguments)
         except DomainError:
-            self.positions = self._load()
-            assert self._amounts() == before, "A refusal changes nothing"
+            assert self._data_version() == version, "A refusal stores nothing"
             return False
-        self.positions = self._load()
+        is_stored = self._data_version() != version
+        if is_stored:
+            self.positions = self._load()
+        if action.name == "settle":
+            assert not self.positions[2569].undecided, "A year end decides every disagreement"
         if action.name == "report_untouched":
             assert self._amounts() == before, "An untouched report changes nothing"
         for activity in self.activities():
             self.check_contracts(activity)
             self.check_rule(activity)
-        return True
+        return is_stored
 
     def run(self, command, *arguments, **options):
         with self.engine.unit_of_work() as uow:
@@ -216,7 +220,6 @@ class Ledger:
     def settle(self, carry, reason, returned):
         decisions = None if carry is None else {1: SettlementDecision(carry, returned, reason)}
         self.run(year_end.settle_year, 1, decisions, unknown_is_zero=True)
-        assert not self._load()[2569].undecided, "A year end decides every disagreement"
 
     def reverse_year_end(self):
         self.run(year_end.reverse_year_end, 1, REASON)
@@ -318,6 +321,9 @@ class Ledger:
         with self.engine.reading() as read:
             positions = load_year_positions(read.session, self.ids.values())
         return {year: positions[key] for year, key in self.ids.items()}
+
+    def _data_version(self):
+        return self.database.execute("PRAGMA data_version").fetchone()
 
     def _amounts(self):
         names = ("budget", "paid", "stated_committed", "returned", "lapsed", "carried")
