@@ -11,7 +11,7 @@ from tests.support.budget.progress import ReportOffice
 from workflows.budget.contracts.commands import record_contract
 from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.contracts.values import ShareKey, Terms
-from workflows.budget.ledger.funds import Move, last_transfer_id, move_funds
+from workflows.budget.ledger.funds import Move, last_transfer_id, move_funds, reserve_funds
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.monitoring.year_end.commands import settle_year
 from workflows.budget.monitoring.year_end.errors import BelowRecall
@@ -84,6 +84,21 @@ def test_instalments_corrections_transfers_and_unmatched_lines_recall_nothing(of
     run(office, move_funds, 1, [Move(WEIR, PAVING, MILLION)], on=dt.date(2027, 1, 7))
     allot(office, 8, 1, paving=7, last_movement=run(office, lambda uow: last_transfer_id(uow.session, 1)))
     assert (weir(office).budget, weir(office).returned) == (3 * MILLION, 0)
+
+
+@pytest.mark.parametrize(
+    ("paving_before", "paving", "remaining", "recalled"),
+    [(6, 7, 3, 0), (3, 4, 3, 0), (3, 7, 3, 0), (6, 7, 1, 2), (3, 6, 2, 2)],
+    ids=["move", "move within the budget", "move and instalment", "move and recall", "recall and instalment"],
+)
+def test_a_letter_may_move_money_before_its_project_change(office, paving_before, paving, remaining, recalled):
+    allot(office, 4, 4, paving=paving_before)
+    allot(office, 20, remaining, paving=paving)
+    assert weir(office).returned == recalled * MILLION
+
+    run(office, reserve_funds, 1, "change-1", {WEIR: (4 - recalled) * MILLION})
+
+    assert weir(office).available == 0
 
 
 def test_a_correction_can_move_a_recall_to_the_right_activity(office):

@@ -71,7 +71,7 @@ def build_project_timeline(
 def _allotment_entries(read: Reading, year_id: int, ledger: YearPosition, project_id: int) -> Iterator[TimelineEntry]:
     """Yield what the letters of each day allotted, recalled or otherwise took away."""
     amounts: Counter[tuple[dt.date, str]] = Counter()
-    for change in allotment_changes(read.session, year_id, ledger.transfers):
+    for change in allotment_changes(read.session, year_id, ledger):
         if ledger.activity_projects[change.activity_id] == project_id:
             amounts[change.day, str(AMOUNTS["allotted"])] += change.amount + change.recalled
             amounts[change.day, _("Allotment recalled")] += change.recalled

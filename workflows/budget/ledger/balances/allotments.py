@@ -15,6 +15,7 @@ from typing import Final, NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
+from workflows.budget.ledger.balances.positions import YearPosition
 from workflows.budget.ledger.lines import AssignedLine, assigned_lines, statement_is_valid
 from workflows.budget.ledger.models import BudgetYear, LedgerStatement, Movement, StatementLine
 from workflows.budget.ledger.states import MovementKind, StatementKind
@@ -45,24 +46,25 @@ class _Letter(NamedTuple):
     original: LedgerStatement
 
 
-def allotment_changes(session: Session, year_id: int, transfers: Sequence[Movement] = ()) -> list[AllotmentChange]:
+def allotment_changes(session: Session, year_id: int, year: YearPosition) -> list[AllotmentChange]:
     """Return the changes of a year's allotments, the earliest first."""
     letters = _load_letters(session, [year_id])[year_id]
-    return list(_changes(letters, _load_lines(session, letters), transfers))
+    return list(_changes(letters, _load_lines(session, letters), year))
 
 
-def recalled_amounts(session: Session, transfers: Mapping[int, Sequence[Movement]]) -> Counter[int]:
-    """Return the sum of all recalls by activity id. `transfers` has the movements of each year to read, by its id.
+def recalled_amounts(session: Session, years: Mapping[int, YearPosition]) -> Counter[int]:
+    """Return the sum of all recalls by activity id. `years` has positions with their budgets, by year id.
 
     A fall is no recall if a correction added it to a letter that recalled nothing, if the letter includes a transfer
-    that explains it, or if the money may be in a line that nobody has matched yet.
+    that explains it, if the letter moves the money to other activities, or if the money may be in a line that nobody
+    has matched yet.
     """
-    letters = _load_letters(session, transfers)
+    letters = _load_letters(session, years)
     year_ids = _years_with_falling_lines(session, letters)
     lines = _load_lines(session, [letter for year_id in year_ids for letter in letters[year_id]])
     recalled: Counter[int] = Counter()
     for year_id in year_ids:
-        for change in _changes(letters[year_id], lines, transfers[year_id]):
+        for change in _changes(letters[year_id], lines, years[year_id]):
             recalled[change.activity_id] += change.recalled
     return +recalled
 
@@ -113,7 +115,7 @@ def _years_with_falling_lines(session: Session, letters: Mapping[int, Sequence[_
 
 
 def _changes(
-    letters: Sequence[_Letter], lines: Mapping[int, Sequence[AssignedLine]], transfers: Sequence[Movement]
+    letters: Sequence[_Letter], lines: Mapping[int, Sequence[AssignedLine]], year: YearPosition
 ) -> Iterator[AllotmentChange]:
     allotted: Counter[int] = Counter()
     previous: LedgerStatement | None = None
@@ -123,18 +125,42 @@ def _changes(
         was_recall = bool(allotted - _totals(lines[original.id]))  # A correction may move the recall elsewhere.
         unmatched = max(0, _remainder(lines[statement.id]) - _remainder(earlier_lines))
         in_falling_lines = _activities_of_falling_lines(earlier_lines, lines[statement.id])
-        gains = transferred_since(previous or statement, transfers)
-        gains.subtract(transferred_since(statement, transfers))
+        later_gains = transferred_since(statement, year.transfers)
+        gains = transferred_since(previous or statement, year.transfers)
+        gains.subtract(later_gains)
+        amounts = {}
+        falls: Counter[int] = Counter()
+        rises = beyond_budgets = 0
         for activity_id in sorted({*allotted, *totals}):
             amount = totals[activity_id] - allotted[activity_id]
-            if amount < 0:
-                amount = min(0, amount + unmatched)
-            is_recall = was_recall and activity_id in in_falling_lines
-            recalled = max(0, min(0, gains[activity_id]) - amount) if is_recall else 0
-            allotted[activity_id] += amount
-            if amount:
-                yield AllotmentChange(statement.as_of, activity_id, amount, recalled)
+            amount = amounts[activity_id] = min(0, amount + unmatched) if amount < 0 else amount
+            if was_recall and activity_id in in_falling_lines:
+                falls[activity_id] = min(0, gains[activity_id]) - amount
+            money = year.activities[activity_id]
+            budget = (money.budget or 0) + money.released - later_gains[activity_id]
+            rise = max(0, amount - max(0, gains[activity_id]))
+            rises += rise
+            beyond_budgets += min(rise, max(0, totals[activity_id] - budget))
+        recalls = _recalls(+falls, rises, beyond_budgets)
+        allotted.update(amounts)
+        yield from (
+            AllotmentChange(statement.as_of, key, amounts[key], recalls[key]) for key in amounts if amounts[key]
+        )
         previous = statement
+
+
+def _recalls(falls: Counter[int], rises: int, beyond_budgets: int) -> Counter[int]:
+    """Return a letter's falls without the money that it moves to other activities ahead of a project change.
+
+    A letter whose rises equal its falls only moves money. In any other letter, a rise within the activity's budget is
+    an instalment. The moved money comes from a fall of the same amount, or else from the smallest falls.
+    """
+    moved = rises if rises == falls.total() else beyond_budgets
+    recalls = falls.copy()
+    for activity_id in sorted(falls, key=lambda key: (falls[key] != moved, falls[key])):
+        recalls[activity_id] = max(0, falls[activity_id] - moved)
+        moved = max(0, moved - falls[activity_id])
+    return recalls
 
 
 def _totals(lines: Sequence[AssignedLine]) -> Counter[int]:

@@ -59,7 +59,6 @@ def apply_movement(year: YearPosition, move: Movement) -> None:
     source = year.activity_or_pool(move.source_id)
     if move.kind in YEAR_END_FIELD_BY_MOVEMENT:
         add_amount(source, YEAR_END_FIELD_BY_MOVEMENT[move.kind], move.amount)
-        source.returned = source.recorded_return
         source.lapsed_contract += move.amount if move.kind == MovementKind.CONTRACT_LAPSE else 0
     elif move.kind == MovementKind.EXTENSION:
         year.extended_until = move.until
@@ -96,7 +95,7 @@ def _set_budget(year: YearPosition, transfers: Sequence[Movement]) -> None:
         missing: Counter[int | None] = Counter()
         for activity_id, position in (*year.activities.items(), (None, year.outside_activities)):
             missing[activity_id] += max(
-                0, position.reserved + position.lapsed + position.returned - (position.budget or 0)
+                0, position.reserved + position.lapsed + position.recorded_return - (position.budget or 0)
             )
         missing[None] = max(
             missing[None], *(position.reserved - (position.budget or 0) for position in (year.pool, year.unassigned))

@@ -168,16 +168,14 @@ def _add_contracts(session: Session, years: Mapping[int, YearPosition]) -> None:
 
 
 def _set_recalls(session: Session, years: Mapping[int, YearPosition]) -> None:
-    """Count recalled money as returned until it is allotted again. The budget keeps its figure."""
+    """Set the money that is recalled and not allotted again. The budget keeps its figure."""
     unallotted = {year_id: amounts for year_id, year in years.items() if (amounts := unallotted_budgets(year))}
     if not unallotted:
         return
-    recalled = recalled_amounts(session, {year_id: years[year_id].transfers for year_id in unallotted})
+    recalled = recalled_amounts(session, {year_id: years[year_id] for year_id in unallotted})
     for year_id, amounts in unallotted.items():
         for activity_id in amounts.keys() & recalled.keys():
-            money = years[year_id].activities[activity_id]
-            money.recalled = min(recalled[activity_id], amounts[activity_id])
-            money.returned = max(money.recorded_return, money.recalled)
+            years[year_id].activities[activity_id].recalled = min(recalled[activity_id], amounts[activity_id])
 
 
 def _without_restated_sheets(session: Session, statements: Sequence[LedgerStatement]) -> Sequence[LedgerStatement]:

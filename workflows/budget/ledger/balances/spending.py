@@ -21,6 +21,8 @@ from workflows.budget.ledger.states import StatementKind
 
 def derive_spending(year: YearPosition) -> None:
     """Complete the positions of a year whose budgets and facts are set, and add up the totals."""
+    for position in (*year.activities.values(), year.pool):
+        position.returned = max(position.recorded_return, position.recalled)
     _set_spending(year)
     _set_year_end(year)
     for activity_id in year.disagreements:
