@@ -1,8 +1,8 @@
 """Give each report a total that includes its contracts, and store the disagreements that a year end has decided.
 
-Version 1.0.0 stored what an office typed beside its recorded contracts. The total is that amount plus the shares that
-it left out, with each contract number once. The worker then compares each affected year's old and new
-amounts.
+Version 1.0.0 stored what an office typed beside its recorded contracts. Each report notes the contracts that its
+amount left out, so that its total follows when one of them is corrected or withdrawn. The worker then compares each
+affected year's old and new amounts.
 """
 
 from __future__ import annotations
@@ -29,6 +29,7 @@ _REPORTS = sa.table(
     sa.column("is_withdrawal", sa.Boolean()),
     sa.column("as_of", sa.Date()),
     sa.column("uncovered_shares", sa.JSON()),
+    sa.column("omitted_contracts", sa.JSON()),
 )
 _VERSIONS = sa.text(
     "SELECT id, project_id, first_id, withdraws_id, number, contractor, value, signed_on, changed_on, is_cancelled,"
@@ -109,6 +110,7 @@ class _Contract:
 
 def upgrade() -> None:
     op.add_column(_TABLE, sa.Column("total", sa.BigInteger()))
+    op.add_column(_TABLE, sa.Column("omitted_contracts", sa.JSON()))
     op.add_column("budget_year_end", sa.Column("disputes", sa.JSON()))
     op.add_column("completion_schedule", sa.Column("upgraded_after_report", BIG))
     connection = op.get_bind()
@@ -116,8 +118,11 @@ def upgrade() -> None:
     with _reports_unlocked(connection):
         op.execute(_REPORTS.update().values(total=_REPORTS.c.contracted))
         for report in connection.execute(sa.select(_REPORTS)).all() if shares else ():
-            if left_out := _left_out(report, shares.get(report.activity_id, ())):
-                _update(connection, report, total=report.contracted + left_out)
+            if groups := _left_out(report, shares.get(report.activity_id, ())):
+                live = [{key: group[key] for key in group if key.last_report_at_withdrawal is None} for group in groups]
+                total = report.contracted + _sum_once(groups) - _sum_once(live)
+                contract_ids = [contract.first.id for group in live for contract in group]
+                _update(connection, report, total=total, omitted_contracts=contract_ids)
     op.execute(
         f"INSERT INTO completion_schedule (year_id) SELECT id FROM ({_AFFECTED_YEARS}) affected"  # noqa: S608
         " WHERE id NOT IN (SELECT year_id FROM completion_schedule)"
@@ -140,17 +145,18 @@ def downgrade() -> None:
     with _reports_unlocked(connection):
         for report in connection.execute(query).all():
             if report.total is not None:
-                left_out = _left_out(report, shares.get(report.activity_id, ()))
+                left_out = _sum_once(_left_out(report, shares.get(report.activity_id, ())))
                 others[report.activity_id] = report.contracted or max(0, report.total - left_out)
             if others.get(report.activity_id, 0) != report.contracted:
                 _update(connection, report, contracted=others.get(report.activity_id, 0))
     op.drop_column("completion_schedule", "upgraded_after_report")
     op.drop_column("budget_year_end", "disputes")
+    op.drop_column(_TABLE, "omitted_contracts")
     op.drop_column(_TABLE, "total")
 
 
-def _left_out(report: Row, shares: Sequence[tuple[_Contract, ShareKey]]) -> int:
-    """Return the sum of the shares that a typed amount does not contain.
+def _left_out(report: Row, shares: Sequence[tuple[_Contract, ShareKey]]) -> list[Mapping[_Contract, int]]:
+    """Return the shares that a typed amount does not contain, grouped by contract number.
 
     The form did not list the shares that no activity covered then, so the amount contains each one that it can hold.
     """
@@ -161,15 +167,19 @@ def _left_out(report: Row, shares: Sequence[tuple[_Contract, ShareKey]]) -> int:
         if amount <= rest:
             contained_ids.add(contract_id)
             rest -= amount
-    amounts: defaultdict[object, defaultdict[int, int]] = defaultdict(lambda: defaultdict(int))
+    amounts: defaultdict[object, defaultdict[_Contract, int]] = defaultdict(lambda: defaultdict(int))
     contained = set()
     for contract, key in shares:
         identity = contract.identity(report.as_of)
         if contract.first.id not in contained_ids and contract.is_left_out_of(report):
-            amounts[identity][contract.first.id] += contract.amount(key, report.as_of)
+            amounts[identity][contract] += contract.amount(key, report.as_of)
         elif contract.last_report_at_withdrawal is None:
             contained.add(identity)
-    return sum(max(by_contract.values()) for identity, by_contract in amounts.items() if identity not in contained)
+    return [group for identity, group in amounts.items() if identity not in contained]
+
+
+def _sum_once(groups: Sequence[Mapping[_Contract, int]]) -> int:
+    return sum(max(group.values(), default=0) for group in groups)
 
 
 def _shares_by_activity(connection: sa.Connection) -> dict[int, list[tuple[_Contract, ShareKey]]]:
@@ -225,7 +235,7 @@ def _contracts(connection: sa.Connection) -> list[_Contract]:
     return [contract for contract in contracts.values() if contract.versions]
 
 
-def _update(connection: sa.Connection, report: Row, **values: int) -> None:
+def _update(connection: sa.Connection, report: Row, **values: object) -> None:
     row = (_REPORTS.c.report_id == report.report_id) & (_REPORTS.c.activity_id == report.activity_id)
     connection.execute(_REPORTS.update().where(row).values(**values))
 

@@ -3,11 +3,14 @@
 from contextlib import ExitStack
 
 import pytest
+from sqlalchemy import select
 
 from tests.upgrades import dialog_steps, funding, spending
 from tests.upgrades.cases import waits_at
 from tests.upgrades.conftest import MANIFESTS, on_both_databases
 from tests.upgrades.office import Office
+from workflows.budget.contracts.commands import withdraw_contract_version
+from workflows.budget.ledger.models import ContractVersion
 from workflows.budget.upgrade.changed_amounts import COMPARED_AMOUNTS
 from workflows.install import deploy_definitions
 
@@ -72,6 +75,12 @@ def test_contracts_beside_sheets_keep_their_amounts_or_get_a_task(released, open
         for uid, changed in changes.items()
     }
     assert office.engine.incidents() == []
+
+    # The office typed 750,000 beside this contract. Its total must not keep the contract after a withdrawal.
+    with office.work() as uow:
+        contract = uow.session.scalars(select(ContractVersion).filter_by(number="2/2570")).one()
+        withdraw_contract_version(uow, contract.project_id, contract.id, "บันทึกผิด")
+    assert spending.amounts(office)["other-commitments"]["committed"] == 0
 
 
 @on_both_databases(WITH_RULES)

@@ -238,6 +238,8 @@ class ReportedSpending(Base):
     as_of: Mapped[Day]
     total: Mapped[Amount | None]  # The paid plus the unpaid money, with all contracts. None if it was not stated.
     paid: Mapped[Amount]
+    # The ids of the contracts that a total from version 1.0.0 leaves out. Their shares are added when it is read.
+    omitted_contracts: Mapped[list[int] | None] = mapped_column(JSON)
     # Version 1.0.0 stored a total without the contracts on record. Only the upgrade reads these two columns.
     contracted: Mapped[Amount] = mapped_column(default=0)
     uncovered_shares: Mapped[list[list[int]] | None] = mapped_column(JSON)

@@ -1,4 +1,4 @@
-"""Reads an activity's dated figures from imported sheets and from its office's reports.
+"""Reads an activity's dated figures from imported sheets, and reconciles them with its office's reports.
 
 Both sources state totals to date, so they are never added. `contracts/committed.py` decides which figure counts. A
 line of a sheet can belong to one activity, be shared by several, or be unassigned.
@@ -10,14 +10,10 @@ import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cache
 from typing import NamedTuple
 
-from sqlalchemy import Executable, bindparam, select
-from sqlalchemy.orm import Session
-
 from workflows.budget.ledger.lines import AssignedLine, Portion
-from workflows.budget.ledger.models import LedgerStatement, ReportedSpending, StatementLine
+from workflows.budget.ledger.models import LedgerStatement, StatementLine
 from workflows.plans.content.objects.name_matching import matching_key
 
 
@@ -67,25 +63,6 @@ def known_sum(amounts: Iterable[int | None]) -> int | None:
     """Add up the known amounts. The sum is None if none is known."""
     known = [amount for amount in amounts if amount is not None]
     return sum(known) if known else None
-
-
-@cache
-def _reported_query() -> Executable:
-    query = select(ReportedSpending.__table__).order_by(ReportedSpending.as_of, ReportedSpending.report_id)
-    return query.where(ReportedSpending.year_id.in_(bindparam("year_ids", expanding=True)))
-
-
-def reported_figures(session: Session, year_ids: Collection[int]) -> dict[int, dict[int, list[SpendingFigure]]]:
-    """Return the figures of the reports in force by year and activity id, oldest first, with one query."""
-    rows = session.execute(_reported_query(), {"year_ids": list(year_ids)}).all()
-    withdrawn = {(row.report_id, row.activity_id) for row in rows if row.is_withdrawal}
-    figures: dict[int, dict[int, list[SpendingFigure]]] = {year_id: {} for year_id in year_ids}
-    for row in rows:
-        if (row.report_id, row.activity_id) not in withdrawn:
-            committed = None if row.total is None else max(0, row.total - row.paid)
-            figure = SpendingFigure(row.as_of, committed, row.paid, row.report_id)
-            figures[row.year_id].setdefault(row.activity_id, []).append(figure)
-    return figures
 
 
 def counted_lines(sheets: Sequence[SpendingSheet], *, until: dt.date = dt.date.max) -> list[AssignedLine]:

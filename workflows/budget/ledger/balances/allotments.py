@@ -143,9 +143,9 @@ def _changes(
             beyond_budgets += min(rise, max(0, totals[activity_id] - budget))
         recalls = _recalls(+falls, rises, beyond_budgets)
         allotted.update(amounts)
-        yield from (
-            AllotmentChange(statement.as_of, key, amounts[key], recalls[key]) for key in amounts if amounts[key]
-        )
+        for activity_id, amount in amounts.items():
+            if amount:
+                yield AllotmentChange(statement.as_of, activity_id, amount, recalls[activity_id])
         previous = statement
 
 

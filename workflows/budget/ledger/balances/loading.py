@@ -13,6 +13,7 @@ from workflows.budget.ledger.balances.allotments import HAS_SEVERAL_ALLOTMENTS, 
 from workflows.budget.ledger.balances.budgets import TRANSFERS, apply_movement, derive_budgets, unallotted_budgets
 from workflows.budget.ledger.balances.positions import BudgetPosition, YearPosition
 from workflows.budget.ledger.balances.spending import derive_spending
+from workflows.budget.ledger.contracts.committed import ActivitySpending
 from workflows.budget.ledger.contracts.loading import HAS_CONTRACTS, load_contracts
 from workflows.budget.ledger.lapses import CarryException, YearEndDecision
 from workflows.budget.ledger.lines import assigned_lines, statements_in_force
@@ -20,12 +21,13 @@ from workflows.budget.ledger.models import (
     BudgetYear,
     LedgerStatement,
     Movement,
+    ReportedSpending,
     Reservation,
     StatementLine,
     YearActivity,
     YearEnd,
 )
-from workflows.budget.ledger.reconciliation import SpendingSheet, counted_lines, imported_figures, reported_figures
+from workflows.budget.ledger.reconciliation import SpendingFigure, SpendingSheet, counted_lines, imported_figures
 from workflows.budget.ledger.states import ProjectState, ScreeningOutcome, StatementKind
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year_end
@@ -55,7 +57,6 @@ def load_budgets(session: Session, year_ids: Collection[int], *, all_sheets: boo
     session.flush()
     years = _read_statements(session, year_ids, all_sheets=all_sheets)
     _read_activities(session, years)
-    reported = reported_figures(session, year_ids)
     values = {"year_ids": list(year_ids)}
     for year_id, activity_id, amount in session.execute(_reservations_query(), values):
         years[year_id].activity_or_pool(activity_id).reserved = int(amount)
@@ -63,12 +64,12 @@ def load_budgets(session: Session, year_ids: Collection[int], *, all_sheets: boo
         apply_movement(years[move.year_id], move)
         if move.kind in TRANSFERS:
             years[move.year_id].transfers.append(move)
-    for year_id, year in years.items():
+    for year in years.values():
         derive_budgets(year)
-        year.reported = reported[year_id]
         if statement := year.statements.get(StatementKind.SPENDING):
             year.imported, year.unattributed = imported_figures(year.lines[statement.kind], statement.as_of)
     _add_contracts(session, {year_id: year for year_id, year in years.items() if year.has_contracts})
+    _add_reports(session, years)
     return years
 
 
@@ -97,6 +98,12 @@ def _years_query() -> Executable:
 def _activities_query() -> Executable:
     query = select(YearActivity.__table__).where(YearActivity.year_id.in_(bindparam("year_ids", expanding=True)))
     return query.order_by(YearActivity.position, YearActivity.id)
+
+
+@cache
+def _reports_query() -> Executable:
+    query = select(ReportedSpending.__table__).order_by(ReportedSpending.as_of, ReportedSpending.report_id)
+    return query.where(ReportedSpending.year_id.in_(bindparam("year_ids", expanding=True)))
 
 
 def _read_statements(session: Session, year_ids: Collection[int], *, all_sheets: bool) -> dict[int, YearPosition]:
@@ -165,6 +172,23 @@ def _add_contracts(session: Session, years: Mapping[int, YearPosition]) -> None:
     }
     for year_id, contracts in load_contracts(session, list(years), funded).items():
         years[year_id].contracts = contracts
+
+
+def _add_reports(session: Session, years: Mapping[int, YearPosition]) -> None:
+    """Load the figures of the reports in force. A total from version 1.0.0 gets the contracts that it left out."""
+    rows = session.execute(_reports_query(), {"year_ids": list(years)}).all()
+    withdrawn = {(row.report_id, row.activity_id) for row in rows if row.is_withdrawal}
+    for row in rows:
+        if (row.report_id, row.activity_id) in withdrawn:
+            continue
+        year = years[row.year_id]
+        total = row.total
+        if row.omitted_contracts:
+            shares = year.contracts.shares_of([row.activity_id])
+            omitted = [share for share in shares if share.contract.id in row.omitted_contracts]
+            total += ActivitySpending((), omitted, omitted).contracted(row.as_of)
+        figure = SpendingFigure(row.as_of, None if total is None else max(0, total - row.paid), row.paid, row.report_id)
+        year.reported.setdefault(row.activity_id, []).append(figure)
 
 
 def _set_recalls(session: Session, years: Mapping[int, YearPosition]) -> None:

@@ -121,7 +121,7 @@ class YearPosition:
     project_activities: dict[int, list[int]] = field(default_factory=dict)  # activity ids by project id
     activity_projects: dict[int, int] = field(default_factory=dict)  # project ids by activity id
     activity_names: dict[int, str] = field(default_factory=dict)
-    reported: Mapping[int, Sequence[SpendingFigure]] = field(default_factory=dict)  # by activity id, oldest first
+    reported: dict[int, list[SpendingFigure]] = field(default_factory=dict)  # by activity id, oldest first
     imported: Mapping[int, SpendingFigure] = field(default_factory=dict)  # from the spending lines that count
     figures: dict[int, SpendingFigure] = field(default_factory=dict)  # The figure that counts, by activity id.
     spending: dict[int, ActivitySpending] = field(default_factory=dict)  # What `spending_of` has returned so far.
