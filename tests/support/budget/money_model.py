@@ -3,7 +3,7 @@
 import datetime as dt
 from collections import Counter
 from dataclasses import dataclass, field
-from itertools import pairwise
+from itertools import dropwhile, pairwise
 from typing import NamedTuple
 
 
@@ -80,7 +80,9 @@ class Activity:
         figures = self.stated(figures_until or day)
         totals = [figure for figure in figures if figure.total is not None]
         paid = figures[-1].paid if figures else 0
-        disagrees = any(shares[1:] for shares in self.live_shares(day)) or _has_fallen(figures, lambda one: one.paid)
+        disagrees = any(shares[1:] for shares in self.live_shares(day)) or _has_fallen(
+            figures, lambda figure: figure.paid
+        )
         other = 0
         if totals:
             latest = totals[-1]
@@ -90,7 +92,7 @@ class Activity:
             other -= let_again
             disagrees |= let_again > 0 or latest.total < self.contracted(latest.day)
             disagrees |= _has_fallen(totals, lambda figure: figure.total - self.contracted(figure.day))
-            figures = [figure for figure in figures if figure[:2] > latest[:2] or figure is latest]
+            figures = list(dropwhile(lambda figure: figure is not latest, figures))
         other = max([other, *(min(figure.paid, paid) - self.contracted(figure.day) for figure in figures)])
         return Money(paid, max(paid, self.contracted(day) + other), disagrees)
 

@@ -263,7 +263,10 @@ class Ledger:
         assert used >= activity.contracted() or is_flagged, "The contracts are paid or committed"
         if position.year_end and activity.id not in position.year_end.exceptions and not is_flagged:
             held = min(activity.contracted(activity.last_day), activity.contracted(), money.budget - money.returned)
-            assert money.budget - money.returned - money.lapsed >= held, "No contract lapses unnoticed"
+            # A payment that is taken back after the year end lapses, and the page names it as a lapsed contract.
+            refunded = max(0, activity.closing(position.year_end.first_day).paid - (money.paid or 0))
+            kept = money.budget - money.returned - money.lapsed
+            assert kept + min(refunded, money.lapsed_contract) >= held, "No contract lapses unnoticed"
         breakdown = budget_breakdown(position)
         parts = sum(filter(None, breakdown.parts.values())) - sum(breakdown.excesses.values())
         assert (parts, breakdown.is_possible) == (BUDGET, True), "The parts add up to the budget"
