@@ -65,8 +65,8 @@ def test_contracts_beside_sheets_keep_their_amounts_or_get_a_task(released, open
 
     listed = {
         change["name"]: (change["old"], change["new"])
-        for case in office.engine.instances(process_id="budget-reentry")
-        for change in office.engine.instance(case.id).variables.get("changes", ())
+        for task in office.engine.tasks(element_id="review_amounts")
+        for change in office.engine.instance(task.instance_id).variables["changes"]
     }
     assert listed == {
         f"โครงการ {uid}": tuple(

@@ -50,7 +50,7 @@ RECORD_YEAR_END: Final = tuple(
     Action(f"year.record_{step}", f"record_{step}") for step in ("settlement", "expiry", "closing")
 )
 REVIEW_YEAR_END: Final = Action("year.review_year_end", "record_again")  # Only `budget-reentry` asks for this.
-REVIEW_AMOUNTS: Final = Action("year.review_amounts", "record_again")  # Likewise, once after an upgrade.
+REVIEW_AMOUNTS: Final = Action("year.review_amounts", "review_amounts")  # It asks for this once after an upgrade.
 _REQUESTED_ACTIONS: Final = (REVIEW_YEAR_END, REVIEW_AMOUNTS)
 EVALUATE: Final = Action("year.evaluate", "evaluate")
 _REQUEST_REPORTS: Final = Action("progress.request", "request_reports")
@@ -80,7 +80,11 @@ EVALUATE_AGAIN: Final = Action("year.evaluate_again", "evaluate_again")
 _YEAR_END_DUE: Final = "working-days:15"  # For a step that the year's process never opened.
 _RECORDED_AGAIN: Final = "บันทึกรายการอีกครั้งแล้ว"  # "The entry has been recorded again."
 REENTRY: Final[Binding[ReentryRequest]] = Binding(
-    Contract(BUDGET_REENTRY, (_RECORD_AGAIN, EVALUATE_AGAIN), (FixedRole(_RECORD_AGAIN, _LEDGER_ROLE_REASON),)),
+    Contract(
+        BUDGET_REENTRY,
+        (_RECORD_AGAIN, EVALUATE_AGAIN, REVIEW_AMOUNTS),
+        (FixedRole(_RECORD_AGAIN, _LEDGER_ROLE_REASON),),
+    ),
     ReentryRequest.process_instance_id,
 )
 
@@ -196,8 +200,8 @@ def ask_for_review(uow: UnitOfWork, year: BudgetYear) -> None:
 
 def ask_to_review_amounts(uow: UnitOfWork, year: BudgetYear, changes: Sequence[Mapping[str, object]]) -> None:
     """Give the planners a task that lists the amounts that an upgrade has changed."""
-    variables = {"is_evaluation": False, "opens_at": uow.now.isoformat(), "due": None, "changes": list(changes)}
-    _start_reentry(uow, year, REVIEW_AMOUNTS, "ตรวจยอดเงินที่เปลี่ยนหลังปรับรุ่นระบบ", variables)
+    variables = {"is_evaluation": False, "is_upgrade": True, "opens_at": uow.now.isoformat(), "due": None}
+    _start_reentry(uow, year, REVIEW_AMOUNTS, "งบประมาณ", variables | {"changes": list(changes)})
 
 
 def _start_reentry(

@@ -24,7 +24,7 @@ from workflows.budget.evaluation.figures import OVERALL
 from workflows.budget.evaluation.models import Evaluation
 from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.follow_up import last_day
+from workflows.budget.ledger.follow_up import ask_to_review_amounts, last_day
 from workflows.budget.ledger.models import BudgetYear, LedgerStatement
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
 from workflows.budget.ledger.years import activities_of
@@ -345,7 +345,7 @@ class YearCase(Case):
 
 class ReentryCase(Case):
     process_id = "budget-reentry"
-    routes = ("act", "evaluation")
+    routes = ("act", "evaluation", "upgrade")
 
     def start(self):
         scope = EvaluationScope(self.office.unit, 2570, 2570)
@@ -358,6 +358,8 @@ class ReentryCase(Case):
         with self.office.work() as uow:
             if self.route == "act":
                 withdraw_statement(uow, self.office.year_id, act.id, COMMENT)
+            elif self.route == "upgrade":
+                ask_to_review_amounts(uow, uow.session.get_one(BudgetYear, self.office.year_id), [])
             else:
                 reopen_evaluation(uow, scope, COMMENT)
 

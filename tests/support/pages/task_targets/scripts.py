@@ -21,8 +21,8 @@ from web.processes.editor.building_blocks import READY_BLOCKS
 from workflows.budget.action_plans.ministries.models import AgencyPlan
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
 from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.budget.ledger.follow_up import REENTRY
-from workflows.budget.ledger.models import ReentryRequest
+from workflows.budget.ledger.follow_up import REENTRY, ask_to_review_amounts
+from workflows.budget.ledger.models import BudgetYear, ReentryRequest
 from workflows.budget.ledger.years import open_year
 from workflows.budget.monitoring.signals.commands import assign_signal_items as assign_signal
 from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
@@ -215,8 +215,11 @@ def _withdrawn_entries(run):
         for action in ("year.record_act", "year.evaluate"):
             variables = {"is_evaluation": action == "year.evaluate", "opens_at": uow.now.isoformat(), "due": None}
             REENTRY.start(uow, ReentryRequest(year_id=year.id, action=action), "TH-52", "งบประมาณ พ.ศ. 2589", variables)
+        change = {"project": year.projects["water"], "name": "ฝาย", "old": {"lapsed": 100}, "new": {"lapsed": 0}}
+        ask_to_review_amounts(uow, uow.session.get_one(BudgetYear, year.id), [change])
     run.engine.run_due()
     run.show("record_again")
+    run.show("review_amounts")
     run.show("evaluate_again")
 
 
