@@ -101,6 +101,13 @@ def test_a_letter_may_move_money_before_its_project_change(office, paving_before
     assert weir(office).available == 0
 
 
+def test_recalls_add_up_across_other_letters(office):
+    for day, remaining, paving in ((2, 4, 1), (4, 3, 1), (6, 3, 2), (8, 3, 4), (10, 2, 4), (12, 2, 6)):
+        allot(office, day, remaining, paving=paving)
+
+    assert weir(office).returned == 2 * MILLION
+
+
 def test_a_correction_can_move_a_recall_to_the_right_activity(office):
     allot(office, 4, 4)
     allot(office, 20, 3, supersedes_id=allot(office, 20, 4, paving=5))

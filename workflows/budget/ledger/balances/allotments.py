@@ -46,10 +46,14 @@ class _Letter(NamedTuple):
     original: LedgerStatement
 
 
+_Letters = Mapping[int, Sequence[_Letter]]  # By year id, oldest first.
+_Lines = Mapping[int, Sequence[AssignedLine]]  # By statement id.
+
+
 def allotment_changes(session: Session, year_id: int, year: YearPosition) -> list[AllotmentChange]:
     """Return the changes of a year's allotments, the earliest first."""
-    letters = _load_letters(session, [year_id])[year_id]
-    return list(_changes(letters, _load_lines(session, letters), year))
+    letters = _load_letters(session, [year_id])
+    return list(_changes(letters[year_id], _load_lines(session, letters, {year_id: year}), year))
 
 
 def recalled_amounts(session: Session, years: Mapping[int, YearPosition]) -> Counter[int]:
@@ -59,12 +63,11 @@ def recalled_amounts(session: Session, years: Mapping[int, YearPosition]) -> Cou
     that explains it, if the letter moves the money to other activities, or if the money may be in a line that nobody
     has matched yet.
     """
-    letters = _load_letters(session, years)
-    year_ids = _years_with_falling_lines(session, letters)
-    lines = _load_lines(session, [letter for year_id in year_ids for letter in letters[year_id]])
+    letters = _letters_around_falls(session, _load_letters(session, years))
+    lines = _load_lines(session, letters, years)
     recalled: Counter[int] = Counter()
-    for year_id in year_ids:
-        for change in _changes(letters[year_id], lines, years[year_id]):
+    for year_id, of_year in letters.items():
+        for change in _changes(of_year, lines, years[year_id]):
             recalled[change.activity_id] += change.recalled
     return +recalled
 
@@ -95,34 +98,40 @@ def _load_letters(session: Session, year_ids: Collection[int]) -> defaultdict[in
     return letters
 
 
-def _load_lines(session: Session, letters: Sequence[_Letter]) -> Mapping[int, Sequence[AssignedLine]]:
-    statements = list({statement for letter in letters for statement in letter})
-    return assigned_lines(session, statements) if statements else {}
+def _load_lines(session: Session, letters: _Letters, years: Mapping[int, YearPosition]) -> _Lines:
+    """Return the lines of letters by statement id. Each year's position already has those of its latest letter."""
+    kind = StatementKind.ALLOTMENT
+    known = {year.statements[kind].id: year.lines[kind] for year in years.values() if kind in year.lines}
+    statements = {statement for of_year in letters.values() for letter in of_year for statement in letter}
+    missing = [statement for statement in statements if statement.id not in known]
+    return {**known, **assigned_lines(session, missing)} if missing else known
 
 
-def _years_with_falling_lines(session: Session, letters: Mapping[int, Sequence[_Letter]]) -> list[int]:
-    """Return the years in which a line has fallen. This is much quicker than loading all lines with their shares."""
+def _letters_around_falls(session: Session, letters: _Letters) -> _Letters:
+    """Keep each letter in which a line falls, and the one before it. This spares loading the shares of the others."""
     statement_ids = [letter.statement.id for of_year in letters.values() for letter in of_year]
     query = select(StatementLine.statement_id, StatementLine.key, StatementLine.amount)
     amounts: defaultdict[int, Counter[str]] = defaultdict(Counter)
     for statement_id, key, amount in session.execute(query.where(StatementLine.statement_id.in_(statement_ids))):
         amounts[statement_id][key] = amount
-    return [
-        year_id
-        for year_id, of_year in letters.items()
-        if any(amounts[earlier.statement.id] - amounts[later.statement.id] for earlier, later in pairwise(of_year))
-    ]
+    needed = {
+        letter
+        for of_year in letters.values()
+        for earlier, later in pairwise(of_year)
+        if amounts[earlier.statement.id] - amounts[later.statement.id]
+        for letter in (earlier, later)
+    }
+    return {year_id: [letter for letter in of_year if letter in needed] for year_id, of_year in letters.items()}
 
 
-def _changes(
-    letters: Sequence[_Letter], lines: Mapping[int, Sequence[AssignedLine]], year: YearPosition
-) -> Iterator[AllotmentChange]:
+def _changes(letters: Sequence[_Letter], lines: _Lines, year: YearPosition) -> Iterator[AllotmentChange]:
     allotted: Counter[int] = Counter()
     previous: LedgerStatement | None = None
     for statement, original in letters:
         earlier_lines = lines[previous.id] if previous else ()
         totals = _totals(lines[statement.id])
-        was_recall = bool(allotted - _totals(lines[original.id]))  # A correction may move the recall elsewhere.
+        # A correction may move the recall elsewhere.
+        was_recall = bool(allotted - (totals if original is statement else _totals(lines[original.id])))
         unmatched = max(0, _remainder(lines[statement.id]) - _remainder(earlier_lines))
         in_falling_lines = _activities_of_falling_lines(earlier_lines, lines[statement.id])
         later_gains = transferred_since(statement, year.transfers)
@@ -166,7 +175,8 @@ def _recalls(falls: Counter[int], rises: int, beyond_budgets: int) -> Counter[in
 def _totals(lines: Sequence[AssignedLine]) -> Counter[int]:
     totals: Counter[int] = Counter()
     for assigned in lines:
-        totals.update(assigned.shares)
+        for activity_id, portion in assigned.portions.items():
+            totals[activity_id] += portion.amount
     return totals
 
 

@@ -124,7 +124,7 @@ class Contract:
     def commitments(self, day: dt.date) -> Counter[ShareKey]:
         """Return what each year had taken on by a day. Compensated money also stays in the year where it lapsed."""
         shares = self._agreed(day)
-        for move, amount in self._moved(day):
+        for move, amount in self._moved(day) if self.moves else ():
             shares[move.target] += amount
         return shares
 
