@@ -345,7 +345,7 @@ class YearCase(Case):
 
 class ReentryCase(Case):
     process_id = "budget-reentry"
-    routes = ("act", "evaluation", "upgrade")
+    routes = ("act", "upgrade", "evaluation")
 
     def start(self):
         scope = EvaluationScope(self.office.unit, 2570, 2570)
