@@ -214,6 +214,14 @@ def test_spending_above_a_budget_has_its_own_name(office):
         office.run(publish_year_progress)
 
 
+def test_a_shortfall_outlasts_the_expiry(office):
+    office.spend(SPENT | {"weir": (MILLION, 5 * MILLION)})
+    office.run(settle_year)
+    office.go_to("2027-04-02")
+    office.run(settle_year)
+    assert (office.money("lapsed")["weir"], office.money("shortfall")) == (3 * MILLION, {"weir": 2 * MILLION})
+
+
 def test_the_spending_of_a_shared_line_does_not_also_lapse(office):
     line = NewLine("ถนน", 8 * MILLION, paid=3 * MILLION, committed=MILLION, shares={1: 6 * MILLION, 2: 2 * MILLION})
     office.run(record_statement, NewStatement("spending", dt.date(2026, 9, 30), [line]))

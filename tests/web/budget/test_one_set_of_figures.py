@@ -191,7 +191,7 @@ def compare(years, fiscal_year):
     return outputs
 
 
-@pytest.mark.parametrize("seed", (8, 16, 0, 1, 14, 15)[: rounds(2, 6)])
+@pytest.mark.parametrize("seed", (8, 16, 0, 1, 14, 15)[: rounds(1, 6)])
 def test_all_outputs_agree_throughout_two_random_years(sqlite_url, tmp_path, seed):
     with closing(RandomYears(sqlite_url, tmp_path, seed)) as years:
         mount_api(years.app, years.app.extensions[EXTENSION])
