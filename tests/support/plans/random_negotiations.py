@@ -257,11 +257,14 @@ class Negotiation:
         if proposal.acceptance and proposal.acceptance.scope == Scope.WITHOUT_PARTS:
             return
         requested = money_by_funder(self._copies(self.plans[CLUSTER].items.values(), proposal), "cluster")["cluster"]
-        is_twice = bool(listed["province"] and requested)
-        assert (Disagreement.REQUESTED_TWICE in proposal.disagreements) == is_twice, "Money requested twice is shown"
-        is_flagged = Disagreement.NOT_FUNDED in proposal.disagreements
-        assert is_flagged or proposal.is_undecided or listed["cluster"] <= requested, "Unfunded money is shown"
-        assert not is_flagged or listed["cluster"] or not requested, "Only a province that relies on it lacks money"
+        is_twice = Disagreement.REQUESTED_TWICE in proposal.disagreements
+        is_unfunded = Disagreement.NOT_FUNDED in proposal.disagreements
+        overlaps = listed["province"] and requested > listed["cluster"]
+        is_pending = proposal.is_undecided and listed["cluster"]
+        assert is_twice or is_unfunded or not overlaps or is_pending or not proposal.acceptance, "An overlap is shown"
+        assert is_twice == bool(overlaps) or (listed["cluster"] and not is_twice), "Only an overlap is requested twice"
+        assert is_unfunded or proposal.is_undecided or listed["cluster"] <= requested, "Unfunded money is shown"
+        assert not (is_unfunded and listed["province"] and not listed["cluster"]), "Own money is not unfunded"
 
     def _copies(self, items, proposal):
         hashes = {revision.row.sha256 for revision in proposal.revisions}

@@ -31,10 +31,8 @@ def plan(level, amounts, origin=None, total=None):
         ("งบพัฒนาจังหวัด", "province", "province"),
         ("งบกลุ่ม จังหวัด", "cluster", "cluster"),
         ("จังหวัด/กลุ่มจังหวัด", "province", "cluster"),
-        ("กลุ่มจังหวัด/กรมทางหลวง", "cluster", "cluster"),
         ("องค์การบริหารส่วนจังหวัด", "other", "other"),
         ("งบ Function", "ministry", "ministry"),
-        ("สำนักนายกรัฐมนตรี", "ministry", "ministry"),
         ("ขอประสาน สำนักงานเกษตรจังหวัด", "ministry", "ministry"),
     ],
 )

@@ -105,6 +105,19 @@ def test_a_return_and_each_disagreement_give_tasks_that_end_with_their_cause(pro
     assert (tasks(product), lampang.reads("//@data-funding")) == ([], ["sender"])
 
 
+def test_a_cut_is_not_funded_until_the_cluster_accepts_again(product, cluster, lampang):
+    uid = lampang.write(FIRE, "5208", 8, "งบกลุ่มจังหวัด")
+    cluster.answer(lampang.offer(uid), "taken")
+    cluster.ask_for(cluster.content().every(Project)[0].uid, 6)
+    assert disagreements(lampang) == ["funded_by_nobody"]
+
+    again = lampang.offer(uid)
+    assert (disagreements(lampang), cluster.answer(again, "declined")[0]) == ([], 303)
+    assert (disagreements(lampang), cluster.content().money()) == (["funded_by_nobody"], {2028: 600})
+    cluster.answer(lampang.offer(uid), "taken")
+    assert (tasks(product), cluster.content().money()) == ([], {2028: 800})
+
+
 def test_an_explanation_holds_for_one_side_until_the_facts_change(product, cluster, lampang):
     offer = lampang.offer(lampang.write(FIRE, "5208", 65))
     cluster.answer(offer, "taken")

@@ -41,7 +41,10 @@ def _proposals_panel(read: Reading, task: Task) -> Contribution | None:
     projects = workspace.content.every(Project)
     checks = edition_checks(read.session, workspace.document, workspace.whole)
     share = office.writes if office else None
-    due = [candidate for candidate in pickable_projects(read, workspace, office) if candidate.needs_money_this_year]
+    candidates = pickable_projects(read, workspace, office)
+    due = [
+        candidate for candidate in candidates if candidate.needs_money_this_year and not candidate.is_in_cluster_plan
+    ]
     context = {
         "conflicts": funding_conflicts(read, workspace.whole, office.reads if office else None),
         "document_id": workspace.document.id,

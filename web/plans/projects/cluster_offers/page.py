@@ -264,7 +264,7 @@ def _linked_proposal(read: Reading, proposal: Proposal) -> Proposal | None:
 
 def _is_with_receiver(proposal: Proposal) -> bool:
     """Return whether proposing the same revision again would change nothing."""
-    is_standing = proposal.position is not Position.WITHDRAWN
+    is_standing = proposal.position is not Position.WITHDRAWN and not proposal.needs_revision
     return is_standing and (proposal.state in ACCEPTED_OFFER_STATES or proposal.awaits_answer)
 
 

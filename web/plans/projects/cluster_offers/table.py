@@ -11,7 +11,7 @@ from flask_babel import get_locale
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, directory
-from web.core.inputs import Code, Query, RecordId
+from web.core.inputs import Code, Query
 from web.core.pagination import offset_page
 from web.plans.working_copy import Workspace
 from workflows.organization.units import unit_names
@@ -43,7 +43,6 @@ class TableQuery(Query):
     sender = Code()
     group = Code()
     issue = Code()  # an issue's uid, or "none"
-    show = RecordId()
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +63,6 @@ def table_context(read: Reading, workspace: Workspace, proposals: Sequence[Propo
         for group in GROUP_LABELS
         for proposal in sorted(proposals, key=lambda proposal: proposal.sender)
         if groups[proposal] == group
-        and query.show in (None, proposal.current.row.id)
         and query.group in ("", group)
         and query.sender in ("", proposal.sender)
         and all(word in proposal.name.casefold() for word in words)

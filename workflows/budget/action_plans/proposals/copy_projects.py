@@ -107,7 +107,7 @@ def list_candidate_projects(
         namesake = namesakes.get(project.uid)
         if project.uid not in plan.items and not (namesake and request_of(namesake.body).from_plan):
             candidate = _build_candidate(source, project, plan.frame.fiscal_year, namesake)
-            if project.uid in in_cluster_plan and not candidate.ministry:
+            if project.uid in in_cluster_plan and candidate.needs_money_this_year and not candidate.ministry:
                 candidate = replace(candidate, is_in_cluster_plan=True)
             unpicked.append(candidate)
     return unpicked

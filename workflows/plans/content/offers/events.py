@@ -52,12 +52,19 @@ class Requested(StrEnum):
     ABSENT = "absent"  # the plan does not have the project
 
 
+class Share(StrEnum):
+    """How the money that a plan lists as the cluster's compares with what the cluster accepted, from least to most."""
+
+    LESS = "less"
+    SAME = "same"  # or there is no accepted amount to compare with
+    MORE = "more"
+
+
 class Report(NamedTuple):
     """What one side's plan says about a project's money, as a `REPORT` event stores it."""
 
     requested: Requested
-    relies_on_cluster: bool = False  # the province lists some of the money as the cluster's
-    leaves_gap: bool = False  # the province lists more than the cluster accepted, or the cluster requests less
+    share: Share | None = None  # None if a province lists no money as the cluster's, or a cluster has changed nothing
 
 
 class Disagreement(StrEnum):

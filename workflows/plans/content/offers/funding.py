@@ -13,7 +13,7 @@ from engine import Cache
 from workflows.plans.content.new_plan.copying import copies_by_origin
 from workflows.plans.content.objects.rows import content_from_file, read_file
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.events import Report, Requested, Scope, Side
+from workflows.plans.content.offers.events import Report, Requested, Scope, Share, Side
 from workflows.plans.content.offers.queries import last_sealed_edition
 from workflows.plans.content.offers.record import Proposal
 from workflows.plans.content.projects.funders import FundedAmount, Funder, funded_amounts, satang_of
@@ -70,11 +70,13 @@ class PlanRequests:
             requested = Requested.OTHER
         else:
             requested = Requested.NOTHING if uid in self.content.items else Requested.ABSENT
-        if proposal.key not in accepted:
-            return Report(requested, relies_on_cluster)
-        agreed = satang_of(accepted[proposal.key], Funder.PROVINCE, Funder.CLUSTER)
         listed = satang_of(amounts, Funder.CLUSTER)
-        return Report(requested, relies_on_cluster, listed > agreed if side is Side.SENDER else 0 < listed < agreed)
+        agreed = (
+            satang_of(accepted[proposal.key], Funder.PROVINCE, Funder.CLUSTER) if proposal.key in accepted else listed
+        )
+        if listed and listed != agreed:
+            return Report(requested, Share.MORE if listed > agreed else Share.LESS)
+        return Report(requested, Share.SAME if relies_on_cluster else None)
 
     @cached_property
     def _copy_uids(self) -> Mapping[tuple[str, str], str]:

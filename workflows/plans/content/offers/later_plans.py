@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.offers.events import Act
+from workflows.plans.content.offers.events import Side
 from workflows.plans.content.offers.record import Proposal
 from workflows.plans.models import Cycle, Document
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
@@ -43,5 +43,5 @@ def is_carried_into(proposal: Proposal, later: Document) -> bool:
 
     Settled proposals do not follow that plan, so dropping a finished project causes no disagreement.
     """
-    reports = (event for event in proposal.events if event.act == Act.REPORT)
+    reports = (report for side in Side for report in proposal.new_reports(side))
     return bool(proposal.disagreements) or any(later.opened_at and event.at >= later.opened_at for event in reports)

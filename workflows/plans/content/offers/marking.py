@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.errors import OfferChanged
+from workflows.plans.content.offers.events import Disagreement, Side
+from workflows.plans.content.offers.follow_up import acknowledge
 from workflows.plans.content.offers.later_plans import find_later_plan
 from workflows.plans.content.offers.record import Position, Proposal, get_proposal
 from workflows.plans.content.projects.funders import Funder, funded_amounts, paid_by
@@ -21,6 +23,8 @@ from workflows.plans.models import Document
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+_CORRECTED_LATER: Final = "แก้ไขแหล่งงบประมาณในแผนฉบับถัดไปแล้ว"
+
 
 def plan_to_mark(session: Session, plan: Document) -> Document:
     """Return the plan whose draft gets the mark: the plan itself, or its revision once it is announced."""
@@ -30,8 +34,10 @@ def plan_to_mark(session: Session, plan: Document) -> Document:
 def funder_to_mark(proposal: Proposal, draft: Content) -> Funder | None:
     """Return the funder that would make a province's draft agree with the cluster's answer, unless it agrees."""
     funders = {amount.funder for amount in draft.map_projects(funded_amounts).get(proposal.uid, ())}
-    if proposal.position is not Position.WITHDRAWN and proposal.is_requested_by_cluster:
-        return Funder.CLUSTER if Funder.PROVINCE in funders and proposal.acceptance else None
+    is_withdrawn = proposal.position is Position.WITHDRAWN
+    if proposal.is_requested_by_cluster and not (is_withdrawn and proposal.acceptance):
+        is_twice = proposal.acceptance and Disagreement.REQUESTED_TWICE in proposal.disagreements
+        return Funder.CLUSTER if is_twice and Funder.PROVINCE in funders else None
     return Funder.PROVINCE if Funder.CLUSTER in funders and not proposal.is_awaiting_first_answer else None
 
 
@@ -39,7 +45,7 @@ def mark_funder(uow: UnitOfWork, plan_key: str, offer_id: int, funder: Funder) -
     """List an offered project's money under the province or the cluster. The amounts of third parties stay theirs.
 
     Only the province's draft changes. Return whether the plan is signed, so that the mark awaits the next edition.
-    Repeating the command changes nothing.
+    It then serves as the explanation of the signed edition's disagreement. Repeating the command changes nothing.
 
     Raises:
         NotAuthorized: The actor is not a writer of the plan.
@@ -58,4 +64,7 @@ def mark_funder(uow: UnitOfWork, plan_key: str, offer_id: int, funder: Funder) -
             raise OfferChanged(state=proposal.state)
         for item in marked:
             copy.change(item.uid, item.body)
-    return is_signed(copy.document)
+    is_for_next_edition = is_signed(copy.document)
+    if is_for_next_edition and marked != items and proposal.open_disagreements(Side.SENDER):
+        acknowledge(uow, plan_key, offer_id, _CORRECTED_LATER)
+    return is_for_next_edition

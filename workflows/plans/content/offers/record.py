@@ -27,6 +27,7 @@ from workflows.plans.content.offers.events import (
     Report,
     Requested,
     Scope,
+    Share,
     Side,
     new_event,
 )
@@ -67,6 +68,7 @@ STATE_BY_ANSWER: Final[dict[str, OfferState]] = {
     Act.DECLINE: OfferState.DECLINED,
     Act.DEFER: OfferState.KEPT,
 }
+_SHARE_RANKS: Final[dict[str | None, int]] = {Share.LESS: -1, Share.SAME: 0, Share.MORE: 1}
 _POSITION_BY_ACT: Final[dict[str, Position]] = {
     Act.PROPOSE: Position.PROPOSED,
     Act.REVISE: Position.REVISED,
@@ -301,7 +303,10 @@ class Proposal:
         """Whether the plan has an earlier version than the one proposed now. Declining keeps that version."""
         if self.acceptance is None or self.is_removed or self.position is Position.WITHDRAWN:
             return False
-        return self.revision_of(self.acceptance).row.sha256 != self.current.row.sha256
+        accepted = self.revision_of(self.acceptance).row
+        receiver = self.reported_by(Side.RECEIVER)
+        is_cut = receiver is not None and receiver.share is Share.LESS
+        return accepted.sha256 != self.current.row.sha256 or (is_cut and accepted is not self.current.row)
 
     @property
     def is_removed(self) -> bool:
@@ -354,36 +359,34 @@ class Proposal:
         return not self.is_from_office and self.requested_by(Side.RECEIVER) is Requested.OWN
 
     def reported_by(self, side: Side) -> Report | None:
-        """Return what a side has told of its plan. A gap counts only until the next acceptance."""
+        """Return what a side has told of its plan. A comparison counts only until the next acceptance."""
         if (requested := self.requested_by(side)) is None:
             return None
         event = self.last(side, Act.REPORT)
-        relies = bool(event and event.target_name == CLUSTER_SOURCE)
-        return Report(
-            requested,
-            relies_on_cluster=relies or (side is Side.SENDER and self._has_given_up_own_money(requested)),
-            leaves_gap=bool(event and self.acceptance and event.basis == basis_of(self.acceptance)),
-        )
-
-    def _has_given_up_own_money(self, requested: Requested) -> bool:
-        """Return whether the province has left an accepted project to the cluster, by whatever edit of its plan."""
-        receiver = self.reported_by(Side.RECEIVER)
-        if receiver and (receiver.leaves_gap or (receiver.requested, requested) == (Requested.OTHER, Requested.ABSENT)):
-            return False
-        return (
-            requested in {Requested.NOTHING, Requested.ABSENT}
-            and self.last(Side.RECEIVER, *ACCEPTING_ACTS) is not None
-            and self.position is not Position.WITHDRAWN
-            and not self.is_accepted_without_money
-        )
+        if event is None or event.target_name not in _SHARE_RANKS:
+            return Report(requested)
+        if self.acceptance and event.basis == basis_of(self.acceptance):
+            return Report(requested, Share(event.target_name))
+        return Report(requested, Share.SAME if side is Side.SENDER else None)
 
     def columns_of(self, report: Report) -> dict[str, str]:
         """Return the columns of the event that stores a report. Release 1.0.0 reads only its target."""
+        is_compared = report.share in {Share.LESS, Share.MORE}
         return {
             "target": report.requested,
-            "target_name": CLUSTER_SOURCE if report.relies_on_cluster else "",
-            "basis": basis_of(self.acceptance) if report.leaves_gap else "",
+            "target_name": report.share or "",
+            "basis": basis_of(self.acceptance) if is_compared else "",
         }
+
+    def new_reports(self, side: Side) -> list[ProposalEvent]:
+        """Return a side's reports, without those that only add a share to a report of release 1.0.0."""
+        reports = [event for event in self.events_of(side) if event.act == Act.REPORT]
+        return [
+            report
+            for previous, report in zip([None, *reports], reports, strict=False)
+            if previous is None
+            or (previous.target, previous.target_name, report.target_name) != (report.target, "", Share.SAME)
+        ]
 
     def with_report(self, side: Side, report: Report) -> Proposal:
         """Return the record as it would be after a report, or itself if the report tells nothing new."""
@@ -421,23 +424,40 @@ class Proposal:
     @cached_property
     def disagreements(self) -> list[Disagreement]:
         """The disagreements, including those that were acknowledged. An office has no plan that could disagree."""
-        if self.is_from_office:
+        sender = self.reported_by(Side.SENDER)
+        receiver = self.reported_by(Side.RECEIVER)
+        if self.is_from_office or sender is None or receiver is None:
             return []
+        excess = _SHARE_RANKS.get(sender.share, 0) - _SHARE_RANKS.get(receiver.share, 0)
         applies = {
-            Disagreement.REQUESTED_TWICE: self.funding is Funding.BOTH,
-            Disagreement.NOT_FUNDED: self._lacks_cluster_money(),
+            Disagreement.REQUESTED_TWICE: self.funding is Funding.BOTH and (sender.share is None or excess < 0),
+            Disagreement.NOT_FUNDED: self._lacks_cluster_money(sender, receiver, excess),
         }
         return [kind for kind, is_found in applies.items() if is_found]
 
-    def _lacks_cluster_money(self) -> bool:
-        """Return whether the province relies on money that the cluster has declined, dropped or not fully accepted."""
-        sender = self.reported_by(Side.SENDER)
-        receiver = self.reported_by(Side.RECEIVER)
-        if sender is None or receiver is None or not sender.relies_on_cluster:
+    def _lacks_cluster_money(self, sender: Report, receiver: Report, excess: int) -> bool:
+        """Return whether the province relies on money that the cluster has declined, dropped or not fully accepted.
+
+        Neither side knows the other's amount. If both have raised or both have cut it, only a revision shows that they
+        agree. A province also relies on the cluster if it has given up its own money for an accepted project.
+        """
+        was_accepted = self.last(Side.RECEIVER, *ACCEPTING_ACTS) is not None
+        has_given_up = sender.requested is Requested.NOTHING or (
+            sender.requested is Requested.ABSENT and receiver.requested in {Requested.NOTHING, Requested.ABSENT}
+        )
+        is_standing = was_accepted and self.position is not Position.WITHDRAWN and not self.is_accepted_without_money
+        if sender.share is None and not (has_given_up and is_standing):
             return False
-        if receiver.requested is Requested.OWN:
-            return (sender.leaves_gap or receiver.leaves_gap or not self.acceptance) and not self.is_undecided
-        return not self.is_awaiting_first_answer
+        if receiver.requested is not Requested.OWN:
+            return not self.is_awaiting_first_answer
+        if self.is_undecided and self.state is not OfferState.KEPT:
+            return False
+        return excess > 0 or (excess == 0 and receiver.share is not None) or (was_accepted and not self.acceptance)
+
+    @property
+    def needs_revision(self) -> bool:
+        """Whether the cluster funds less than the province relies on, so that even an unchanged project can be sent."""
+        return self.is_requested_by_cluster and Disagreement.NOT_FUNDED in self.disagreements
 
     @property
     def is_awaiting_first_answer(self) -> bool:
@@ -452,7 +472,7 @@ class Proposal:
     @cached_property
     def basis(self) -> str:
         """A hash of the current facts. An acknowledgement lapses when they change."""
-        return basis_of(*self.latest_acts, *(self.last(side, Act.REPORT) for side in Side))
+        return basis_of(*self.latest_acts, *(report for side in Side for report in self.new_reports(side)[-1:]))
 
     def open_disagreements(self, side: Side) -> list[Disagreement]:
         """Return the disagreements that a side has not acknowledged."""
@@ -475,12 +495,12 @@ class Proposal:
         return (
             acknowledgement.basis == earlier.basis
             and all(new is old or (new and self.restated.get(new, new) is old) for old, new in pairs)
-            and all(self._confirms_report(side, earlier.last(side, Act.REPORT)) for side in Side)
+            and all(self._confirms_report(side, next(reversed(earlier.new_reports(side)), None)) for side in Side)
         )
 
     def _confirms_report(self, side: Side, known: ProposalEvent | None) -> bool:
         """Return whether a side's request is unchanged since a report. Its first report is not a change."""
-        reports = [event for event in self.events_of(side) if event.act == Act.REPORT]
+        reports = self.new_reports(side)
         if known is None:
             return len(reports) <= 1
         if known in reports:

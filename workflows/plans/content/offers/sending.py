@@ -307,7 +307,7 @@ def _store_revisions(
 
 def _is_already_offered(proposal: Proposal, note: str, served_provinces: str) -> bool:
     row = proposal.current.row
-    if proposal.position is Position.WITHDRAWN:
+    if proposal.position is Position.WITHDRAWN or proposal.needs_revision:
         return False
     if proposal.state in {OfferState.OPEN, OfferState.LATE}:
         return (row.note, row.provinces) == (note, served_provinces)

@@ -27,7 +27,7 @@ PROVINCE_SOURCE: Final = "งบจังหวัด"
 _OUTSIDE_FUNDER: Final = re.compile(
     r"อปท|อบจ|อบต|เทศบาล|องค์การบริหารส่วน|ท้องถิ่น|เอกชน|ชุมชน|รัฐวิสาหกิจ|กองทุน|เงินกู้|อื่น|local|private"
 )
-_MINISTRY: Final = re.compile("กระทรวง|กรม|สำนักนายก|ส่วนราชการ|งบปกติ|ฟังก์ชั|function|ministry")
+_MINISTRY: Final = re.compile("กระทรวง|กรม|ส่วนราชการ|งบปกติ|ฟังก์ชั|function|ministry")
 _CLUSTER: Final = re.compile("กลุ่มจังหวัด|กลุ่มจว|cluster")
 _PROVINCE: Final = re.compile("(?<!กลุ่ม)(?<!ส่วน)(?:จังหวัด|จว)|provinc")
 
@@ -42,12 +42,12 @@ class Funder(StrEnum):
 
 
 _FUNDER_BY_PATTERN: Final = (
-    (_CLUSTER, Funder.CLUSTER),
     (_MINISTRY, Funder.MINISTRY),
+    (_CLUSTER, Funder.CLUSTER),
     (_PROVINCE, Funder.PROVINCE),
     (_OUTSIDE_FUNDER, Funder.OTHER),
 )
-"""The first pattern that a source matches decides."""
+"""Unless a source names the plan's own budget, the first pattern that it matches decides."""
 
 
 class FundedAmount(NamedTuple):
@@ -186,6 +186,6 @@ def _named_funder(text: str, own: Funder) -> Funder:
             return Funder.OTHER
         if not (_PROVINCE.match(body) or _CLUSTER.match(body)):
             return Funder.MINISTRY
-    if own is Funder.PROVINCE and _PROVINCE.search(text):
+    if (_CLUSTER if own is Funder.CLUSTER else _PROVINCE).search(text):
         return own
     return next((funder for pattern, funder in _FUNDER_BY_PATTERN if pattern.search(text)), own)

@@ -64,7 +64,7 @@ def omitted_events(proposal: Proposal, side: Side) -> list[ProposalEvent]:
     events = [event for event in proposal.events_of(side) if event.act in (Act.KEEP, Act.ACKNOWLEDGE)]
     reports = [event for event in proposal.events_of(side) if event.act == Act.REPORT]
     if side is Side.SENDER:
-        needs_report = len(reports) > 1 or bool(proposal.disagreements)
+        needs_report = len(proposal.new_reports(side)) > 1 or bool(proposal.disagreements)
     else:
         implied = Requested.OWN if proposal.acceptance and not proposal.is_removed else Requested.ABSENT
         needs_report = proposal.reported_by(side) != Report(implied)
