@@ -4,20 +4,23 @@ from __future__ import annotations
 
 import csv
 import datetime as dt
+import html
 import io
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
-from itertools import chain
-from typing import TYPE_CHECKING, Final, TypeAlias
+from functools import cache, lru_cache
+from itertools import chain, count, islice
+from string import ascii_uppercase
+from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
+from zipfile import ZIP_DEFLATED, ZipFile
 
 from workflows.core.numbers import format_plain
 
 if TYPE_CHECKING:
     from openpyxl import Workbook
-    from openpyxl.cell import Cell, WriteOnlyCell
-    from openpyxl.worksheet._write_only import WriteOnlyWorksheet
+    from openpyxl.cell import Cell
 
 Value: TypeAlias = str | int | Decimal | dt.date | None
 THAI_DATE: Final = "[$-107041E]d mmm yyyy"
@@ -28,6 +31,23 @@ _MIN_COLUMN_WIDTH: Final = 12
 _MAX_COLUMN_WIDTH: Final = 60
 _LOCKED_WIDTH: Final = 24
 _LAST_ROW: Final = 1_048_576
+_MAX_CELL_LENGTH: Final = 32_767
+_ROWS_PER_PIECE: Final = 200
+_DAY_ZERO: Final = dt.date(1899, 12, 30)
+_DECLARATION: Final = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
+_SCHEMAS: Final = "http://schemas.openxmlformats.org"
+_MAIN: Final = f"{_SCHEMAS}/spreadsheetml/2006/main"
+_RELATIONSHIPS: Final = f"{_SCHEMAS}/officeDocument/2006/relationships"
+_PART_TYPE: Final = "application/vnd.openxmlformats-officedocument.spreadsheetml"
+
+
+class _Style(NamedTuple):
+    is_bold: bool = False
+    is_grey: bool = False
+    is_unlocked: bool = False
+    is_date: bool = False
+    is_quoted: bool = False  # stays text when somebody edits the cell
+    wraps: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,14 +90,22 @@ def _escape(value: Value) -> Value:
 
 
 def as_workbook(sheets: Iterable[ExportSheet]) -> bytes:
-    """Return tables as one XLSX file, a sheet each."""
-    from openpyxl import Workbook
+    """Return tables as one XLSX file, a sheet each.
 
-    book = Workbook(write_only=True)
-    for sheet in sheets:
-        # Excel forbids these characters in a sheet's name, and limits it to 31 characters.
-        _fill_worksheet(book.create_sheet(re.sub(r"[\\/*?:\[\]]", " ", sheet.name)[:31]), sheet)
-    return workbook_bytes(book)
+    The XML is written directly and row by row, because openpyxl takes minutes for the whole country's projects.
+    """
+    file = io.BytesIO()
+    cells = _CellWriter()
+    names: list[str] = []
+    with ZipFile(file, "w", ZIP_DEFLATED, compresslevel=1) as package:
+        for sheet in sheets:
+            names.append(_sheet_name(sheet.name, names))
+            with package.open(f"xl/worksheets/sheet{len(names)}.xml", "w") as part:
+                for piece in _worksheet_xml(sheet, cells):
+                    part.write(piece.encode())
+        for path, xml in _package_parts(names, cells).items():
+            package.writestr(path, _DECLARATION + xml)
+    return file.getvalue()
 
 
 def set_value(cell: Cell, value: Value) -> None:
@@ -98,70 +126,154 @@ def workbook_bytes(book: Workbook) -> bytes:
     return file.getvalue()
 
 
-def _fill_worksheet(worksheet: WriteOnlyWorksheet, sheet: ExportSheet) -> None:
-    from openpyxl.utils import get_column_letter
-    from openpyxl.worksheet.datavalidation import DataValidation
+class _CellWriter:
+    """Collects the texts and the styles that all sheets of a workbook share."""
 
-    worksheet.freeze_panes = "A2"
-    rows = list(sheet.rows)
-    for number, heading in enumerate(sheet.headings, 1):
-        widest = max([len(heading), *(len(str(row[number - 1] or "")) for row in rows[:200])])
-        worksheet.column_dimensions[get_column_letter(number)].width = min(
-            max(widest + 2, _MIN_COLUMN_WIDTH), _MAX_COLUMN_WIDTH
-        )
-    for column_index, formula in sheet.dropdowns.items():
-        cells = f"{get_column_letter(column_index + 1)}2:{get_column_letter(column_index + 1)}{_LAST_ROW}"
-        worksheet.data_validations.append(DataValidation(type="list", formula1=formula, allow_blank=True, sqref=cells))
-    lock = _protect(worksheet, sheet) if sheet.locked else lambda cells: cells
-    worksheet.append([_cell(worksheet, heading, bold=True) for heading in sheet.headings])
-    for row in rows:
-        worksheet.append(lock([_cell(worksheet, value) for value in row]))
+    def __init__(self) -> None:
+        self.texts: dict[str, int] = {}
+        self.styles: dict[_Style, int] = {_Style(): 0}
+
+    def style(self, style: _Style) -> int:
+        """Return the number of a style."""
+        return self.styles.setdefault(style, len(self.styles))
+
+    def for_column(self, style: _Style) -> Callable[[Value], str]:
+        """Return a function that writes the rest of a cell's element after its address."""
+
+        @lru_cache(maxsize=1024, typed=True)
+        def write(value: Value) -> str:
+            if value is None or value == "":
+                return f'" s="{self.style(style)}"/>'
+            if isinstance(value, str):
+                text = _INVALID_IN_XML.sub("", value)[:_MAX_CELL_LENGTH]
+                own = style._replace(wraps="\n" in text, is_quoted=text.startswith((*_FORMULA_PREFIXES, "#")))
+                return f'" s="{self.style(own)}" t="s"><v>{self.texts.setdefault(text, len(self.texts))}</v></c>'
+            if isinstance(value, dt.date):
+                days = value.toordinal() - _DAY_ZERO.toordinal()
+                return f'" s="{self.style(style._replace(is_date=True))}"><v>{days}</v></c>'
+            return f'" s="{self.style(style)}"><v>{value + 0}</v></c>'
+
+        return write
 
 
-def _protect(worksheet: WriteOnlyWorksheet, sheet: ExportSheet) -> Callable[[list[WriteOnlyCell]], list[WriteOnlyCell]]:
-    """Lock the headings and the sheet's locked columns. Other columns stay editable, also in new rows.
+def _worksheet_xml(sheet: ExportSheet, cells: _CellWriter) -> Iterator[str]:
+    """Yield a sheet in pieces. In a protected sheet, unlocked columns stay editable, also in new rows."""
+    rows = iter(sheet.rows)
+    first_rows = list(islice(rows, _ROWS_PER_PIECE))
 
-    Return a function that applies this protection to the cells of a row.
-    """
-    from openpyxl.styles import PatternFill, Protection
-    from openpyxl.utils import get_column_letter
-    from openpyxl.worksheet.protection import SheetProtection
+    def style_of(index: int) -> _Style:
+        return _Style(is_grey=index in sheet.locked, is_unlocked=bool(sheet.locked) and index not in sheet.locked)
 
-    # In `SheetProtection`, False means that an operation is not blocked.
-    allowed_operations = dict.fromkeys(
-        ("formatCells", "formatColumns", "formatRows", "insertRows", "sort", "autoFilter"), False
+    pane = '<pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/>'
+    yield f'{_DECLARATION}<worksheet xmlns="{_MAIN}"><sheetViews><sheetView workbookViewId="0">{pane}</sheetView>'
+    columns = "".join(
+        f'<col min="{index + 1}" max="{index + 1}" width="{_column_width(sheet, index, first_rows)}" customWidth="1"'
+        f' style="{cells.style(style_of(index)._replace(is_grey=False))}"/>'
+        for index in range(len(sheet.headings))
     )
-    worksheet.protection = SheetProtection(sheet=True, **allowed_operations)
-    unlocked = Protection(locked=False)
-    grey = PatternFill("solid", fgColor="E7E6E6")
-    for column_index in range(len(sheet.headings)):
-        column = worksheet.column_dimensions[get_column_letter(column_index + 1)]
-        if column_index not in sheet.locked:
-            column.protection = unlocked
-        elif len(sheet.locked) < len(sheet.headings) and column_index not in sheet.wide:
-            column.width = _LOCKED_WIDTH
+    yield f"</sheetViews><cols>{columns}</cols><sheetData>" if columns else "</sheetViews><sheetData>"
+    yield _row_xml(1, sheet.headings, lambda index: (_column_letters(index), cells.for_column(_Style(is_bold=True))))
+    writer_of = cache(lambda index: (_column_letters(index), cells.for_column(style_of(index))))
+    numbered = enumerate(chain(first_rows, rows), 2)
+    while piece := "".join(_row_xml(number, row, writer_of) for number, row in islice(numbered, _ROWS_PER_PIECE)):
+        yield piece
+    yield "</sheetData>"
+    if sheet.locked:  # 0 means that an operation is not blocked.
+        yield (
+            '<sheetProtection sheet="1" formatCells="0" formatColumns="0" formatRows="0" insertRows="0" sort="0"'
+            ' autoFilter="0"/>'
+        )
+    if dropdowns := "".join(
+        f'<dataValidation type="list" allowBlank="1"'
+        f' sqref="{_column_letters(index)}2:{_column_letters(index)}{_LAST_ROW}">'
+        f"<formula1>{_xml_text(formula)}</formula1></dataValidation>"
+        for index, formula in sheet.dropdowns.items()
+    ):
+        yield f"<dataValidations>{dropdowns}</dataValidations>"
+    yield "</worksheet>"
 
-    def lock(cells: list[WriteOnlyCell]) -> list[WriteOnlyCell]:
-        for column_index, cell in enumerate(cells):
-            if column_index in sheet.locked:
-                cell.fill = grey
-            else:
-                cell.protection = unlocked
-        return cells
 
-    return lock
+def _row_xml(number: int, row: Sequence[Value], writer_of: Callable[[int], tuple[str, Callable[[Value], str]]]) -> str:
+    name = str(number)
+    columns = zip(row, map(writer_of, count()), strict=False)
+    cells = [f'<c r="{letters}{name}{write(value)}' for value, (letters, write) in columns]
+    return f'<row r="{name}">{"".join(cells)}</row>'
 
 
-def _cell(worksheet: WriteOnlyWorksheet, value: Value, *, bold: bool = False) -> WriteOnlyCell:
-    from openpyxl.cell import WriteOnlyCell
-    from openpyxl.styles import Alignment, Font
+def _column_letters(index: int) -> str:
+    before, last = divmod(index, len(ascii_uppercase))
+    return (_column_letters(before - 1) if before else "") + ascii_uppercase[last]
 
-    cell = WriteOnlyCell(worksheet)
-    set_value(cell, value)
-    if isinstance(value, dt.date):
-        cell.number_format = THAI_DATE
-    elif isinstance(value, str) and "\n" in value:
-        cell.alignment = Alignment(wrap_text=True, vertical="top")
-    if bold:
-        cell.font = Font(bold=True)
-    return cell
+
+def _column_width(sheet: ExportSheet, index: int, rows: Sequence[Sequence[Value]]) -> int:
+    if index in sheet.locked and index not in sheet.wide and len(sheet.locked) < len(sheet.headings):
+        return _LOCKED_WIDTH
+    widest = max(len(str(row[index] or "")) for row in (sheet.headings, *rows) if index < len(row))
+    return min(max(widest + 2, _MIN_COLUMN_WIDTH), _MAX_COLUMN_WIDTH)
+
+
+def _sheet_name(name: str, taken: Collection[str]) -> str:
+    """Return a name that Excel accepts: unique, without certain characters, and at most 31 characters long."""
+    stem = re.sub(r"[\\/*?:\[\]]", " ", _INVALID_IN_XML.sub("", name))[:31].strip("'") or "Sheet"
+    candidates = chain([stem], (stem[: 31 - len(str(number))] + str(number) for number in count(1)))
+    return next(candidate for candidate in candidates if candidate.lower() not in map(str.lower, taken))
+
+
+def _xml_text(text: str) -> str:
+    return html.escape(text).replace("\r", "&#13;")
+
+
+def _package_parts(names: Sequence[str], cells: _CellWriter) -> dict[str, str]:
+    """Return the XML of everything but the sheets, by path."""
+    kinds = {f"worksheets/sheet{number}.xml": "worksheet" for number in range(1, len(names) + 1)}
+    kinds |= {"styles.xml": "styles", "sharedStrings.xml": "sharedStrings"}
+    types = "".join(
+        f'<Override PartName="/xl/{path}" ContentType="{_PART_TYPE}.{kind}+xml"/>'
+        for path, kind in (kinds | {"workbook.xml": "sheet.main"}).items()
+    )
+    sheets = "".join(
+        f'<sheet name="{_xml_text(name)}" sheetId="{number}" r:id="rId{number}"/>'
+        for number, name in enumerate(names, 1)
+    )
+    texts = "".join(f'<si><t xml:space="preserve">{_xml_text(text)}</t></si>' for text in cells.texts)
+    return {
+        "[Content_Types].xml": f'<Types xmlns="{_SCHEMAS}/package/2006/content-types">'
+        '<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>'
+        f'<Default Extension="xml" ContentType="application/xml"/>{types}</Types>',
+        "_rels/.rels": _relationships({"xl/workbook.xml": "officeDocument"}),
+        "xl/_rels/workbook.xml.rels": _relationships(kinds),
+        "xl/workbook.xml": f'<workbook xmlns="{_MAIN}" xmlns:r="{_RELATIONSHIPS}">'
+        f"<bookViews><workbookView/></bookViews><sheets>{sheets}</sheets></workbook>",
+        "xl/sharedStrings.xml": f'<sst xmlns="{_MAIN}">{texts}</sst>',
+        "xl/styles.xml": _styles_xml(cells.styles),
+    }
+
+
+def _relationships(kinds: Mapping[str, str]) -> str:
+    entries = "".join(
+        f'<Relationship Id="rId{number}" Type="{_RELATIONSHIPS}/{kind}" Target="{path}"/>'
+        for number, (path, kind) in enumerate(kinds.items(), 1)
+    )
+    return f'<Relationships xmlns="{_SCHEMAS}/package/2006/relationships">{entries}</Relationships>'
+
+
+def _styles_xml(styles: Collection[_Style]) -> str:
+    formats = "".join(
+        f'<xf numFmtId="{164 if style.is_date else 0}" fontId="{style.is_bold:d}" fillId="{2 if style.is_grey else 0}"'
+        f' borderId="0" xfId="0" quotePrefix="{style.is_quoted:d}" applyNumberFormat="1" applyFont="1" applyFill="1"'
+        ' applyAlignment="1" applyProtection="1">'
+        + ('<alignment vertical="top" wrapText="1"/>' if style.wraps else "")
+        + f'<protection locked="{not style.is_unlocked:d}"/></xf>'
+        for style in styles
+    )
+    font = '<sz val="11"/><name val="Calibri"/></font>'
+    return (
+        f'<styleSheet xmlns="{_MAIN}"><numFmts count="1"><numFmt numFmtId="164" formatCode="{THAI_DATE}"/></numFmts>'
+        f'<fonts count="2"><font>{font}<font><b/>{font}</fonts><fills count="3">'
+        '<fill><patternFill patternType="none"/></fill><fill><patternFill patternType="gray125"/></fill>'
+        '<fill><patternFill patternType="solid"><fgColor rgb="FFE7E6E6"/></patternFill></fill></fills>'
+        '<borders count="1"><border><left/><right/><top/><bottom/><diagonal/></border></borders>'
+        '<cellStyleXfs count="1"><xf numFmtId="0" fontId="0" fillId="0" borderId="0"/></cellStyleXfs>'
+        f'<cellXfs count="{len(styles)}">{formats}</cellXfs>'
+        '<cellStyles count="1"><cellStyle name="Normal" xfId="0" builtinId="0"/></cellStyles></styleSheet>'
+    )
