@@ -78,6 +78,10 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
         "counts it twice. To move it back, add this year to the file and leave this project's cell empty."
     ),
     Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not imported. Write latitude and longitude, such as 18.29, 99.49."),
+    Doubt.NO_STRATEGY: _l(
+        "%(field)s: the cell is not imported, because “%(other)s” does not identify one strategy. Write numbers or "
+        "names, such as 2, 5."
+    ),
     Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not imported."),
     Doubt.NO_PROJECT: _l(
         "“%(new)s” does not identify one project. Check the name, or copy a row of that project's activities."

@@ -97,7 +97,7 @@ def read_lists(session: Session, unit: str, period: FiscalYearRange, files: Mapp
     for kind, file in sorted(files.items()):  # indicators come first, because projects refer to them
         name = clean_content_text(file.name)[:_MAX_FILE_NAME_LENGTH]
         try:
-            proposal = _propose_import(content, kind, file, surroundings)
+            proposal = _propose_import(session, content, kind, file, surroundings)
         except DomainError as error:
             error.facts |= {"field": str(kind), "file_name": name}
             raise
@@ -119,10 +119,11 @@ def read_lists(session: Session, unit: str, period: FiscalYearRange, files: Mapp
 
 
 def _propose_import(
-    content: Content, kind: ListKind, file: ListFile, surroundings: OfficeAndAreaMatcher
+    session: Session, content: Content, kind: ListKind, file: ListFile, surroundings: OfficeAndAreaMatcher
 ) -> ListImportProposal:
     """Reject the whole list if a row cannot be imported. Findings about single cells do not reject it."""
     from workflows.plans.content.imports.reading import read_list
+    from workflows.plans.content.imports.strategies import load_strategies
 
     parsed_list = read_list(file.data, content.frame, kind, choices=file.choices)
     require_answered(parsed_list.interpretation)
@@ -130,7 +131,10 @@ def _propose_import(
         raise no_table(str(kind), [])
     # The ids in an exported workbook belong to the plan that it was exported from.
     proposal = propose_list_import(
-        content, replace(parsed_list, lines=[replace(row, uid=None) for row in parsed_list.lines]), surroundings
+        content,
+        replace(parsed_list, lines=[replace(row, uid=None) for row in parsed_list.lines]),
+        surroundings,
+        strategies=load_strategies(session, content.frame),
     )
     # `LEFT` marks a row that the import would leave out.
     if rejected := [row.at for row in proposal.lines if row.state is ImportOutcomeState.LEFT]:

@@ -6,6 +6,7 @@ import io
 from dataclasses import replace
 from decimal import Decimal
 
+import pytest
 from openpyxl import load_workbook
 
 from tests.support.imports.list_files import workbook
@@ -178,6 +179,18 @@ def test_a_known_project_changes_by_cell_and_the_same_works_elsewhere_are_anothe
     found = lay(divided, file)
     assert proposal_lines(found)[1] == ("unchanged", {"money.2028": "divided", "money.2029": "divided"})
     assert (found.after.money("project"), found.is_whole) == (divided.money("project"), False)
+
+
+@pytest.mark.parametrize("heading", ["ยุทธศาสตร์ชาติ", "ความสอดคล้องกับยุทธศาสตร์ชาติ 20 ปี (ด้านที่)"])
+def test_a_column_of_national_strategies_links_projects_and_reports_an_unknown_entry(heading) -> None:
+    file = workbook(("ชื่อโครงการ", heading, "ปี 2571"), ("สร้างฝาย", "ด้านที่ 2, 5", 500_000), ("ขุดสระ", "2, 9", 500_000))
+
+    found = lay(plan(), file)
+
+    linked = [[link.node for link in project.body.alignments] for project in found.after.every(Project)[1:]]
+    assert linked == [["ด้านที่ 2", "ด้านที่ 5"], []]
+    assert proposal_lines(found)[1][1] == {"strategy": "no_strategy"}
+    assert lay(found.after, file).items == []
 
 
 def test_coordinates_a_misspelt_district_and_a_division_of_an_office_are_understood() -> None:

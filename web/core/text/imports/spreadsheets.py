@@ -114,6 +114,7 @@ FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
     "measure": _l("Indicator"),
     "place": _l("Project location"),
     "point": _l("Coordinates"),
+    "strategy": _l("National strategy"),
     "area": _l("Area code"),
     "year": _l("Year"),
     "quarter": _l("Quarter"),

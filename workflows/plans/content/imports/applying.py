@@ -16,6 +16,7 @@ from workflows.imports.readers.formats.docx.passages import Text
 from workflows.plans.content.imports.edits import ManualEdits
 from workflows.plans.content.imports.lines import ParsedList
 from workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
+from workflows.plans.content.imports.strategies import load_strategies
 from workflows.plans.content.linking.planned_projects import PROPOSAL_LINKER
 from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.objects.rows import load_plan_frame
@@ -53,7 +54,10 @@ def preview_list_import(
     content = get_working_content(read.session, document)
     matcher = OfficeAndAreaMatcher.of(read.session, document.unit)
     edits = ManualEdits(read.session, document.id, content)
-    return propose_list_import(content, parsed_list, matcher, share=share, edits=edits, overriding=overriding)
+    strategies = load_strategies(read.session, content.frame)
+    return propose_list_import(
+        content, parsed_list, matcher, share=share, edits=edits, overriding=overriding, strategies=strategies
+    )
 
 
 def apply_list_import(
@@ -78,7 +82,14 @@ def apply_list_import(
         matcher = OfficeAndAreaMatcher.of(uow.session, copy.frame.unit)
         edits = ManualEdits(uow.session, copy.document.id, before)
         proposal = propose_list_import(
-            before, parsed_list, matcher, without=without, share=copy.share, edits=edits, overriding=overriding
+            before,
+            parsed_list,
+            matcher,
+            without=without,
+            share=copy.share,
+            edits=edits,
+            overriding=overriding,
+            strategies=load_strategies(uow.session, copy.frame),
         )
         # changes in an exported workbook count as manual edits
         copy.is_import = not any(line.uid for line in parsed_list.lines)

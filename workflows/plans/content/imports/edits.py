@@ -24,13 +24,14 @@ from workflows.plans.content.imports.lines import (
     RowOutcome,
     comparable_text,
 )
+from workflows.plans.content.imports.strategies import STRATEGY_TREE
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.codec import from_plain
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
 from workflows.plans.content.objects.name_matching import is_link_target
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Part, Place, Stage
-from workflows.plans.content.project_reader.headings import POINT
+from workflows.plans.content.project_reader.headings import POINT, STRATEGY
 from workflows.plans.content.storage.change_log import Entry, Log
 from workflows.plans.content.storage.working_copy import ChangeAction
 
@@ -158,12 +159,14 @@ def _changed_cells(entry: Entry, *, is_part: bool) -> Collection[str]:
 
 def _cell_values(field: str, value: Any) -> Iterator[tuple[str, str]]:
     """Yield the name and value of each list cell that an object's field fills."""
-    if field not in {"links", "parties", "typed", MONEY, VALUES}:
+    if field not in {"links", "alignments", "parties", "typed", MONEY, VALUES}:
         yield from ((cell, str(value)) for cell in _CELLS_BY_FIELD.get(field, (field,)) if value is not None)
         return
     for element in value or ():
         if field == "links":
             yield element["kind"], element.get("uid") or element.get("typed", "")
+        elif field == "alignments" and element["tree"] == STRATEGY_TREE:
+            yield STRATEGY, element["node"]
         elif field == "typed":
             yield element["field"], element["text"]
         elif field == VALUES:

@@ -72,6 +72,7 @@ class Doubt(StrEnum):
     RENAMED = "renamed"  # an unlisted project has this place and office, and a similar name or budget
     OTHER_YEAR = "other_year"  # the list lacks this year, to which an amount that it restores may have moved
     NO_POINT = "no_point"  # not a latitude and longitude
+    NO_STRATEGY = "no_strategy"  # a part of the cell is not the number or name of a national strategy
     DIVIDED = "divided"  # the plan has this money in several parts, and the list does not say which changes
     CONFLICT = "conflict"  # the cell has also changed in the plan since the workbook was exported
     GONE = "gone"  # the object does not exist in the plan
@@ -91,6 +92,7 @@ DOUBTS_NEEDING_NO_FIX: Final = MANUAL_EDIT_DOUBTS | {Doubt.OTHER_SET}
 """These doubts are not errors in the list, so their rows are not returned for correction."""
 SKIPPING_DOUBTS: Final = DOUBTS_NEEDING_NO_FIX | {
     Doubt.NO_POINT,
+    Doubt.NO_STRATEGY,
     Doubt.DIVIDED,
     Doubt.CONFLICT,
     Doubt.GONE,

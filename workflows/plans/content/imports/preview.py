@@ -51,6 +51,7 @@ from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.office_shares import OfficeShare
+from workflows.plans.references.models import TreeNode
 
 NAME_CELLS: Final = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure", ListKind.ACTIVITIES: "name"}
 """The cell that holds the name, for each kind of row."""
@@ -140,11 +141,12 @@ def propose_list_import(
     share: OfficeShare | None = None,
     edits: ManualEdits | None = None,
     overriding: Collection[RowLocation] = (),
+    strategies: Sequence[TreeNode] | None = None,
 ) -> ListImportProposal:
     """Compare a list with a plan, or with an office's share of it.
 
     Rows in `without` are skipped, but no other row can match their objects. Manual edits and conflicting cells are
-    kept, except in the rows in `overriding`.
+    kept, except in the rows in `overriding`. `strategies` are the national strategies, by default the built-in ones.
     """
     content = share.visible_content(content) if share else content
     propose_other_rows = partial(
@@ -154,6 +156,7 @@ def propose_list_import(
         share=share,
         edits=edits,
         overriding=overriding,
+        strategies=strategies,
     )
     if all(row.kind is not ListKind.ACTIVITIES for row in parsed_list.lines):
         return propose_other_rows(content, parsed_list)
@@ -256,8 +259,9 @@ def _propose_projects_and_indicators(
     share: OfficeShare | None,
     edits: ManualEdits | None,
     overriding: Collection[RowLocation],
+    strategies: Sequence[TreeNode] | None,
 ) -> ListImportProposal:
-    projects = ProjectRowMatcher(content, office_and_area_matcher, parsed_list.confirmed)
+    projects = ProjectRowMatcher(content, office_and_area_matcher, parsed_list.confirmed, strategies)
     former_name_matchers: dict[ListKind, _RowMatcher] = (
         {
             ListKind.PROJECTS: ProjectRowMatcher(edits.former_content, office_and_area_matcher),

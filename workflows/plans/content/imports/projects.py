@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
 from dataclasses import replace
-from functools import cached_property
+from functools import cache, cached_property
 from heapq import nlargest
 from itertools import chain, islice
 from operator import itemgetter
@@ -18,13 +18,14 @@ from typing import Any, Final, TypeVar
 from workflows.imports.readers.findings import Code
 from workflows.plans.content.imports.lines import MONEY, Doubt, Guess, ListRow, RowOutcome, Value, comparable_text
 from workflows.plans.content.imports.project_money import money_cells, with_money
+from workflows.plans.content.imports.strategies import STRATEGY_TREE, StrategyMatcher
 from workflows.plans.content.objects.kinds import BODIES, Activity, Project, ProjectSet
 from workflows.plans.content.objects.name_matching import NameIndex, OfficeAndAreaMatcher, is_link_target, matching_key
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.unmatched_names import link_targets_for
 from workflows.plans.content.objects.values import Kind, Link, Part, Party, Place
 from workflows.plans.content.project_reader.duplicates import comparable_yearly_amounts
-from workflows.plans.content.project_reader.headings import BRIEF_FIELDS, POINT
+from workflows.plans.content.project_reader.headings import BRIEF_FIELDS, POINT, STRATEGY
 from workflows.plans.content.projects.coordinates import format_coordinates, read_point
 from workflows.plans.content.similarity.similar_names import (
     extract_trigrams,
@@ -33,6 +34,7 @@ from workflows.plans.content.similarity.similar_names import (
     trigram_bitmap,
 )
 from workflows.plans.content.storage.working_copy import new_uid
+from workflows.plans.references.models import TreeNode
 
 T = TypeVar("T")
 B = TypeVar("B", Project, Activity)
@@ -74,8 +76,13 @@ class ProjectRowMatcher:
     """Matches imported rows to the projects of a plan and calculates what each row changes."""
 
     def __init__(
-        self, content: Content, office_and_area_matcher: OfficeAndAreaMatcher, confirmed: Collection[str] = ()
+        self,
+        content: Content,
+        office_and_area_matcher: OfficeAndAreaMatcher,
+        confirmed: Collection[str] = (),
+        strategies: Sequence[TreeNode] | None = None,
     ) -> None:
+        self._match_strategies = cache(StrategyMatcher(strategies).match)
         self._content = content
         self._confirmed = confirmed
         self._offices_and_areas = office_and_area_matcher
@@ -219,6 +226,7 @@ class ProjectRowMatcher:
         for kind in _LINK_KINDS:
             body = self._with_links(row, kind, body, outcome)
         body = _with_point(row, self.with_office_and_place(row, body, outcome), outcome)
+        body = self._with_strategies(row, body, outcome)
         activities = self._content.parts(project.uid, Activity)
         body, activity = with_money(row, body, activities, outcome)
         outcome.items.append(replace(project, body=body, parent=parent))
@@ -268,6 +276,21 @@ class ProjectRowMatcher:
         if links == old_links:
             return body
         return replace(body, links=(*other_links, *(link for link in links if link.uid not in linked_uids)))
+
+    def _with_strategies(self, row: ListRow, body: Project, outcome: RowOutcome) -> Project:
+        """Return the project with the national strategies of a row. A cell is imported either whole or not at all."""
+        if not row.text(STRATEGY):
+            return body
+        old = {link.node: link for link in body.alignments if link.tree == STRATEGY_TREE}
+        outcome.before = {**outcome.before, STRATEGY: ", ".join(old)}
+        links, unmatched = self._match_strategies(row.text(STRATEGY))
+        if unmatched:
+            outcome.doubts[STRATEGY] = (Doubt.NO_STRATEGY, ", ".join(unmatched))
+        if unmatched or not links or {link.node for link in links} == old.keys():
+            return body
+        outcome.changed.add(STRATEGY)
+        others = (link for link in body.alignments if link.tree != STRATEGY_TREE)
+        return replace(body, alignments=(*others, *(old.get(link.node, link) for link in links)))
 
     def _with_lead_offices(self, row: ListRow, body: B, outcome: RowOutcome) -> B:
         old_leads: list[Party] = [party for party in body.parties if party.part is Part.LEADS]

@@ -50,7 +50,7 @@ from workflows.plans.content.objects.kinds import (
 )
 from workflows.plans.content.objects.name_matching import is_link_target
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.project_reader.headings import POINT
+from workflows.plans.content.project_reader.headings import POINT, STRATEGY
 
 _UID = "uid"
 _STAMP = "stamp"
@@ -83,6 +83,7 @@ _HEADINGS: Final[Mapping[ListKind, Mapping[str, str]]] = {
         "outcome": "ผลลัพธ์",
         "target_group": "กลุ่มเป้าหมาย",
         POINT: "พิกัด",
+        STRATEGY: "ยุทธศาสตร์ชาติ",
         **_SYSTEM_HEADINGS,
     },
     ListKind.INDICATORS: {
@@ -213,7 +214,7 @@ def _column_headings(kind: ListKind, used_fields: Collection[str]) -> dict[str, 
     """Return a sheet's headings by field name, with a column for each year in use."""
     columns: dict[str, str] = {}
     for name, heading in _HEADINGS[kind].items():
-        if name == POINT and name not in used_fields:
+        if name in (POINT, STRATEGY) and name not in used_fields:
             continue
         years = sorted(
             int(year) for field_name in used_fields if (year := field_name.removeprefix(f"{name}.")).isdecimal()

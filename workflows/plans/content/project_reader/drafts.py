@@ -119,7 +119,7 @@ class ProjectDraft:
             source=_source_text(texts),
             more={
                 name: texts[name]
-                for name in (headings.GUIDELINE, headings.POINT, *headings.BRIEF_FIELDS)
+                for name in (headings.GUIDELINE, headings.POINT, headings.STRATEGY, *headings.BRIEF_FIELDS)
                 if name in texts
             },
             activities=_activity_lines(self.entries),

@@ -42,6 +42,8 @@ ACTIVITY = "activity"
 GUIDELINE = "guideline"
 # coordinates
 POINT = "point"
+# the national strategies that a project serves
+STRATEGY = "strategy"
 BRIEF_FIELDS: Final = ("reason", "objectives", "output", "outcome", "target_group")
 """The descriptive texts of a project brief, which is the official form จ.1-1."""
 GROUPS: Final = (ISSUE, PROGRAMME, SET)
@@ -57,6 +59,7 @@ TEXTS: Final = (
     *PARTS_OF_PLACE,
     GUIDELINE,
     POINT,
+    STRATEGY,
     *BRIEF_FIELDS,
 )
 LABELS: Final = (*TEXTS, ACTIVITY)
@@ -104,6 +107,13 @@ field_for_heading: Final = field_finder(
         (ACTIVITY, r"(?:เป้าหมาย)?ผลผลิตของครุภัณฑ์|(?:ชื่อ|รายการ|รายละเอียด(?:ของ)?)?ครุภัณฑ์"),
         ("outcome", rf"ผลลัพธ์(?:จากการดำเนิน(?:งาน)?)?{_OF_THE_PROJECT}|(?:ผล|ประโยชน์)ที่คาดว่าจะได้รับ|outcomes?"),
         ("target_group", rf"กลุ่มเป้าหมาย{_OF_THE_PROJECT}(?:(?:และ)?ผู้(?:ได้)?รับประโยชน์)?|targetgroups?"),
+        (
+            STRATEGY,
+            (
+                rf"(?:ภายใต้|ตาม|ด้าน|ของ)*{_RELATED_TO}(?:เชื่อมโยง(?:กับ)?)?(?:แผน)?(?:ยุทธศาสตร์|ยุทธ[ฯ์]?|ยศ)ชาติ"
+                rf"(?:ระยะ|20ปี|6ด้าน|ด้าน|ที่|{_YEAR_RANGE})*{_RELATED_TO}|nationalstrateg(?:y|ies)"
+            ),
+        ),
         (
             ISSUE,
             rf"{_RELATED_TO}(?:ประเด็น(?:การ)?(?:พัฒนา|ยุทธศาสตร์)?|ยุทธศาสตร์)(?:ของ)?(?:(?:กลุ่ม)?จังหวัด)?{_RELATED_TO}|(?:development)?issue",

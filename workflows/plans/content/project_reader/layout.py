@@ -31,7 +31,7 @@ from workflows.plans.content.project_reader.suggested_choices import KEEP, Propo
 _NUMBER: Final = re.compile(r"(?:โครงการที่ ?)?\(?(\d{1,6}(?:[.\-/]\d{1,4}){0,5})[.)]?(?: ?\(ต่อ\)|\*+)?")
 _NUMBER_IN_NAME: Final = re.compile(r"(?:โครงการที่ ?)?(\d{1,4}(?:\.\d{1,3}){0,5})(?:[.)](?!\d)|(?<=\.\d) | (?=โครงการ))")
 _WITHOUT_BUDGET: Final = re.compile(r"\(?ไม่(?:ใช้|มี|ได้ใช้) ?งบ(?:ประมาณ|ฯ)?\)?|\(?บาท\)?|\((?:งบ|เงิน|อบ[ตจ]|อุดหนุน)\D*\)")
-_TICKABLE_FIELDS: Final = (headings.SOURCE, headings.ISSUE, headings.PROGRAMME, headings.OFFICE)
+_TICKABLE_FIELDS: Final = (headings.SOURCE, headings.ISSUE, headings.PROGRAMME, headings.OFFICE, headings.STRATEGY)
 
 
 class Layout:
@@ -145,7 +145,9 @@ class Layout:
         }
         for field, columns in self._ticks.items():
             answers = ticked_headings({column.levels[-1]: cells.texts.get(column.at, "") for column in columns})
-            if len(answers) > 1:
+            if field == headings.STRATEGY:
+                texts[field] = ", ".join(answers)
+            elif len(answers) > 1:
                 if answer := self.proposals.correction(cells.at.row, columns[0].at, (*answers, KEEP)):
                     texts[field] = answer
                 else:
