@@ -8,18 +8,21 @@ from contextlib import closing
 
 import pytest
 from lxml import html
+from sqlalchemy import select
 
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ranking import MILLION, add_projects, content, order, submit_cycle
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.paper_records import decided
+from tests.support.plans.submitted_content import submit_content
 from workflows.budget.action_plans.ranking import commands
 from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.objects.kinds import Activity
+from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.rule_facts import Facts, Works
-from workflows.plans.content.objects.values import Money
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Alignment, Money
 from workflows.plans.content.storage.working_copy import edit_working_copy
-from workflows.plans.models import FileRead
+from workflows.plans.models import Document, FileRead
 
 JSON = {"Accept": "application/json"}
 
@@ -194,8 +197,15 @@ def test_the_list_of_a_cycle_pages_filters_exports_and_hides_other_units(databas
         page = page_of(nation, f"{url}?page=2")
         assert len(page.xpath("//main//tbody/tr")) == 10
         assert page.xpath("//main//dd/text()") == ["29,999,999.70", "30,000,000", "30,000,000.30", "30,000,000"]
+        with office.engine.unit_of_work() as uow:
+            plan_key = uow.session.scalars(select(Document.plan_key).filter_by(unit="TH-54")).one()
+            project = Project(alignments=(Alignment(tree="strategy", node="ด้านที่ 1"),))
+            money = tuple(Money(year=2029, satang=MILLION, source=source) for source in ("", "งบจังหวัด"))
+            items = Item(uid="p1", body=project), Item(uid="a1", parent="p1", body=Activity(money=money))
+            submit_content(uow, plan_key, items)
         lines = nation.get(f"{url}?format=csv").text.splitlines()
         assert len(lines) == 61
-        assert lines[1].endswith(",2000000.00,1999999.98,0.00")
-        assert lines[4].endswith(",2000000.00,,")
+        assert lines[1].split(",")[5:8] == ["2000000.00", "1999999.98", "0.00"]
+        assert lines[1].endswith(",1,2572,จังหวัด,งบจังหวัด,,ด้านที่ 1 ความมั่นคง,,,2000000.00,2000000.00,,")
+        assert lines[4].split(",")[5:8] == ["2000000.00", "", ""]
         assert nation.get(f"{url}?format=xlsx").data.startswith(b"PK")

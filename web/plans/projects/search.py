@@ -1,4 +1,4 @@
-"""Searches the projects of submitted plans by name, place, office and money, as a list or on a map.
+"""Searches the projects of submitted plans by name, place, office, goal and money, as a list, a workbook or a map.
 
 A submitted edition is read-only, or "sealed". The URL parameters `least` and `most` limit the budget.
 """
@@ -7,23 +7,26 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
-from flask import render_template, url_for
+from flask import Response, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import Reading, reading
-from web.core.inputs import Query, SearchText
+from web.core.http.downloads import download_sheet
+from web.core.inputs import OneOf, Query, SearchText
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import area_name
+from web.core.text.funders import FUNDER_LABELS
 from web.plans.projects.blueprint import sealed
 from web.plans.projects.choices import districts_of
 from web.plans.projects.maps import (
@@ -33,6 +36,7 @@ from web.plans.projects.maps import (
     draw_provinces,
     province_label_position,
 )
+from web.plans.projects.search_export import OMISSION_LABELS, goal_label, search_sheet
 from web.plans.working_copy import plan_url_arguments
 from workflows.core.charts.geometry import grid_position
 from workflows.core.typed_values.numbers import parse_baht
@@ -40,6 +44,7 @@ from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
 from workflows.organization.geography import provinces, provinces_overlapping
 from workflows.plans.content.models import SealedProject
+from workflows.plans.content.projects.project_goals import Goal, GoalNames
 from workflows.plans.content.projects.project_search import (
     MAX_POINTS,
     ProjectFilter,
@@ -66,6 +71,9 @@ class ProjectQuery(Query):
     cycle = SearchText()
     unit = SearchText()
     whose = SearchText()
+    goal = SearchText()  # the codes of a reference tree and its node, with a colon between them
+    tree = SearchText()  # the reference tree by which the money is totalled
+    file_format = OneOf(("xlsx",), name="format")
 
     def filters(self) -> dict[str, str]:
         """Return the filters that are set, by their names in the URL."""
@@ -77,6 +85,8 @@ class ProjectQuery(Query):
             "cycle": self.cycle,
             "unit": self.unit,
             "whose": self.whose,
+            "goal": self.goal,
+            "tree": self.tree,
         }
         return {name: text for name, text in filters.items() if text}
 
@@ -86,7 +96,8 @@ class ProjectSearchResults:
     """A project search, with the editions that it covers and the template values of its form."""
 
     search: ProjectSearch
-    sources_by_hash: Mapping[str, SearchSource]
+    goal_names: GoalNames
+    goal_labels: Mapping[str, Mapping[str, str]]  # The national goals in use, by tree and node.
     provinces: Sequence[str]  # The provinces of the searched plans.
     province: str  # The province that is shown, or empty if there are several.
     form: Mapping[str, Any]
@@ -95,17 +106,32 @@ class ProjectSearchResults:
 @sealed.get("")
 @signed_in
 @describe_route(_l("Projects in sealed plans you can access"), expect.ANY_USER)
-def index() -> str:
-    """List the matching projects. By default, an agency sees only its own."""
+def index() -> str | Response:
+    """List the matching projects with their totals, or export them. By default, an agency sees only its own."""
     with reading() as read:
         results = _search_from_request(read)
-        page = offset_page("page", results.search.total().projects)
-        rows = [
-            (project, results.sources_by_hash[project.sha256])
-            for project in results.search.page(skip=page.offset, limit=PAGE_SIZE)
-        ]
+        search = results.search
+        if ProjectQuery().file_format:
+            return download_sheet(search_sheet(search, results.goal_names), "xlsx")
+        total = search.total()
+        page = offset_page("page", total.projects)
+        projects = search.page(skip=page.offset, limit=PAGE_SIZE)
+        asked = results.form["asked"]
+        trees = (asked.get("tree"), asked.get("goal", "").partition(":")[0], *results.goal_labels)
+        tree = next((code for code in trees if code in results.goal_labels), "")
         return render_template(
-            "projects/search.html", lines=rows, pagination=page, address=sealed_project_url, **results.form
+            "projects/search.html",
+            lines=[(project, search.sources[project.sha256]) for project in projects],
+            pagination=page,
+            address=sealed_project_url,
+            total=total,
+            money=search.money(),
+            money_of=search.money_of(projects),
+            funder_labels=FUNDER_LABELS,
+            omission_labels=OMISSION_LABELS,
+            tree=tree,
+            by_goal=search.by_goal(tree),
+            **results.form,
         )
 
 
@@ -120,7 +146,8 @@ def on_map() -> str:
         rows = [(area, _area_label(area), tallies[area]) for area in sorted(tallies, key=lambda area: not area)]
         points = results.search.points()
         map_drawing = _draw_search_map(results, tallies, points[:MAX_POINTS]) if results.provinces else None
-        context = {"province": results.province, "most": MAX_POINTS if points[MAX_POINTS:] else 0}
+        most = MAX_POINTS if points[MAX_POINTS:] else 0
+        context = {"province": results.province, "most": most, "total": results.search.total()}
         return render_template("projects/map.html", rows=rows, drawing=map_drawing, **context, **results.form)
 
 
@@ -128,20 +155,28 @@ def _search_from_request(read: Reading) -> ProjectSearchResults:
     visibility = sight()
     query = ProjectQuery().filters()
     searched = get_search_scope(read.session, visibility, current_user.actor.capacity, cycle=query.get("cycle", ""))
-    sources = {
-        key: source for key, source in searched.sources.items() if query.get("unit") in {None, source.document.unit}
-    }
-    searched_provinces = sorted(
-        {code for source in sources.values() for code in provinces_overlapping(source.document.unit)}
-    )
     area = query["area"] if _AREA_CODE_PATTERN.fullmatch(query.get("area", "")) else ""
     money = {name: parse_baht(query[name]) for name in ("least", "most") if not is_blank_cell(query.get(name))}
     # `seat` is the user's own office, if they work at an agency.
     office = visibility.seat if query.get("whose") != "all" else ""
+    tree, _colon, node = query.get("goal", "").partition(":")
     criteria = ProjectFilter(
-        text=query.get("q", ""), area=area, office=office, min_amount=money.get("least"), max_amount=money.get("most")
+        text=query.get("q", ""),
+        area=area,
+        office=office,
+        unit=query.get("unit", ""),
+        goal=(tree, node) if tree or node else None,
+        min_amount=money.get("least"),
+        max_amount=money.get("most"),
     )
-    search = ProjectSearch(read.session, sources, criteria)
+    search = ProjectSearch(read.session, searched.sources, criteria)
+    sources = search.sources
+    searched_provinces = sorted(
+        {code for source in sources.values() for code in provinces_overlapping(source.document.unit)}
+    )
+    goals_by_unit = search.goals_by_unit()
+    goal_names = GoalNames(read.session, goals_by_unit)
+    goal_labels = _national_goal_labels(goal_names, {goal for goals in goals_by_unit.values() for goal in goals})
     province = ""
     if area:
         province = f"TH-{area[:PROVINCE]}"
@@ -150,7 +185,9 @@ def _search_from_request(read: Reading) -> ProjectSearchResults:
     province = province if province in provinces() else ""
     form = {
         "asked": query,
-        "total": search.total(),
+        "goal_labels": goal_labels,
+        "tree_titles": goal_names.titles,
+        "are_action_plans": any(source.document.is_action_plan for source in sources.values()),
         # counts the amounts that could not be parsed
         "unread_of": search.count_unreadable,
         "plans": len(sources),
@@ -162,7 +199,20 @@ def _search_from_request(read: Reading) -> ProjectSearchResults:
         "areas": [(code.removeprefix("TH-"), area_name(code)) for code in sorted(searched_provinces, key=area_name)],
         "districts": [(area_name(province), districts_of(province))] if province else (),
     }
-    return ProjectSearchResults(search, sources, searched_provinces, province, form)
+    return ProjectSearchResults(search, goal_names, goal_labels, searched_provinces, province, form)
+
+
+def _national_goal_labels(names: GoalNames, goals: Iterable[Goal]) -> dict[str, dict[str, str]]:
+    """Return the labels of the national goals by tree and node, in the order of their numbers."""
+    nodes: dict[str, defaultdict[str, list[str]]] = {tree: defaultdict(list) for tree in names.national}
+    for goal in sorted(goals, key=lambda goal: re.sub(r"\d+", lambda number: number[0].zfill(9), goal.node)):
+        if goal.tree in nodes:
+            nodes[goal.tree][goal.node].append(names.name(goal))
+    return {
+        tree: {node: goal_label(node, node_names) for node, node_names in tree_nodes.items()}
+        for tree, tree_nodes in nodes.items()
+        if tree_nodes
+    }
 
 
 def _draw_search_map(

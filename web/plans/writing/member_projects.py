@@ -57,7 +57,7 @@ def members(cycle: str, unit: str) -> str:
             if (space.document.level, source.document.level) == (PlanLevel.CLUSTER, PlanLevel.PROVINCE)
         }
         search = ProjectSearch(read.session, province_sources, ProjectFilter(text=query))
-        page = offset_page("page", search.total().projects)
+        page = offset_page("page", search.count())
         rows = [
             (project, province_sources[project.sha256]) for project in search.page(skip=page.offset, limit=PAGE_SIZE)
         ]

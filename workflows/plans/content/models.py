@@ -6,7 +6,7 @@ user's ID, and `capacity` is the position in which that user acted.
 
 from __future__ import annotations
 
-from sqlalchemy import ColumnElement, ForeignKey, Index
+from sqlalchemy import ColumnElement, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column
 from typing_extensions import override
 
@@ -139,6 +139,33 @@ class SealedProject(Base):
     areas: Mapped[Txt]  # codes, each surrounded by spaces; a province is given by its digits
     points: Mapped[Txt]  # `latitude,longitude` pairs, separated by spaces
     ministries: Mapped[Txt] = mapped_column(server_default="")
+    issues: Mapped[Txt] = mapped_column(server_default="")  # the development issues, one on each line
+    goals: Mapped[Txt] = mapped_column(server_default="[]")  # JSON: the tree, node and name of each goal
+
+
+class SealedAmount(Base):
+    """An amount that a `SealedProject` lists. It is rebuilt together with the project's entry."""
+
+    __tablename__ = "content_amount"
+    __table_args__ = (
+        Index(
+            "ix_content_amount_copies",
+            "sha256",
+            "copied_key",
+            sqlite_where=text("copied_key IS NOT NULL"),
+            postgresql_where=text("copied_key IS NOT NULL"),
+        ),
+    )
+
+    sha256: Mapped[Txt] = mapped_column(primary_key=True)
+    uid: Mapped[Txt] = mapped_column(primary_key=True)  # of the project
+    position: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)  # among the project's amounts
+    year: Mapped[int | None]  # Common Era; None for the total of a project that has no yearly amounts
+    funder: Mapped[Txt]
+    source: Mapped[Txt]  # the funding source as typed
+    satang: Mapped[Ref]
+    key: Mapped[Txt]  # names the unit, the activity and the year, and is the same in every edition and cycle
+    copied_key: Mapped[Txt | None]  # the `key` of the amount from which this one was copied
 
 
 class DuplicateSearch(LeasedRow):

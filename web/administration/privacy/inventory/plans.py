@@ -144,8 +144,11 @@ TABLES: Final = (
     table(
         "content_project",
         Treatment.BY_LAW,
-        "plain:sha256,uid,offices,areas,points text:name,leads,places,words,ministries",
+        "plain:sha256,uid,offices,areas,points text:name,leads,places,words,ministries,issues,goals",
         OFFICIAL_RECORD_TERMS,
+    ),
+    table(
+        "content_amount", Treatment.BY_LAW, "plain:sha256,uid,funder,key,copied_key text:source", OFFICIAL_RECORD_TERMS
     ),
     table("content_file", Treatment.BY_LAW, "plain:sha256 data:body", OFFICIAL_RECORD_TERMS),
     table("plan_cycle_rules", Treatment.BY_LAW, "person:actor", OFFICIAL_RECORD_TERMS),

@@ -5,6 +5,7 @@ National screening rates their money as Y1 (supported), Y2 (in reserve) or unsup
 
 from __future__ import annotations
 
+from collections import defaultdict
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
@@ -13,6 +14,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 
 from web.budget.action_plans.ranking.views import blueprint
 from web.core.composition import reading
@@ -25,11 +27,14 @@ from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import area_choices, area_name
 from web.plans.cycles.views import cycle_header_context
+from web.plans.projects.search_export import AmountColumns, cluster_name
 from workflows.budget.ledger.permissions import budget_access_of
 from workflows.budget.ledger.states import ScreeningOutcome
 from workflows.core.money import to_fixed_baht
 from workflows.core.spreadsheets import ExportSheet
 from workflows.core.thai import tidy
+from workflows.plans.content.projects.project_goals import GoalNames
+from workflows.plans.content.projects.project_search import AmountLine, ProjectFilter, ProjectSearch, get_search_scope
 from workflows.plans.models import Cycle, CycleUnit
 from workflows.plans.states import CycleKind
 
@@ -71,7 +76,7 @@ def cycle_projects(cycle_id: int) -> str | Response:
         projects = CycleProjects(read.session, cycle_id, budget_access_of(read, current_user.actor), filters)
         totals = projects.totals()
         if query.file_format:
-            return download_sheet(_export_sheet(cycle, projects, totals.projects), query.file_format)
+            return download_sheet(_export_sheet(read.session, cycle, projects, totals.projects), query.file_format)
         page = offset_page("page", totals.projects)
         codes = {
             code for cycle_unit in projects.units for code in (cycle_unit.unit, cycle_unit.cluster, cycle_unit.region)
@@ -91,8 +96,21 @@ def cycle_projects(cycle_id: int) -> str | Response:
         )
 
 
-def _export_sheet(cycle: Cycle, projects: CycleProjects, count: int) -> ExportSheet:
-    headings = [_("Province or cluster"), _("Rank"), _("Project"), _("Office in charge"), _("Part of the request")]
+def _export_sheet(session: Session, cycle: Cycle, projects: CycleProjects, count: int) -> ExportSheet:
+    """Return a row for each project. The columns from its edition stay empty if the user may not read that."""
+    scope = get_search_scope(session, sight(), current_user.actor.capacity, cycle=cycle.code, only_submitted=True)
+    search = ProjectSearch(session, scope.sources, ProjectFilter())
+    columns = AmountColumns(GoalNames(session, search.goals_by_unit()))
+    editions = {source.document.unit: source.edition for source in search.sources.values()}
+    lines: defaultdict[tuple[str, str], list[AmountLine]] = defaultdict(list)
+    for sha256, source in search.sources.items():
+        for line in search.lines(sha256):
+            lines[source.document.unit, line.project.uid].append(line)
+    headings = [
+        *(_("Province or cluster"), _("Rank"), _("Project"), _("Office in charge"), _("Part of the request")),
+        *(_("Requested (baht)"), _("Y1 (baht)"), _("Y2 (baht)")),
+        *(_("Cluster"), _("Edition"), _("Fiscal year"), *columns.headings),
+    ]
     rows = [
         [
             area_name(row.unit),
@@ -102,9 +120,11 @@ def _export_sheet(cycle: Cycle, projects: CycleProjects, count: int) -> ExportSh
             row.part,
             to_fixed_baht(row.requested),
             *(to_fixed_baht(satang) if row.screened else None for satang in (row.y1, row.y2)),
+            cluster_name(row.unit),
+            editions.get(row.unit),
+            cycle.fiscal_year,
+            *columns.merged_cells(row.unit, lines[row.unit, row.uid]),
         ]
         for row in projects.rows(0, count)
     ]
-    return ExportSheet(
-        f"{cycle.code}-projects", [*headings, _("Requested (baht)"), _("Y1 (baht)"), _("Y2 (baht)")], rows
-    )
+    return ExportSheet(f"{cycle.code}-projects", headings, rows)

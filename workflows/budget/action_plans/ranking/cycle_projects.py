@@ -96,6 +96,7 @@ class CycleProjects:
         query = self._select(
             BudgetYear.unit,
             YearProject.id,
+            YearProject.uid,
             YearProject.year_id,
             YearProject.rank,
             YearProject.name,

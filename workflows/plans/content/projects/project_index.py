@@ -5,15 +5,24 @@ The content files are the source of truth, and `rebuild` recreates the index fro
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 
 import orjson
 from sqlalchemy import delete, insert, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.models import ContentFile, SealedProject
-from workflows.plans.content.projects.summaries import summarise_projects
+from workflows.plans.content.models import ContentFile, SealedAmount, SealedProject
+from workflows.plans.content.objects.codec import from_plain
+from workflows.plans.content.objects.issue_numbers import item_label
+from workflows.plans.content.objects.kinds import Project, ProjectSet
+from workflows.plans.content.objects.rows import item_from_entry
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.projects.funders import funded_amounts
+from workflows.plans.content.projects.project_goals import encode_goals, goals_of
+from workflows.plans.content.projects.project_issues import issues_of
+from workflows.plans.content.projects.summaries import summary_of
 from workflows.plans.content.storage.sealing import seal_content, sealed_bytes
 from workflows.plans.models import PlanFile
 
@@ -33,6 +42,7 @@ def index_once(session: Session, sha256: str) -> None:
 def rebuild(session: Session) -> tuple[int, list[str]]:
     """Rebuild the index, and return the row count and the hashes of the files that are damaged."""
     session.execute(delete(SealedProject))
+    session.execute(delete(SealedAmount))
     count = 0
     broken = []
     for sha256 in session.scalars(select(ContentFile.sha256)).all():
@@ -43,28 +53,65 @@ def rebuild(session: Session) -> tuple[int, list[str]]:
     return count, broken
 
 
+def index_rows(sha256: str, file: bytes) -> tuple[list[dict[str, object]], list[dict[str, object]]]:
+    """Return the rows of `SealedProject` and `SealedAmount` for a sealed file. A migration calls this too."""
+    data = orjson.loads(file)
+    entries = (entry for entry in data["objects"] if entry["kind"] != Kind.SECTION)
+    content = Content(from_plain(PlanFrame, data["frame"]), map(item_from_entry, entries))
+    listed = (item.uid for item in content.items.values() if isinstance(item.body, Project | ProjectSet))
+    positions = {uid: position for position, uid in enumerate(listed)}
+    projects = content.every(Project)
+    return (
+        [{"sha256": sha256, "position": positions[item.uid], **_project_row(content, item)} for item in projects],
+        [{"sha256": sha256, **row} for project in projects for row in _amount_rows(content, project)],
+    )
+
+
 def _index_file(session: Session, sha256: str) -> int:
-    """Insert an index row for each project of a sealed file, and return the number of rows."""
-    rows = [
-        {
-            "sha256": sha256,
-            "uid": summary.uid,
-            "position": summary.position,
-            "name": summary.name,
-            "leads": summary.leads,
-            "places": summary.places,
-            "satang": min(summary.satang, 2**63 - 1),
-            "words": summary.search_text,
-            "offices": _join_codes(summary.offices),
-            "areas": _join_codes(area.removeprefix("TH-") for area in summary.areas),
-            "points": " ".join(map(",".join, summary.points)),
-            "ministries": summary.ministries,
+    """Index the projects of a sealed file, and return their number."""
+    projects, amounts = index_rows(sha256, sealed_bytes(session, sha256))
+    for model, rows in ((SealedProject, projects), (SealedAmount, amounts)):
+        if rows:
+            session.connection().execute(insert(model), rows)
+    return len(projects)
+
+
+def _project_row(content: Content, project: Item[Project]) -> dict[str, object]:
+    summary = summary_of(content, project)
+    return {
+        "uid": summary.uid,
+        "name": summary.name,
+        "leads": summary.leads,
+        "places": summary.places,
+        "satang": min(summary.satang, 2**63 - 1),
+        "words": summary.search_text,
+        "offices": _join_codes(summary.offices),
+        "areas": _join_codes(area.removeprefix("TH-") for area in summary.areas),
+        "points": " ".join(map(",".join, summary.points)),
+        "ministries": summary.ministries,
+        "issues": "\n".join(item_label(content, issue) for issue in issues_of(content, project)),
+        "goals": encode_goals(goals_of(content, project)),
+    }
+
+
+def _amount_rows(content: Content, project: Item[Project]) -> Iterator[dict[str, object]]:
+    for position, amount in enumerate(funded_amounts(content, project)):
+        origin = amount.origin
+        yield {
+            "uid": project.uid,
+            "position": position,
+            "year": amount.year,
+            "funder": str(amount.funder),
+            "source": amount.source.strip(),
+            "satang": amount.satang,
+            "key": _amount_key(content.frame.unit, amount.uid, amount.year),
+            "copied_key": _amount_key(origin.unit, origin.uid, amount.year) if origin else None,
         }
-        for summary in summarise_projects(orjson.loads(sealed_bytes(session, sha256))["objects"])
-    ]
-    if rows:
-        session.connection().execute(insert(SealedProject), rows)
-    return len(rows)
+
+
+def _amount_key(unit: str, uid: str, year: int | None) -> str:
+    """Leave out the cycle, because a later cycle carries both an activity and its copy over with their uids."""
+    return f"{unit} {uid} {year or ''}"
 
 
 def _join_codes(codes: Iterable[str]) -> str:

@@ -1,4 +1,4 @@
-"""Searches projects by name, place, office and amount.
+"""Searches projects by name, place, office, goal and amount, and totals their money.
 
 For each province or cluster, the search covers the newest submitted (sealed) edition that the user may read in their
 current position (`capacity`). `PROVINCE` and `DISTRICT` are the lengths of those areas' codes.
@@ -6,14 +6,14 @@ current position (`capacity`). `PROVINCE` and `DISTRICT` are the lengths of thos
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
-from functools import cache
-from typing import Final
+from dataclasses import dataclass, field
+from functools import cache, cached_property
+from typing import Any, Final, NamedTuple
 
-from sqlalchemy import ColumnElement, and_, func, or_, select
+from sqlalchemy import ColumnElement, Row, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from engine import Cache, sought_words
@@ -22,23 +22,31 @@ from workflows.organization.geography import province_of, provinces_overlapping
 from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, classify_reader
 from workflows.plans.access.visibility import Sight
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.models import ContentFile, SealedProject
+from workflows.plans.content.models import ContentFile, SealedAmount, SealedProject
 from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.projects.budget_totals import (
     OMITTED_AMOUNT_MARKERS,
     load_file_totals,
     omitted_amounts_in_file,
 )
+from workflows.plans.content.projects.national_totals import (
+    CountedMoney,
+    GoalTotals,
+    omission_of_amount,
+    totals_by_goal,
+)
+from workflows.plans.content.projects.project_goals import Goal, decode_goals, goal_marker
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import VOID_STATES, EditionState, FileRole
+from workflows.plans.states import VOID_STATES, EditionState, FileRole, PlanLevel
 
 MAX_POINTS: Final = 2_000
 _MAX_WORDS: Final = 8
 _MAX_EDITIONS: Final = 2_000
 """Enough for two editions of every plan in the country over ten cycles."""
 _CYCLE_UNIT_JOIN: Final = and_(CycleUnit.cycle_id == Document.cycle_id, CycleUnit.unit == Document.unit)
+_AMOUNTS_JOIN: Final = and_(SealedAmount.sha256 == SealedProject.sha256, SealedAmount.uid == SealedProject.uid)
 _unreadable_cache: Final = Cache[str, Counter[str]](_MAX_EDITIONS)
 
 
@@ -58,6 +66,8 @@ class ProjectFilter:
     text: str = ""
     area: str = ""  # the digits of a province, district or tambon
     office: str = ""
+    unit: str = ""  # the province or cluster whose plan lists the project
+    goal: tuple[str, str] | None = None  # the codes of a reference tree and its node
     # The minimum requested amount, in satang.
     min_amount: int | None = None
     # The maximum requested amount, in satang.
@@ -66,11 +76,30 @@ class ProjectFilter:
 
 @dataclass(frozen=True, slots=True)
 class ProjectTally:
-    """A number of projects and the total amount that they request."""
+    """A number of projects and their yearly amounts, with each request counted once."""
 
     projects: int
     satang: int
     unreadable_count: int = 0  # The number of unreadable amounts, which `satang` omits.
+
+
+@dataclass(slots=True)
+class _Group:
+    projects: int
+    money: CountedMoney = field(default_factory=CountedMoney)
+    unreadable_count: int = 0
+
+
+class AmountLine(NamedTuple):
+    """What a project lists for one year and funder. A project without money has one line without a funder."""
+
+    project: Row[Any]  # the `uid`, `name`, `leads`, `issues` and `goals` of its `SealedProject`
+    year: int | None = None
+    funder: str = ""
+    sources: Sequence[str] = ()  # as typed
+    listed: int = 0
+    counted: int = 0
+    omissions: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,10 +112,13 @@ class SearchScope:
     cycles: list[tuple[str, str]]
 
 
-def get_search_scope(session: Session, visibility: Sight, capacity: str, *, cycle: str = "") -> SearchScope:
+def get_search_scope(
+    session: Session, visibility: Sight, capacity: str, *, cycle: str = "", only_submitted: bool = False
+) -> SearchScope:
     """Return each unit's newest edition that the user may read.
 
-    The editions come from `cycle`, or from all development plans if no cycle is given.
+    The editions come from `cycle`, or from all development plans if no cycle is given, so development plans and action
+    plans never mix. With `only_submitted`, editions that were sealed after the last submission are passed over.
     """
     other_edition = aliased(Edition)
     other_file = aliased(PlanFile)
@@ -101,7 +133,8 @@ def get_search_scope(session: Session, visibility: Sight, capacity: str, *, cycl
     )
     submitted = newest.where(or_(other_edition.sealed_at.is_(None), other_edition.sealed_at <= Document.submitted_at))
     # A user who may not read a plan's newest edition may not read any edition after the submitted one.
-    candidates = [number_query.correlate(Document).scalar_subquery() for number_query in (newest, submitted)]
+    number_queries = (submitted,) if only_submitted else (newest, submitted)
+    candidates = [number_query.correlate(Document).scalar_subquery() for number_query in number_queries]
     consulted = select(func.min(Consultation.edition_number)).where(Consultation.document_id == Document.id)
     query = (
         select(Document, Edition, PlanFile.id, PlanFile.sha256, consulted.scalar_subquery(), Cycle.code, Cycle.name)
@@ -141,36 +174,120 @@ def find_unindexed_editions(session: Session, sources: Mapping[str, SearchSource
 
 
 class ProjectSearch:
-    """The projects in the given editions that match a filter."""
+    """The projects in the given editions that match a filter.
+
+    All these editions decide which amounts count. The filter applies afterwards, so it never brings an amount back.
+    """
 
     def __init__(self, session: Session, sources: Mapping[str, SearchSource], criteria: ProjectFilter) -> None:
         self._session = session
-        self._sources = sources
-        self._where_clauses = [SealedProject.sha256.in_(sources), *_filter_conditions(criteria)]
+        self._omission = omission_of_amount(
+            [sha256 for sha256, source in sources.items() if source.document.level == PlanLevel.CLUSTER]
+        ).label("omission")
+        self.sources = {key: source for key, source in sources.items() if criteria.unit in {"", source.document.unit}}
+        """The editions that the filter leaves."""
+        self._conditions = _filter_conditions(criteria)
         if criteria.office:
-            self._where_clauses.append(_office_condition(session, sources, criteria.office))
-        group_query = select(SealedProject.sha256, SealedProject.areas, func.count(), func.sum(SealedProject.satang))
-        self._groups = session.execute(
-            group_query.where(*self._where_clauses).group_by(SealedProject.sha256, SealedProject.areas)
-        ).all()
-        self._unreadable_by_file = _count_unreadable_amounts(session, sources)
-        self._unreadable_by_group: Counter[tuple[str, str]] = Counter()
-        if affected_hashes := [sha256 for sha256, counts in self._unreadable_by_file.items() if counts]:
-            project_query = select(SealedProject.sha256, SealedProject.areas, SealedProject.uid)
-            for sha256, areas, uid in session.execute(
-                project_query.where(*self._where_clauses, SealedProject.sha256.in_(affected_hashes))
+            self._conditions.append(_office_condition(session, self.sources, criteria.office))
+        self._where_clauses = [SealedProject.sha256.in_(self.sources), *self._conditions]
+
+    @cached_property
+    def _unreadable_by_file(self) -> dict[str, Counter[str]]:
+        return _count_unreadable_amounts(self._session, self.sources)
+
+    @cached_property
+    def _groups(self) -> dict[tuple[str, str, str], _Group]:
+        """The matching projects by their edition, areas and goals."""
+        columns = (SealedProject.sha256, SealedProject.areas, SealedProject.goals)
+        counts = self._session.execute(select(*columns, func.count()).where(*self._where_clauses).group_by(*columns))
+        groups = {(sha256, areas, goals): _Group(count) for sha256, areas, goals, count in counts}
+        for key, money in self._money_by(columns, *self._where_clauses).items():
+            groups[key].money = money
+        if affected_hashes := [sha256 for sha256, unreadable in self._unreadable_by_file.items() if unreadable]:
+            for sha256, areas, goals, uid in self._session.execute(
+                select(*columns, SealedProject.uid).where(*self._conditions, SealedProject.sha256.in_(affected_hashes))
             ):
-                self._unreadable_by_group[sha256, areas] += self._unreadable_by_file[sha256][uid]
+                groups[sha256, areas, goals].unreadable_count += self._unreadable_by_file[sha256][uid]
+        return groups
+
+    def _money_by(self, columns: Sequence[Any], *conditions: ColumnElement[bool]) -> dict[Any, CountedMoney]:
+        """Return the money of some projects by the values of some of their columns."""
+        is_dated = SealedAmount.year.is_not(None).label("is_dated")
+        grouping = (*columns, SealedAmount.funder, self._omission, is_dated)
+        amounts = select(*grouping, SealedAmount.satang).join_from(SealedProject, SealedAmount, _AMOUNTS_JOIN)
+        *keys, satang_column = amounts.where(*conditions).subquery().c
+        money: defaultdict[Any, CountedMoney] = defaultdict(CountedMoney)
+        for *key, funder, omission, has_year, satang in self._session.execute(
+            select(*keys, func.sum(satang_column)).group_by(*keys)
+        ):
+            money[tuple(key)].add(funder, omission, int(satang), has_year=has_year)
+        return money
 
     def count_unreadable(self, project: SealedProject) -> int:
         """Count the amounts of a project that could not be parsed as numbers."""
         return self._unreadable_by_file[project.sha256][project.uid]
 
+    def count(self) -> int:
+        """Return the number of matching projects."""
+        return self._session.scalar(select(func.count()).where(*self._where_clauses)) or 0
+
     def total(self) -> ProjectTally:
-        """Return the number of matching projects and their total amount."""
-        count = sum(group_count for _sha256, _areas, group_count, _satang in self._groups)
-        satang = sum(int(group_satang) for _sha256, _areas, _count, group_satang in self._groups)
-        return ProjectTally(count, satang, self._unreadable_by_group.total())
+        """Return the number of matching projects and their counted money."""
+        return _tally(self._groups.values())
+
+    def money(self) -> CountedMoney:
+        """Return the money of the matching projects by funder, and what is omitted from it."""
+        money = CountedMoney()
+        for group in self._groups.values():
+            money.by_funder.update(group.money.by_funder)
+            money.omitted.update(group.money.omitted)
+            money.without_year += group.money.without_year
+        return money
+
+    def money_of(self, projects: Collection[SealedProject]) -> Mapping[tuple[str, str], CountedMoney]:
+        """Return the money of a page of projects by their `sha256` and `uid`."""
+        return self._money_by(
+            (SealedProject.sha256, SealedProject.uid),
+            SealedProject.sha256.in_({project.sha256 for project in projects}),
+            SealedProject.uid.in_({project.uid for project in projects}),
+        )
+
+    def by_goal(self, tree: str) -> GoalTotals:
+        """Return the counted money by the goals of one reference tree."""
+        counted: Counter[str] = Counter()
+        for (_sha256, _areas, goals), group in self._groups.items():
+            counted[goals] += group.money.counted
+        return totals_by_goal(((decode_goals(goals), satang) for goals, satang in counted.items()), tree)
+
+    def goals_by_unit(self) -> dict[str, set[Goal]]:
+        """Return the goals that each edition's projects serve, whether or not they match the filter."""
+        query = select(SealedProject.sha256, SealedProject.goals).where(SealedProject.sha256.in_(self.sources))
+        goals: dict[str, set[Goal]] = {source.document.unit: set() for source in self.sources.values()}
+        decode = cache(decode_goals)
+        for sha256, stored in self._session.execute(query.distinct()):
+            goals[self.sources[sha256].document.unit].update(decode(stored))
+        return goals
+
+    def lines(self, sha256: str) -> Iterator[AmountLine]:
+        """Yield a line for each matching project, year and funder of one edition, in the order of the plan."""
+        connection = self._session.connection()
+        amount_columns = (SealedAmount.uid, SealedAmount.year, SealedAmount.funder, SealedAmount.source)
+        amount_query = select(*amount_columns, SealedAmount.satang, self._omission).where(SealedAmount.sha256 == sha256)
+        amounts: defaultdict[str, dict[tuple[int | None, str], list[tuple[str, int, str | None]]]] = defaultdict(dict)
+        for uid, year, funder, source, satang, omission in connection.execute(
+            amount_query.order_by(*amount_columns)
+        ).all():
+            amounts[uid].setdefault((year, funder), []).append((source, satang, omission))
+        query = select(
+            SealedProject.uid, SealedProject.name, SealedProject.leads, SealedProject.issues, SealedProject.goals
+        ).where(SealedProject.sha256 == sha256, *self._conditions)
+        for project in connection.execute(query.order_by(SealedProject.position)).all():
+            if project.uid not in amounts:
+                yield AmountLine(project)
+            for (year, funder), parts in amounts[project.uid].items():
+                sources, satangs, omissions = zip(*parts, strict=True)
+                counted = sum(satang for _source, satang, omission in parts if not omission)
+                yield AmountLine(project, year, funder, _distinct(sources), sum(satangs), counted, _distinct(omissions))
 
     def page(self, *, skip: int, limit: int) -> Sequence[SealedProject]:
         """Return one page of matching projects, with the largest requests first."""
@@ -184,19 +301,16 @@ class ProjectSearch:
         A project counts in each of its areas. Projects without such an area are under the key "".
         """
         digits = DISTRICT if province else PROVINCE
-        counts: Counter[str] = Counter()
-        sums: Counter[str] = Counter()
-        unreadable_counts: Counter[str] = Counter()
-        for sha256, areas, count, satang in self._groups:
-            area_codes = areas.split() or [self._sources[sha256].document.unit.removeprefix("TH-")]
+        groups_by_area: defaultdict[str, list[_Group]] = defaultdict(list)
+        for (sha256, areas, _goals), group in self._groups.items():
+            area_codes = areas.split() or [self.sources[sha256].document.unit.removeprefix("TH-")]
             within = (
                 code for code in area_codes if code.isdecimal() and len(code) >= digits and code.startswith(province)
             )
             for area in {code[:digits] for code in within} or {""}:
-                counts[area] += count
-                sums[area] += int(satang)
-                unreadable_counts[area] += self._unreadable_by_group[sha256, areas]
-        return {area: ProjectTally(count, sums[area], unreadable_counts[area]) for area, count in counts.most_common()}
+                groups_by_area[area].append(group)
+        tallies = ((area, _tally(groups)) for area, groups in groups_by_area.items())
+        return dict(sorted(tallies, key=lambda pair: -pair[1].projects))
 
     def points(self) -> list[tuple[str, float, float]]:
         """Return the name, latitude and longitude for each place of the matching projects.
@@ -207,6 +321,18 @@ class ProjectSearch:
         rows = self._session.execute(query.order_by(SealedProject.satang.desc()).limit(MAX_POINTS + 1))
         pairs = ((name, point.split(",")) for name, points in rows for point in points.split())
         return [(name, float(latitude), float(longitude)) for name, (latitude, longitude) in pairs]
+
+
+def _tally(groups: Collection[_Group]) -> ProjectTally:
+    return ProjectTally(
+        sum(group.projects for group in groups),
+        sum(group.money.counted for group in groups),
+        sum(group.unreadable_count for group in groups),
+    )
+
+
+def _distinct(texts: Iterable[str | None]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(filter(None, texts)))
 
 
 def _count_unreadable_amounts(session: Session, hashes: Collection[str]) -> dict[str, Counter[str]]:
@@ -251,6 +377,8 @@ def _filter_conditions(criteria: ProjectFilter) -> list[ColumnElement[bool]]:
         province_files = province_files.where(Document.unit == f"TH-{criteria.area}", PlanFile.role == FileRole.CONTENT)
         # A project without areas counts as lying in the province whose plan contains it.
         conditions.append(in_area | ((func.trim(SealedProject.areas) == "") & SealedProject.sha256.in_(province_files)))
+    if criteria.goal:
+        conditions.append(SealedProject.goals.contains(goal_marker(*criteria.goal), autoescape=True))
     if criteria.min_amount is not None:
         conditions.append(SealedProject.satang >= criteria.min_amount)
     if criteria.max_amount is not None:

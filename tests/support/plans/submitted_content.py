@@ -1,0 +1,26 @@
+"""Submits given content as a plan's edition, without the steps of its process."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from engine import SYSTEM, UnitOfWork
+from workflows.plans.content.objects.kinds import Body
+from workflows.plans.content.objects.rows import file_of_items, load_plan_frame
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.projects.project_index import index_once
+from workflows.plans.content.storage.sealing import store_sealed, update_draft_content_file
+from workflows.plans.editions.lifecycle import add_edition, get_document, last_edition
+from workflows.plans.states import EditionState
+
+
+def submit_content(uow: UnitOfWork, plan_key: str, items: Iterable[Item[Body]]) -> None:
+    """Seal, index and submit objects, which come in plan order, as the plan's first edition."""
+    session = uow.session
+    document = get_document(session, plan_key)
+    edition = last_edition(session, document) or add_edition(session, document, actor=SYSTEM, now=uow.now)
+    file = file_of_items(load_plan_frame(session, document), items)
+    update_draft_content_file(session, edition, file, actor=SYSTEM, now=uow.now)
+    index_once(session, store_sealed(session, file))
+    edition.state = EditionState.SUBMITTED
+    edition.sealed_at = document.submitted_at = uow.now

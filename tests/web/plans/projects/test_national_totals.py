@@ -1,0 +1,113 @@
+"""The project search counts each request once, totals by funder and goal, and exports the same figures."""
+
+import io
+import runpy
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+from alembic.migration import MigrationContext
+from alembic.operations import Operations
+from openpyxl import load_workbook
+
+import migrations
+from tests.support.pages.page_text import texts_at
+from tests.support.plans.submitted_content import submit_content
+from tests.support.product import NESDC, Product
+from workflows.plans.content.objects.kinds import Activity, Issue, Project
+from workflows.plans.content.objects.tree import Item, ObjectOrigin
+from workflows.plans.content.objects.values import Alignment, Kind, Link, Money
+from workflows.plans.editions.lifecycle import get_document
+
+COPIED = "Counted in the cluster's plan"
+OTHER_PLAN = "A province lists it as the cluster's money, or the reverse"
+COMPETITION = "ด้านที่ 2 การสร้างความสามารถในการแข่งขัน"
+
+
+def goals(*numbers):
+    return tuple(Alignment(tree="strategy", node=f"ด้านที่ {number}") for number in numbers)
+
+
+def project(name, *amounts, copies="", **fields):
+    """Return a project with one activity. An amount is a year, baht and source. Copies are from an earlier cycle."""
+    origin = ObjectOrigin(plan="FY2570/TH-52", edition=1, uid=f"{copies}1") if copies else None
+    money = tuple(Money(year=year, satang=100 * baht, source=source) for year, baht, source in amounts)
+    return (
+        Item(uid=name, body=Project(name=name, **fields)),
+        Item(uid=f"{name}1", parent=name, body=Activity(money=money), derived_from=origin),
+    )
+
+
+SERVES = (Link(kind=Kind.ISSUE, uid="issue"),)
+PLANS = {
+    "TH-52": [
+        Item(uid="issue", body=Issue(name="ท่องเที่ยว", alignments=goals(2))),
+        *project("fire", (2028, 8, "งบจังหวัด"), (2029, 1, ""), links=SERVES),  # The cluster has removed 2029.
+        *project("route", (2028, 30, "งบกลุ่มจังหวัด")),
+        *project("dam", (2028, 200, "กรมชลประทาน"), links=SERVES, alignments=goals(2, 5)),
+        *project("hope", (2028, 50, "งบกลุ่มจังหวัด")),
+        *project("=1+1", stated_total=400),
+    ],
+    "TH-51": project("fire", (2028, 1000, "")),  # has the uids of Lampang's project
+    "NU1": [
+        *project("fires", (2028, 6, "งบจังหวัด"), copies="fire", alignments=goals(5)),
+        *project("routes", (2028, 30, "อบจ."), copies="route"),  # The cluster has relabelled it.
+        *project("fair", (2028, 7, "งบจังหวัด")),
+    ],
+}
+
+
+@pytest.mark.both_databases
+def test_each_request_counts_once_on_the_page_in_the_workbook_and_after_the_upgrade(database_url, tmp_path):
+    with closing(Product(database_url, tmp_path)) as product:
+        cycle = product.open_cycle(list(PLANS))
+        with product.engine.unit_of_work() as uow:
+            for unit, items in PLANS.items():
+                submit_content(uow, f"{cycle}/{unit}", items)
+        nation = product.browser(product.holder(NESDC).actor.id)
+        nation.post("/preferences/language", {"language": "en"})
+
+        def totals(query="", by="funder"):
+            return texts_at(nation.get(f"/projects?{query}"), f"//*[@data-by-{by}]//tbody/tr")
+
+        def exported(query=""):
+            book = load_workbook(io.BytesIO(nation.get(f"/projects?format=xlsx&{query}").data))
+            return list(book.active.values)[1:]
+
+        assert totals() == [
+            *("Province 1,001", "Cluster 6", "Ministries 200", "Other funders 30", "Counted, each request once 1,237"),
+            *(f"Left out: {COPIED} 38", f"Left out: {OTHER_PLAN} 57", "Listed in the plans 1,332"),
+            "Without a year, and in no total 4",
+        ]
+        assert [line.rpartition(" ")[2] for line in totals(by="goal")] == ["1", "6", "200", "1,030"]
+        assert totals("unit=TH-52&q=fire")[:3] == [
+            "Province 1",
+            "Counted, each request once 1",
+            f"Left out: {COPIED} 8",
+        ]
+        rows = exported()
+        assert [sum(row[column] or 0 for row in rows) for column in (-4, -3, -1)] == [1332, 1237, 4]
+        assert ("=1+1", None) in [(row[4], row[6]) for row in rows]
+        served = exported("goal=strategy:ด้านที่ 2")
+        assert [(row[4], *row[6:10], *row[-4:-1]) for row in served] == [
+            ("fire", 2571, "Province", "งบจังหวัด", "1. ท่องเที่ยว", 8, 0, COPIED),
+            ("fire", 2572, "Province", None, "1. ท่องเที่ยว", 1, 1, None),
+            ("dam", 2571, "Ministries", "กรมชลประทาน", "1. ท่องเที่ยว", 200, 200, None),
+        ]
+        assert [row[10].split("\n")[0] for row in served] == [COMPETITION] * 3
+        assert (exported("goal=%22"), totals("goal=:&tree=x&format=pdf")) == ([], totals())
+
+        migration = runpy.run_path(str(next(Path(migrations.__file__).parent.glob("versions/*_project_amounts.py"))))
+        with (
+            product.engine.unit_of_work() as uow,
+            Operations.context(MigrationContext.configure(uow.session.connection())),
+        ):
+            migration["downgrade"]()
+            migration["upgrade"]()
+        assert exported() == rows
+
+        with product.engine.unit_of_work() as uow:
+            get_document(uow.session, f"{cycle}/NU1").submitted_at = None
+        hidden = [(row[4], *row[-3:-1]) for row in exported("unit=TH-52") if row[6] == 2571]
+        assert hidden == [("fire", 8, None), ("route", 0, OTHER_PLAN), ("dam", 200, None), ("hope", 0, OTHER_PLAN)]
+        assert exported("unit=NU1") == []

@@ -1,0 +1,93 @@
+"""Counts each request once in a sum of several plans, and totals the result by funder and by goal.
+
+A plan *lists* an amount, and the sum either *counts* or *omits* it. Amounts are in satang.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, field
+from enum import StrEnum
+
+from sqlalchemy import ColumnElement, case, select
+from sqlalchemy.orm import aliased
+
+from workflows.plans.content.models import SealedAmount
+from workflows.plans.content.projects.funders import Funder
+from workflows.plans.content.projects.project_goals import Goal
+
+
+class Omission(StrEnum):
+    """Why a listed amount is not counted."""
+
+    COPIED = "copied"  # The cluster's edition has copied the activity and has an amount for that year.
+    OTHER_PLAN = "other_plan"  # A province lists it as the cluster's money, or the reverse.
+
+
+def omission_of_amount(cluster_hashes: Collection[str]) -> ColumnElement[str | None]:
+    """Return the `Omission` of a `SealedAmount` in SQL, or null if the amount counts.
+
+    `cluster_hashes` are the clusters' editions in the sum. No other edition affects it, so a hidden one cannot leak.
+    """
+    copy = aliased(SealedAmount)
+    copied_keys = select(copy.copied_key).where(copy.sha256.in_(cluster_hashes), copy.copied_key.is_not(None))
+    is_of_cluster = SealedAmount.sha256.in_(cluster_hashes)
+    other_funder = case((is_of_cluster, str(Funder.PROVINCE)), else_=str(Funder.CLUSTER))
+    return case(
+        (~is_of_cluster & SealedAmount.key.in_(copied_keys), str(Omission.COPIED)),
+        (SealedAmount.funder == other_funder, str(Omission.OTHER_PLAN)),
+    )
+
+
+@dataclass(slots=True)
+class CountedMoney:
+    """Listed amounts, divided into those that count and those that are omitted."""
+
+    by_funder: Counter[Funder] = field(default_factory=Counter)  # the yearly amounts that count
+    omitted: Counter[Omission] = field(default_factory=Counter)  # the other yearly amounts
+    without_year: int = 0  # counted once too, but part of no other sum
+
+    @property
+    def counted(self) -> int:
+        """The yearly amounts, with each request once."""
+        return self.by_funder.total()
+
+    @property
+    def listed(self) -> int:
+        """The yearly amounts as the plans list them."""
+        return self.counted + self.omitted.total()
+
+    def add(self, funder: str, omission: str | None, satang: int, *, has_year: bool) -> None:
+        """Add an amount."""
+        if not has_year:
+            self.without_year += 0 if omission else satang
+        elif omission:
+            self.omitted[Omission(omission)] += satang
+        else:
+            self.by_funder[Funder(funder)] += satang
+
+
+@dataclass(slots=True)
+class GoalTotals:
+    """The counted money by the nodes of one tree. `alone`, `several` and `without_goal` add up to the total."""
+
+    alone: Counter[str] = field(default_factory=Counter)  # by node: the projects that serve only this goal
+    shared: Counter[str] = field(default_factory=Counter)  # by node: its projects within `several`
+    several: int = 0
+    without_goal: int = 0
+
+
+def totals_by_goal(counted: Iterable[tuple[Collection[Goal], int]], tree: str) -> GoalTotals:
+    """Total the counted money of projects by their goals in a tree. A project with several goals is added once."""
+    totals = GoalTotals()
+    for goals, satang in counted:
+        match [goal.node for goal in goals if goal.tree == tree]:
+            case []:
+                totals.without_goal += satang
+            case [node]:
+                totals.alone[node] += satang
+            case nodes:
+                totals.several += satang
+                totals.shared.update(dict.fromkeys(nodes, satang))
+    return totals
