@@ -10,8 +10,8 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
-from functools import cache, lru_cache
-from itertools import chain, count, islice
+from functools import cache, lru_cache, partial
+from itertools import chain, count, islice, zip_longest
 from string import ascii_uppercase
 from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
 from zipfile import ZIP_DEFLATED, ZipFile
@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from openpyxl.cell import Cell
 
 Value: TypeAlias = str | int | Decimal | dt.date | None
+_ColumnWriter: TypeAlias = Callable[[Sequence[Value]], Iterable[str]]
 THAI_DATE: Final = "[$-107041E]d mmm yyyy"
 """Displays a date in the Thai solar calendar. The cell's value remains a date that formulas can use."""
 _FORMULA_PREFIXES: Final = ("=", "+", "-", "@", "\t", "\r", "\uff1d", "\uff0b", "\uff0d", "\uff20")
@@ -33,6 +34,7 @@ _LOCKED_WIDTH: Final = 24
 _LAST_ROW: Final = 1_048_576
 _MAX_CELL_LENGTH: Final = 32_767
 _ROWS_PER_PIECE: Final = 200
+_ROW_MARK: Final = "#"
 _DAY_ZERO: Final = dt.date(1899, 12, 30)
 _DECLARATION: Final = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
 _SCHEMAS: Final = "http://schemas.openxmlformats.org"
@@ -137,29 +139,47 @@ class _CellWriter:
         """Return the number of a style."""
         return self.styles.setdefault(style, len(self.styles))
 
-    def for_column(self, style: _Style) -> Callable[[Value], str]:
-        """Return a function that writes the rest of a cell's element after its address."""
+    def for_column(self, index: int, style: _Style) -> _ColumnWriter:
+        """Return a function that turns some values of a column into cells, with `_ROW_MARK` for the row's number."""
+        start = f'<c r="{_column_letters(index)}{_ROW_MARK}"'
+        number_start = f'{start} s="{self.style(style)}"><v>'
+        write_cell = lru_cache(1024)(partial(self._cell, start, style))
 
-        @lru_cache(maxsize=1024, typed=True)
-        def write(value: Value) -> str:
-            if value is None or value == "":
-                return f'" s="{self.style(style)}"/>'
-            if isinstance(value, str):
-                text = _INVALID_IN_XML.sub("", value)[:_MAX_CELL_LENGTH]
-                own = style._replace(wraps="\n" in text, is_quoted=text.startswith((*_FORMULA_PREFIXES, "#")))
-                return f'" s="{self.style(own)}" t="s"><v>{self.texts.setdefault(text, len(self.texts))}</v></c>'
-            if isinstance(value, dt.date):
-                days = value.toordinal() - _DAY_ZERO.toordinal()
-                return f'" s="{self.style(style._replace(is_date=True))}"><v>{days}</v></c>'
-            return f'" s="{self.style(style)}"><v>{value + 0}</v></c>'
+        def write(values: Sequence[Value]) -> Iterable[str]:
+            if Decimal not in map(type, values):
+                return map(write_cell, values)
+            # Amounts bypass the cache, because hashing a decimal takes longer than writing it.
+            return [
+                f"{number_start}{value!s}</v></c>" if type(value) is Decimal else write_cell(value) for value in values
+            ]
 
         return write
+
+    def _cell(self, start: str, style: _Style, value: Value) -> str:
+        if value is None or value == "":
+            return f'{start} s="{self.style(style)}"/>' if any(style) else ""
+        if isinstance(value, str):
+            text = _INVALID_IN_XML.sub("", value)[:_MAX_CELL_LENGTH]
+            wraps, is_quoted = "\n" in text, text.startswith((*_FORMULA_PREFIXES, "#"))
+            style = style._replace(wraps=wraps, is_quoted=is_quoted) if wraps or is_quoted else style
+            return f'{start} s="{self.style(style)}" t="s"><v>{self.texts.setdefault(text, len(self.texts))}</v></c>'
+        if isinstance(value, dt.date):
+            days = value.toordinal() - _DAY_ZERO.toordinal()
+            return f'{start} s="{self.style(style._replace(is_date=True))}"><v>{days}</v></c>'
+        return f'{start} s="{self.style(style)}"><v>{value + 0}</v></c>'
+
+
+def _rows_xml(rows: Sequence[Sequence[Value]], first: int, writer_of: Callable[[int], _ColumnWriter]) -> str:
+    """Write rows from the number `first` on. Working column by column keeps most cells out of Python's loops."""
+    columns = [writer_of(index)(values) for index, values in enumerate(zip_longest(*rows))]
+    lines = zip(map(str, count(first)), map("".join, zip(*columns, strict=True)), strict=False)
+    return "".join([f'<row r="{number}">{line.replace(_ROW_MARK, number)}</row>' for number, line in lines])
 
 
 def _worksheet_xml(sheet: ExportSheet, cells: _CellWriter) -> Iterator[str]:
     """Yield a sheet in pieces. In a protected sheet, unlocked columns stay editable, also in new rows."""
     rows = iter(sheet.rows)
-    first_rows = list(islice(rows, _ROWS_PER_PIECE))
+    piece = list(islice(rows, _ROWS_PER_PIECE))
 
     def style_of(index: int) -> _Style:
         return _Style(is_grey=index in sheet.locked, is_unlocked=bool(sheet.locked) and index not in sheet.locked)
@@ -167,16 +187,18 @@ def _worksheet_xml(sheet: ExportSheet, cells: _CellWriter) -> Iterator[str]:
     pane = '<pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/>'
     yield f'{_DECLARATION}<worksheet xmlns="{_MAIN}"><sheetViews><sheetView workbookViewId="0">{pane}</sheetView>'
     columns = "".join(
-        f'<col min="{index + 1}" max="{index + 1}" width="{_column_width(sheet, index, first_rows)}" customWidth="1"'
+        f'<col min="{index + 1}" max="{index + 1}" width="{_column_width(sheet, index, piece)}" customWidth="1"'
         f' style="{cells.style(style_of(index)._replace(is_grey=False))}"/>'
         for index in range(len(sheet.headings))
     )
     yield f"</sheetViews><cols>{columns}</cols><sheetData>" if columns else "</sheetViews><sheetData>"
-    yield _row_xml(1, sheet.headings, lambda index: (_column_letters(index), cells.for_column(_Style(is_bold=True))))
-    writer_of = cache(lambda index: (_column_letters(index), cells.for_column(style_of(index))))
-    numbered = enumerate(chain(first_rows, rows), 2)
-    while piece := "".join(_row_xml(number, row, writer_of) for number, row in islice(numbered, _ROWS_PER_PIECE)):
-        yield piece
+    yield _rows_xml([sheet.headings], 1, partial(cells.for_column, style=_Style(is_bold=True)))
+    writer_of = cache(lambda index: cells.for_column(index, style_of(index)))
+    for first in count(2, _ROWS_PER_PIECE):
+        if not piece:
+            break
+        yield _rows_xml(piece, first, writer_of)
+        piece = list(islice(rows, _ROWS_PER_PIECE))
     yield "</sheetData>"
     if sheet.locked:  # 0 means that an operation is not blocked.
         yield (
@@ -191,13 +213,6 @@ def _worksheet_xml(sheet: ExportSheet, cells: _CellWriter) -> Iterator[str]:
     ):
         yield f"<dataValidations>{dropdowns}</dataValidations>"
     yield "</worksheet>"
-
-
-def _row_xml(number: int, row: Sequence[Value], writer_of: Callable[[int], tuple[str, Callable[[Value], str]]]) -> str:
-    name = str(number)
-    columns = zip(row, map(writer_of, count()), strict=False)
-    cells = [f'<c r="{letters}{name}{write(value)}' for value, (letters, write) in columns]
-    return f'<row r="{name}">{"".join(cells)}</row>'
 
 
 def _column_letters(index: int) -> str:
