@@ -33,7 +33,7 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("sha256", "uid", "position", name="pk_content_amount"),
     )
     is_copy = sa.text("copied_key IS NOT NULL")
-    columns = ["sha256", "copied_key"]
+    columns = ["copied_key"]
     op.create_index(
         "ix_content_amount_copies", "content_amount", columns, sqlite_where=is_copy, postgresql_where=is_copy
     )

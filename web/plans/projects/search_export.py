@@ -47,17 +47,13 @@ class AmountColumns:
 
     def cells(self, unit: str, line: AmountLine) -> list[Value]:
         """Return the cells of one line."""
-        has_year = line.year is not None
-        return [
-            self._labels.get(line.funder),
-            "\n".join(line.sources),
-            line.project.issues,
-            *self._goal_cells(unit, line.project.goals),
-            to_fixed_baht(line.listed) if has_year else None,
-            to_fixed_baht(line.counted) if has_year else None,
-            "\n".join([self._labels[omission] for omission in line.omissions]),
-            to_fixed_baht(line.counted) if line.funder and not has_year else None,
-        ]
+        project, year, funder, sources, listed, counted, omissions = line
+        counted_baht = to_fixed_baht(counted) if funder else None
+        listed_baht = counted_baht if listed == counted else to_fixed_baht(listed)
+        reasons = "\n".join(map(self._labels.__getitem__, omissions)) if omissions else None
+        money = (listed_baht, counted_baht, reasons, None) if year else (None, None, reasons, counted_baht)
+        goals = self._goal_cells(unit, project.goals)
+        return [self._labels.get(funder), "\n".join(sources), project.issues, *goals, *money]
 
     def merged_cells(self, unit: str, lines: Sequence[AmountLine]) -> list[Value]:
         """Return all lines of a project as one row, with their amounts added and their texts in shared cells."""

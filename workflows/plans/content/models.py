@@ -150,7 +150,6 @@ class SealedAmount(Base):
     __table_args__ = (
         Index(
             "ix_content_amount_copies",
-            "sha256",
             "copied_key",
             sqlite_where=text("copied_key IS NOT NULL"),
             postgresql_where=text("copied_key IS NOT NULL"),

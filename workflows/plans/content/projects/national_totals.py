@@ -31,11 +31,11 @@ def omission_of_amount(cluster_hashes: Collection[str]) -> ColumnElement[str | N
     `cluster_hashes` are the clusters' editions in the sum. No other edition affects it, so a hidden one cannot leak.
     """
     copy = aliased(SealedAmount)
-    copied_keys = select(copy.copied_key).where(copy.sha256.in_(cluster_hashes), copy.copied_key.is_not(None))
+    copies = select(copy.uid).where(copy.copied_key == SealedAmount.key, copy.sha256.in_(cluster_hashes))
     is_of_cluster = SealedAmount.sha256.in_(cluster_hashes)
     other_funder = case((is_of_cluster, str(Funder.PROVINCE)), else_=str(Funder.CLUSTER))
     return case(
-        (~is_of_cluster & SealedAmount.key.in_(copied_keys), str(Omission.COPIED)),
+        (~is_of_cluster & copies.correlate(SealedAmount).exists(), str(Omission.COPIED)),
         (SealedAmount.funder == other_funder, str(Omission.OTHER_PLAN)),
     )
 

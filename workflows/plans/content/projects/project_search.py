@@ -7,13 +7,13 @@ current position (`capacity`). `PROVINCE` and `DISTRICT` are the lengths of thos
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import cache, cached_property
 from typing import Any, Final, NamedTuple
 
-from sqlalchemy import ColumnElement, Row, and_, func, or_, select
+from sqlalchemy import ColumnElement, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from engine import Cache, sought_words
@@ -83,23 +83,26 @@ class ProjectTally:
     unreadable_count: int = 0  # The number of unreadable amounts, which `satang` omits.
 
 
-@dataclass(slots=True)
-class _Group:
-    projects: int
-    money: CountedMoney = field(default_factory=CountedMoney)
-    unreadable_count: int = 0
+class ListedProject(NamedTuple):
+    """The columns of a `SealedProject` that an export needs."""
+
+    uid: str
+    name: str
+    leads: str
+    issues: str
+    goals: str
 
 
 class AmountLine(NamedTuple):
     """What a project lists for one year and funder. A project without money has one line without a funder."""
 
-    project: Row[Any]  # the `uid`, `name`, `leads`, `issues` and `goals` of its `SealedProject`
+    project: ListedProject
     year: int | None = None
     funder: str = ""
-    sources: Sequence[str] = ()  # as typed
+    sources: tuple[str, ...] = ()  # as typed
     listed: int = 0
     counted: int = 0
-    omissions: Sequence[str] = ()
+    omissions: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -196,19 +199,19 @@ class ProjectSearch:
         return _count_unreadable_amounts(self._session, self.sources)
 
     @cached_property
-    def _groups(self) -> dict[tuple[str, str, str], _Group]:
-        """The matching projects by their edition, areas and goals."""
-        columns = (SealedProject.sha256, SealedProject.areas, SealedProject.goals)
-        counts = self._session.execute(select(*columns, func.count()).where(*self._where_clauses).group_by(*columns))
-        groups = {(sha256, areas, goals): _Group(count) for sha256, areas, goals, count in counts}
-        for key, money in self._money_by(columns, *self._where_clauses).items():
-            groups[key].money = money
+    def _money_by_goals(self) -> dict[tuple[str], CountedMoney]:
+        return self._money_by((SealedProject.goals,), *self._where_clauses)
+
+    def _unreadable_by_areas(self) -> Counter[tuple[str, str]]:
+        """Count the unreadable amounts of the matching projects by their edition and areas."""
+        counts: Counter[tuple[str, str]] = Counter()
         if affected_hashes := [sha256 for sha256, unreadable in self._unreadable_by_file.items() if unreadable]:
-            for sha256, areas, goals, uid in self._session.execute(
-                select(*columns, SealedProject.uid).where(*self._conditions, SealedProject.sha256.in_(affected_hashes))
+            query = select(SealedProject.sha256, SealedProject.areas, SealedProject.uid)
+            for sha256, areas, uid in self._session.execute(
+                query.where(*self._conditions, SealedProject.sha256.in_(affected_hashes))
             ):
-                groups[sha256, areas, goals].unreadable_count += self._unreadable_by_file[sha256][uid]
-        return groups
+                counts[sha256, areas] += self._unreadable_by_file[sha256][uid]
+        return counts
 
     def _money_by(self, columns: Sequence[Any], *conditions: ColumnElement[bool]) -> dict[Any, CountedMoney]:
         """Return the money of some projects by the values of some of their columns."""
@@ -233,15 +236,15 @@ class ProjectSearch:
 
     def total(self) -> ProjectTally:
         """Return the number of matching projects and their counted money."""
-        return _tally(self._groups.values())
+        return ProjectTally(self.count(), self.money().counted, self._unreadable_by_areas().total())
 
     def money(self) -> CountedMoney:
         """Return the money of the matching projects by funder, and what is omitted from it."""
         money = CountedMoney()
-        for group in self._groups.values():
-            money.by_funder.update(group.money.by_funder)
-            money.omitted.update(group.money.omitted)
-            money.without_year += group.money.without_year
+        for part in self._money_by_goals.values():
+            money.by_funder.update(part.by_funder)
+            money.omitted.update(part.omitted)
+            money.without_year += part.without_year
         return money
 
     def money_of(self, projects: Collection[SealedProject]) -> Mapping[tuple[str, str], CountedMoney]:
@@ -254,10 +257,8 @@ class ProjectSearch:
 
     def by_goal(self, tree: str) -> GoalTotals:
         """Return the counted money by the goals of one reference tree."""
-        counted: Counter[str] = Counter()
-        for (_sha256, _areas, goals), group in self._groups.items():
-            counted[goals] += group.money.counted
-        return totals_by_goal(((decode_goals(goals), satang) for goals, satang in counted.items()), tree)
+        counted = ((decode_goals(goals), money.counted) for (goals,), money in self._money_by_goals.items())
+        return totals_by_goal(counted, tree)
 
     def goals_by_unit(self) -> dict[str, set[Goal]]:
         """Return the goals that each edition's projects serve, whether or not they match the filter."""
@@ -271,23 +272,24 @@ class ProjectSearch:
     def lines(self, sha256: str) -> Iterator[AmountLine]:
         """Yield a line for each matching project, year and funder of one edition, in the order of the plan."""
         connection = self._session.connection()
-        amount_columns = (SealedAmount.uid, SealedAmount.year, SealedAmount.funder, SealedAmount.source)
-        amount_query = select(*amount_columns, SealedAmount.satang, self._omission).where(SealedAmount.sha256 == sha256)
-        amounts: defaultdict[str, dict[tuple[int | None, str], list[tuple[str, int, str | None]]]] = defaultdict(dict)
-        for uid, year, funder, source, satang, omission in connection.execute(
-            amount_query.order_by(*amount_columns)
-        ).all():
-            amounts[uid].setdefault((year, funder), []).append((source, satang, omission))
-        query = select(
-            SealedProject.uid, SealedProject.name, SealedProject.leads, SealedProject.issues, SealedProject.goals
-        ).where(SealedProject.sha256 == sha256, *self._conditions)
-        for project in connection.execute(query.order_by(SealedProject.position)).all():
-            if project.uid not in amounts:
-                yield AmountLine(project)
-            for (year, funder), parts in amounts[project.uid].items():
-                sources, satangs, omissions = zip(*parts, strict=True)
-                counted = sum(satang for _source, satang, omission in parts if not omission)
-                yield AmountLine(project, year, funder, _distinct(sources), sum(satangs), counted, _distinct(omissions))
+        query = select(*(SealedProject.__table__.c[name] for name in ListedProject._fields))
+        query = query.where(SealedProject.sha256 == sha256, *self._conditions).order_by(SealedProject.position)
+        projects = {row[0]: ListedProject._make(row) for row in connection.execute(query).all()}
+        columns = (SealedAmount.uid, SealedAmount.year, SealedAmount.funder, SealedAmount.source)
+        amounts = select(*columns, SealedAmount.satang, self._omission).where(SealedAmount.sha256 == sha256)
+        lines: dict[str, list[AmountLine]] = {uid: [] for uid in projects}
+        for uid, year, funder, source, satang, omission in connection.execute(amounts.order_by(*columns)).all():
+            if (own_lines := lines.get(uid)) is None:
+                continue
+            sources, listed = (source,) if source else (), satang
+            omissions, counted = ((omission,), 0) if omission else ((), satang)
+            if own_lines and own_lines[-1].year == year and own_lines[-1].funder == funder:
+                last = own_lines.pop()
+                sources, omissions = _distinct(last.sources + sources), _distinct(last.omissions + omissions)
+                listed, counted = last.listed + listed, last.counted + counted
+            own_lines.append(AmountLine(projects[uid], year, funder, sources, listed, counted, omissions))
+        for uid, project in projects.items():
+            yield from lines[uid] or [AmountLine(project)]
 
     def page(self, *, skip: int, limit: int) -> Sequence[SealedProject]:
         """Return one page of matching projects, with the largest requests first."""
@@ -301,16 +303,23 @@ class ProjectSearch:
         A project counts in each of its areas. Projects without such an area are under the key "".
         """
         digits = DISTRICT if province else PROVINCE
-        groups_by_area: defaultdict[str, list[_Group]] = defaultdict(list)
-        for (sha256, areas, _goals), group in self._groups.items():
+        columns = (SealedProject.sha256, SealedProject.areas)
+        money = self._money_by(columns, *self._where_clauses)
+        unreadable = self._unreadable_by_areas()
+        counts: Counter[str] = Counter()
+        sums: Counter[str] = Counter()
+        unreadable_counts: Counter[str] = Counter()
+        query = select(*columns, func.count()).where(*self._where_clauses).group_by(*columns)
+        for sha256, areas, count in self._session.execute(query):
             area_codes = areas.split() or [self.sources[sha256].document.unit.removeprefix("TH-")]
             within = (
                 code for code in area_codes if code.isdecimal() and len(code) >= digits and code.startswith(province)
             )
             for area in {code[:digits] for code in within} or {""}:
-                groups_by_area[area].append(group)
-        tallies = ((area, _tally(groups)) for area, groups in groups_by_area.items())
-        return dict(sorted(tallies, key=lambda pair: -pair[1].projects))
+                counts[area] += count
+                sums[area] += money[sha256, areas].counted
+                unreadable_counts[area] += unreadable[sha256, areas]
+        return {area: ProjectTally(count, sums[area], unreadable_counts[area]) for area, count in counts.most_common()}
 
     def points(self) -> list[tuple[str, float, float]]:
         """Return the name, latitude and longitude for each place of the matching projects.
@@ -323,16 +332,8 @@ class ProjectSearch:
         return [(name, float(latitude), float(longitude)) for name, (latitude, longitude) in pairs]
 
 
-def _tally(groups: Collection[_Group]) -> ProjectTally:
-    return ProjectTally(
-        sum(group.projects for group in groups),
-        sum(group.money.counted for group in groups),
-        sum(group.unreadable_count for group in groups),
-    )
-
-
-def _distinct(texts: Iterable[str | None]) -> tuple[str, ...]:
-    return tuple(dict.fromkeys(filter(None, texts)))
+def _distinct(texts: tuple[str, ...]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(texts)) if len(texts) > 1 else texts
 
 
 def _count_unreadable_amounts(session: Session, hashes: Collection[str]) -> dict[str, Counter[str]]:
