@@ -55,6 +55,7 @@ SCENARIOS: Final = {
     "data-pages": "the data pages with 1.1 million values, and an import of 5,000 rows",
     "monitoring-pages": "the monitoring pages with five years of 94 units",
     "global-search": "the search of all records with five years of 94 units",
+    "national-totals": "the totals and the workbook of 47,000 projects, checked against an independent sum",
     "plan-book": "printing a book of 300 pages as a sealed PDF and as Word",
     "ranking": "the ranked list of 500 projects and the national list of 2,200",
     "evaluation": "the evaluation of a plan with 500 projects",

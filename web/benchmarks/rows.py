@@ -82,6 +82,8 @@ _SCENARIO_TARGETS: Final = {
     "monitoring-pages/governor": 200,
     "monitoring-pages/national": 500,
     "monitoring-pages/public": 200,
+    "national-totals": 10,
+    "national-totals/memory": 500,
     "plan-book": 30,
     "plan-tasks/draft/open-after-edit": 100,
     "ranking/move": 100,
