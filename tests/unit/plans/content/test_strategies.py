@@ -43,6 +43,10 @@ def test_unknown_ambiguous_and_contradictory_entries_are_reported(text):
     assert read(f"5, {text}") == ("5", [text])
 
 
+def test_a_tick_names_no_strategy():
+    assert read("/") == ("", ["/"])
+
+
 def test_an_imported_tree_replaces_the_built_in_one():
     nodes = [TreeNode(code="NS07", name="ด้านอวกาศ")]
 

@@ -33,7 +33,7 @@ _ENTRY: Final = re.compile(
 )
 """Matches a number, the text up to the next number or separator, or both."""
 _FILLER: Final = re.compile(r"^(?:และ|and|[-–—•*.:()\[\]])+|(?:และ|and|[-–—•*.:()\[\]])+$")
-_NONE: Final = re.compile("ไม่มี|ไม่ระบุ|n/?a|none")
+_NONE: Final = re.compile("ไม่มี|ไม่ระบุ|n/?a|none|[-–—]*")
 
 
 class StrategyMatch(NamedTuple):
@@ -65,7 +65,9 @@ class StrategyMatcher:
         if len(text) > _MAX_TEXT:
             return StrategyMatch([], [text[:50]])
         text = " ".join(fold(text).split())
-        found = [] if _NONE.fullmatch(text) else [self._by_code[text]] if text in self._by_code else self._read(text)
+        if _NONE.fullmatch(text):
+            return StrategyMatch([], [])
+        found: Sequence[TreeNode | str] = [self._by_code[text]] if text in self._by_code else self._read(text) or [text]
         nodes = {node.code: node for node in found if not isinstance(node, str)}
         return StrategyMatch(
             [Alignment(tree=STRATEGY_TREE, node=code, name=node.name) for code, node in nodes.items()],
