@@ -163,8 +163,9 @@ def test_a_database_goes_down_to_its_release_and_up_again(long_released: Release
 )
 def test_whatever_people_have_written_survives_the_way_up_and_down(long_released: Released) -> None:
     url = long_released.load("planning")
-    # This table holds only the worker's next time for each budget year, which the upgrade brings forward.
-    tables = [table for table in filling.fill(url, "old") if table.name != "completion_schedule"]
+    # The upgrade brings the worker's next time for each budget year forward, and rebuilds the index of projects.
+    derived = {"completion_schedule", "content_project"}
+    tables = [table for table in filling.fill(url, "old") if table.name not in derived]
     before = filling.rows(url, tables)
 
     upgrade_schema(url)
