@@ -1,4 +1,4 @@
-"""Searches projects by name, place, office and amount.
+"""Searches projects by name, place, office, goal and amount, and totals their money.
 
 For each province or cluster, the search covers the newest submitted (sealed) edition that the user may read in their
 current position (`capacity`). `PROVINCE` and `DISTRICT` are the lengths of those areas' codes.
@@ -6,12 +6,12 @@ current position (`capacity`). `PROVINCE` and `DISTRICT` are the lengths of thos
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from functools import cache
-from typing import Final
+from functools import cache, cached_property
+from typing import Any, Final, NamedTuple
 
 from sqlalchemy import ColumnElement, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
@@ -22,23 +22,31 @@ from workflows.organization.geography import province_of, provinces_overlapping
 from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, classify_reader
 from workflows.plans.access.visibility import Sight
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.models import ContentFile, SealedProject
+from workflows.plans.content.models import ContentFile, SealedAmount, SealedProject
 from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.projects.budget_totals import (
     OMITTED_AMOUNT_MARKERS,
     load_file_totals,
     omitted_amounts_in_file,
 )
+from workflows.plans.content.projects.national_totals import (
+    CountedMoney,
+    GoalTotals,
+    omission_of_amount,
+    totals_by_goal,
+)
+from workflows.plans.content.projects.project_goals import Goal, decode_goals, goal_marker
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import VOID_STATES, EditionState, FileRole
+from workflows.plans.states import VOID_STATES, EditionState, FileRole, PlanLevel
 
 MAX_POINTS: Final = 2_000
 _MAX_WORDS: Final = 8
 _MAX_EDITIONS: Final = 2_000
 """Enough for two editions of every plan in the country over ten cycles."""
 _CYCLE_UNIT_JOIN: Final = and_(CycleUnit.cycle_id == Document.cycle_id, CycleUnit.unit == Document.unit)
+_AMOUNTS_JOIN: Final = and_(SealedAmount.sha256 == SealedProject.sha256, SealedAmount.uid == SealedProject.uid)
 _unreadable_cache: Final = Cache[str, Counter[str]](_MAX_EDITIONS)
 
 
@@ -58,6 +66,8 @@ class ProjectFilter:
     text: str = ""
     area: str = ""  # the digits of a province, district or tambon
     office: str = ""
+    unit: str = ""  # the province or cluster whose plan lists the project
+    goal: tuple[str, str] | None = None  # the codes of a reference tree and its node
     # The minimum requested amount, in satang.
     min_amount: int | None = None
     # The maximum requested amount, in satang.
@@ -66,11 +76,33 @@ class ProjectFilter:
 
 @dataclass(frozen=True, slots=True)
 class ProjectTally:
-    """A number of projects and the total amount that they request."""
+    """A number of projects and their yearly amounts, with each request counted once."""
 
     projects: int
     satang: int
     unreadable_count: int = 0  # The number of unreadable amounts, which `satang` omits.
+
+
+class ListedProject(NamedTuple):
+    """The columns of a `SealedProject` that an export needs."""
+
+    uid: str
+    name: str
+    leads: str
+    issues: str
+    goals: str
+
+
+class AmountLine(NamedTuple):
+    """What a project lists for one year and funder. A project without money has one line without a funder."""
+
+    project: ListedProject
+    year: int | None = None
+    funder: str = ""
+    sources: tuple[str, ...] = ()  # as typed
+    listed: int = 0
+    counted: int = 0
+    omissions: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,10 +115,13 @@ class SearchScope:
     cycles: list[tuple[str, str]]
 
 
-def get_search_scope(session: Session, visibility: Sight, capacity: str, *, cycle: str = "") -> SearchScope:
+def get_search_scope(
+    session: Session, visibility: Sight, capacity: str, *, cycle: str = "", only_submitted: bool = False
+) -> SearchScope:
     """Return each unit's newest edition that the user may read.
 
-    The editions come from `cycle`, or from all development plans if no cycle is given.
+    The editions come from `cycle`, or from all development plans if no cycle is given, so development plans and action
+    plans never mix. With `only_submitted`, editions that were sealed after the last submission are passed over.
     """
     other_edition = aliased(Edition)
     other_file = aliased(PlanFile)
@@ -101,7 +136,8 @@ def get_search_scope(session: Session, visibility: Sight, capacity: str, *, cycl
     )
     submitted = newest.where(or_(other_edition.sealed_at.is_(None), other_edition.sealed_at <= Document.submitted_at))
     # A user who may not read a plan's newest edition may not read any edition after the submitted one.
-    candidates = [number_query.correlate(Document).scalar_subquery() for number_query in (newest, submitted)]
+    number_queries = (submitted,) if only_submitted else (newest, submitted)
+    candidates = [number_query.correlate(Document).scalar_subquery() for number_query in number_queries]
     consulted = select(func.min(Consultation.edition_number)).where(Consultation.document_id == Document.id)
     query = (
         select(Document, Edition, PlanFile.id, PlanFile.sha256, consulted.scalar_subquery(), Cycle.code, Cycle.name)
@@ -141,36 +177,119 @@ def find_unindexed_editions(session: Session, sources: Mapping[str, SearchSource
 
 
 class ProjectSearch:
-    """The projects in the given editions that match a filter."""
+    """The projects in the given editions that match a filter.
+
+    All these editions decide which amounts count. The filter applies afterwards, so it never brings an amount back.
+    """
 
     def __init__(self, session: Session, sources: Mapping[str, SearchSource], criteria: ProjectFilter) -> None:
         self._session = session
-        self._sources = sources
-        self._where_clauses = [SealedProject.sha256.in_(sources), *_filter_conditions(criteria)]
+        self._omission = omission_of_amount(
+            [sha256 for sha256, source in sources.items() if source.document.level == PlanLevel.CLUSTER]
+        ).label("omission")
+        self.sources = {key: source for key, source in sources.items() if criteria.unit in {"", source.document.unit}}
+        """The editions that the filter leaves."""
+        self._conditions = _filter_conditions(criteria)
         if criteria.office:
-            self._where_clauses.append(_office_condition(session, sources, criteria.office))
-        group_query = select(SealedProject.sha256, SealedProject.areas, func.count(), func.sum(SealedProject.satang))
-        self._groups = session.execute(
-            group_query.where(*self._where_clauses).group_by(SealedProject.sha256, SealedProject.areas)
-        ).all()
-        self._unreadable_by_file = _count_unreadable_amounts(session, sources)
-        self._unreadable_by_group: Counter[tuple[str, str]] = Counter()
-        if affected_hashes := [sha256 for sha256, counts in self._unreadable_by_file.items() if counts]:
-            project_query = select(SealedProject.sha256, SealedProject.areas, SealedProject.uid)
-            for sha256, areas, uid in session.execute(
-                project_query.where(*self._where_clauses, SealedProject.sha256.in_(affected_hashes))
+            self._conditions.append(_office_condition(session, self.sources, criteria.office))
+        self._where_clauses = [SealedProject.sha256.in_(self.sources), *self._conditions]
+
+    @cached_property
+    def _unreadable_by_file(self) -> dict[str, Counter[str]]:
+        return _count_unreadable_amounts(self._session, self.sources)
+
+    @cached_property
+    def _money_by_goals(self) -> dict[tuple[str], CountedMoney]:
+        return self._money_by((SealedProject.goals,), *self._where_clauses)
+
+    def _unreadable_by_areas(self) -> Counter[tuple[str, str]]:
+        """Count the unreadable amounts of the matching projects by their edition and areas."""
+        counts: Counter[tuple[str, str]] = Counter()
+        if affected_hashes := [sha256 for sha256, unreadable in self._unreadable_by_file.items() if unreadable]:
+            query = select(SealedProject.sha256, SealedProject.areas, SealedProject.uid)
+            for sha256, areas, uid in self._session.execute(
+                query.where(*self._conditions, SealedProject.sha256.in_(affected_hashes))
             ):
-                self._unreadable_by_group[sha256, areas] += self._unreadable_by_file[sha256][uid]
+                counts[sha256, areas] += self._unreadable_by_file[sha256][uid]
+        return counts
+
+    def _money_by(self, columns: Sequence[Any], *conditions: ColumnElement[bool]) -> dict[Any, CountedMoney]:
+        """Return the money of some projects by the values of some of their columns."""
+        is_dated = SealedAmount.year.is_not(None).label("is_dated")
+        grouping = (*columns, SealedAmount.funder, self._omission, is_dated)
+        amounts = select(*grouping, SealedAmount.satang).join_from(SealedProject, SealedAmount, _AMOUNTS_JOIN)
+        *keys, satang_column = amounts.where(*conditions).subquery().c
+        money: defaultdict[Any, CountedMoney] = defaultdict(CountedMoney)
+        for *key, funder, omission, has_year, satang in self._session.execute(
+            select(*keys, func.sum(satang_column)).group_by(*keys)
+        ):
+            money[tuple(key)].add(funder, omission, int(satang), has_year=has_year)
+        return money
 
     def count_unreadable(self, project: SealedProject) -> int:
         """Count the amounts of a project that could not be parsed as numbers."""
         return self._unreadable_by_file[project.sha256][project.uid]
 
+    def count(self) -> int:
+        """Return the number of matching projects."""
+        return self._session.scalar(select(func.count()).where(*self._where_clauses)) or 0
+
     def total(self) -> ProjectTally:
-        """Return the number of matching projects and their total amount."""
-        count = sum(group_count for _sha256, _areas, group_count, _satang in self._groups)
-        satang = sum(int(group_satang) for _sha256, _areas, _count, group_satang in self._groups)
-        return ProjectTally(count, satang, self._unreadable_by_group.total())
+        """Return the number of matching projects and their counted money."""
+        return ProjectTally(self.count(), self.money().counted, self._unreadable_by_areas().total())
+
+    def money(self) -> CountedMoney:
+        """Return the money of the matching projects by funder, and what is omitted from it."""
+        money = CountedMoney()
+        for part in self._money_by_goals.values():
+            money.by_funder.update(part.by_funder)
+            money.omitted.update(part.omitted)
+            money.without_year += part.without_year
+        return money
+
+    def money_of(self, projects: Collection[SealedProject]) -> Mapping[tuple[str, str], CountedMoney]:
+        """Return the money of a page of projects by their `sha256` and `uid`."""
+        return self._money_by(
+            (SealedProject.sha256, SealedProject.uid),
+            SealedProject.sha256.in_({project.sha256 for project in projects}),
+            SealedProject.uid.in_({project.uid for project in projects}),
+        )
+
+    def by_goal(self, tree: str) -> GoalTotals:
+        """Return the counted money by the goals of one reference tree."""
+        counted = ((decode_goals(goals), money.counted) for (goals,), money in self._money_by_goals.items())
+        return totals_by_goal(counted, tree)
+
+    def goals_by_unit(self) -> dict[str, set[Goal]]:
+        """Return the goals that each edition's projects serve, whether or not they match the filter."""
+        query = select(SealedProject.sha256, SealedProject.goals).where(SealedProject.sha256.in_(self.sources))
+        goals: dict[str, set[Goal]] = {source.document.unit: set() for source in self.sources.values()}
+        decode = cache(decode_goals)
+        for sha256, stored in self._session.execute(query.distinct()):
+            goals[self.sources[sha256].document.unit].update(decode(stored))
+        return goals
+
+    def lines(self, sha256: str) -> Iterator[AmountLine]:
+        """Yield a line for each matching project, year and funder of one edition, in the order of the plan."""
+        connection = self._session.connection()
+        query = select(*(SealedProject.__table__.c[name] for name in ListedProject._fields))
+        query = query.where(SealedProject.sha256 == sha256, *self._conditions).order_by(SealedProject.position)
+        projects = {row[0]: ListedProject._make(row) for row in connection.execute(query).all()}
+        columns = (SealedAmount.uid, SealedAmount.year, SealedAmount.funder, SealedAmount.source)
+        amounts = select(*columns, SealedAmount.satang, self._omission).where(SealedAmount.sha256 == sha256)
+        lines: dict[str, list[AmountLine]] = {uid: [] for uid in projects}
+        for uid, year, funder, source, satang, omission in connection.execute(amounts.order_by(*columns)).all():
+            if (own_lines := lines.get(uid)) is None:
+                continue
+            sources, listed = (source,) if source else (), satang
+            omissions, counted = ((omission,), 0) if omission else ((), satang)
+            if own_lines and own_lines[-1].year == year and own_lines[-1].funder == funder:
+                last = own_lines.pop()
+                sources, omissions = _distinct(last.sources + sources), _distinct(last.omissions + omissions)
+                listed, counted = last.listed + listed, last.counted + counted
+            own_lines.append(AmountLine(projects[uid], year, funder, sources, listed, counted, omissions))
+        for uid, project in projects.items():
+            yield from lines[uid] or [AmountLine(project)]
 
     def page(self, *, skip: int, limit: int) -> Sequence[SealedProject]:
         """Return one page of matching projects, with the largest requests first."""
@@ -184,18 +303,22 @@ class ProjectSearch:
         A project counts in each of its areas. Projects without such an area are under the key "".
         """
         digits = DISTRICT if province else PROVINCE
+        columns = (SealedProject.sha256, SealedProject.areas)
+        money = self._money_by(columns, *self._where_clauses)
+        unreadable = self._unreadable_by_areas()
         counts: Counter[str] = Counter()
         sums: Counter[str] = Counter()
         unreadable_counts: Counter[str] = Counter()
-        for sha256, areas, count, satang in self._groups:
-            area_codes = areas.split() or [self._sources[sha256].document.unit.removeprefix("TH-")]
+        query = select(*columns, func.count()).where(*self._where_clauses).group_by(*columns)
+        for sha256, areas, count in self._session.execute(query):
+            area_codes = areas.split() or [self.sources[sha256].document.unit.removeprefix("TH-")]
             within = (
                 code for code in area_codes if code.isdecimal() and len(code) >= digits and code.startswith(province)
             )
             for area in {code[:digits] for code in within} or {""}:
                 counts[area] += count
-                sums[area] += int(satang)
-                unreadable_counts[area] += self._unreadable_by_group[sha256, areas]
+                sums[area] += money[sha256, areas].counted
+                unreadable_counts[area] += unreadable[sha256, areas]
         return {area: ProjectTally(count, sums[area], unreadable_counts[area]) for area, count in counts.most_common()}
 
     def points(self) -> list[tuple[str, float, float]]:
@@ -207,6 +330,10 @@ class ProjectSearch:
         rows = self._session.execute(query.order_by(SealedProject.satang.desc()).limit(MAX_POINTS + 1))
         pairs = ((name, point.split(",")) for name, points in rows for point in points.split())
         return [(name, float(latitude), float(longitude)) for name, (latitude, longitude) in pairs]
+
+
+def _distinct(texts: tuple[str, ...]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(texts)) if len(texts) > 1 else texts
 
 
 def _count_unreadable_amounts(session: Session, hashes: Collection[str]) -> dict[str, Counter[str]]:
@@ -251,6 +378,8 @@ def _filter_conditions(criteria: ProjectFilter) -> list[ColumnElement[bool]]:
         province_files = province_files.where(Document.unit == f"TH-{criteria.area}", PlanFile.role == FileRole.CONTENT)
         # A project without areas counts as lying in the province whose plan contains it.
         conditions.append(in_area | ((func.trim(SealedProject.areas) == "") & SealedProject.sha256.in_(province_files)))
+    if criteria.goal:
+        conditions.append(SealedProject.goals.contains(goal_marker(*criteria.goal), autoescape=True))
     if criteria.min_amount is not None:
         conditions.append(SealedProject.satang >= criteria.min_amount)
     if criteria.max_amount is not None:
