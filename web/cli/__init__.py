@@ -63,6 +63,25 @@ COMMAND_MODULES: Final = {
 
 The areas do not declare their commands, because reading a declaration imports Flask and all pages of its area.
 """
+HELP_GROUPS: Final = {
+    "Try, install and look after Saanphaen": ("demo", "init", "doctor", "backup", "restore"),
+    "Run an installation": ("serve", "worker", "db", "scope", "secret"),
+    "Accounts, audit and personal data": ("users", "service-accounts", "audit", "documents", "privacy"),
+    "Import data": (
+        "read",
+        "people",
+        "calendar",
+        "references",
+        "plans",
+        "content",
+        "data",
+        "opinions",
+        "imports",
+    ),
+    "Design and run processes": ("validate", "layout", "deploy", "migration", "start", "signal", "decide", "feel"),
+    "Calculate and measure": ("clocks", "analytics", "replay", "bench"),
+}
+"""The headings of `--help` and their commands, in the order shown."""
 INTERRUPTED: Final = 130
 _GC_THRESHOLD: Final = 10_000
 """Allocations between garbage collections. Imports leave little garbage, so this saves a tenth of start-up time."""
@@ -81,6 +100,17 @@ class Commands(click.Group):
             return None
         subcommand: click.Command = importlib.import_module(COMMAND_MODULES[cmd_name]).command
         return subcommand
+
+    @override
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        width = max(map(len, COMMAND_MODULES))
+        limit = formatter.width - width - 4  # the indent and the gap between the columns
+        for heading, names in HELP_GROUPS.items():
+            commands = {name: command for name in names if (command := self.get_command(ctx, name))}
+            with formatter.section(heading):
+                formatter.write_dl(
+                    [(name.ljust(width), command.get_short_help_str(limit)) for name, command in commands.items()]
+                )
 
     @override
     def invoke(self, ctx: click.Context) -> Any:

@@ -22,8 +22,10 @@ def test_help_names_every_command_and_every_command_has_its_own(command: Command
     listed = command("--help")
 
     assert listed.exit_code == 0
-    for noun in COMMAND_MODULES:
-        assert re.search(rf"^  {noun} +\S", listed.output, re.MULTILINE)
+    nouns = re.findall(r"^  ([a-z][a-z-]*)  +\S", listed.output, re.MULTILINE)
+    assert nouns[:5] == ["demo", "init", "doctor", "backup", "restore"]
+    assert sorted(nouns) == sorted(COMMAND_MODULES)
+    for noun in nouns:
         assert command(noun, "--help").exit_code == 0
 
 

@@ -147,8 +147,13 @@ def test_every_quoted_label_is_in_the_interface_with_that_translation():
     assert [(slug, pair) for slug, pair in quoted if pair not in known] == []
 
 
-def test_the_index_starts_with_the_users_own_role(office):
-    assert listed(office.browser("admin").get("/help"))[0] == "/help/role-administrator"
+def test_the_index_opens_on_the_users_own_role_and_folds_the_rest(office):
+    page = html.fromstring(office.browser("admin").get("/help").text)
+
+    assert page.xpath("//article/h2/text()") == [guide.pages("th")["role-administrator"].title]
+    links = {urljoin("/help", link) for link in page.xpath("//article//a/@href")}
+    assert "/help/accounts" in links
+    assert links <= set(page.xpath("//main//details[not(@open)]//a/@href"))
 
 
 def test_a_user_who_must_set_up_two_factor_authentication_can_read_how(sqlite_url):

@@ -47,6 +47,12 @@ class Page:
     body: Markup
     search_text: str
 
+    @property
+    def body_for_index(self) -> Markup:
+        """The body for the index, where its headings are one level lower and its links start one level higher."""
+        body = self.body.replace(Markup("h2>"), Markup("h3>"))
+        return body.replace(Markup('<a href="'), Markup('<a href="help/'))
+
 
 def pages(language: str) -> Mapping[str, Page]:
     """Return the pages of a language by slug, in the order of the index. Each process reads them once."""

@@ -32,15 +32,15 @@ class GuideQuery(Query):
 @public
 @describe_route(_l("User guide"), expect.ANYONE)
 def index() -> str:
-    """List the search results, or else all pages, with those of the user's own roles first."""
+    """Show the search results, or else the guide for the user's current role above the other pages."""
     guide = pages(select_locale())
     user = present_user()
     query = GuideQuery().text
     slugs = find_topics(SearchTerms.parse(query)) if query else guide
     listed_pages = [guide[slug] for slug in slugs if slug in guide]
-    roles = {capacity.role for capacity in user.capacities} if user.is_authenticated else set()
-    role_pages = [page for page in listed_pages if page.roles & roles]
-    return render_template("help/index.html", query=query, pages=listed_pages, own=role_pages, sections=SECTIONS)
+    role = user.capacity.role if user.is_authenticated and user.capacity else None
+    role_page = next((page for page in guide.values() if role in page.roles), None)
+    return render_template("help/index.html", query=query, pages=listed_pages, role_page=role_page, sections=SECTIONS)
 
 
 @blueprint.get("/help/<slug>")
