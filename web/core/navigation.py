@@ -41,9 +41,10 @@ class NavigationSection:
     label: LazyString
     icon: str
     has_tabs: bool = True
+    counts_tasks: bool = False
 
 
-WORK: Final = NavigationSection(_l("My work"), "inbox")
+WORK: Final = NavigationSection(_l("My work"), "inbox", counts_tasks=True)
 AUDIT: Final = NavigationSection(_l("Audit"), "shield-lock")
 PLANS: Final = NavigationSection(_l("Plans"), "journal-text")
 FISCAL_YEAR: Final = NavigationSection(_l("Fiscal year"), "table")

@@ -57,7 +57,7 @@ NEW_TASKS: Final = {
         _l("In the morning summary"),
         _l("Tasks that are due today or late are still sent immediately."),
     ),
-    NewTaskTiming.LIST: (_l("Only in the notification list"), _l("You check the system yourself.")),
+    NewTaskTiming.LIST: (_l("Only under “My work”"), _l("You check the system yourself.")),
 }
 """The label and explanation of each timing option for new tasks."""
 

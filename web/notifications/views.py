@@ -27,7 +27,7 @@ from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import background, signed_in
-from web.core.permissions.visibility import may_open_task, sight
+from web.core.permissions.visibility import count_to_do, may_open_task, sight
 from web.core.task_panels.registry import TaskSubject
 from web.core.text.formatting import bangkok_date
 from web.core.users.current_user import Capacity
@@ -36,10 +36,9 @@ from web.notifications.messages.deputy_texts import with_display_names
 from web.notifications.messages.sentences import (
     NotificationView,
     deduplication_key,
+    describe_group,
     describe_message,
-    describe_task_group,
     is_owner,
-    still_waiting,
 )
 from workflows.core.database.ids import MAX_ID
 from workflows.deadlines.due_dates.models import TaskDeadline
@@ -65,10 +64,11 @@ PAGE_SIZE = 30
 
 
 class NotificationQuery(Query):
-    """The list's filter, the count that the bell shows, and whether a link opens a whole group."""
+    """The list's filter, the counts that the page shows, and whether a link opens a whole group."""
 
     show = Code()
     seen = Code()
+    work = Code()
     whole_group = Button(name="all")
 
 
@@ -84,13 +84,13 @@ class MarkReadAction(Action):
 @signed_in
 @describe_route(_l("Your notifications"), expect.ANY_USER)
 def index() -> str:
-    """List the person's notifications, the newest first."""
+    """List the person's news, the newest first."""
     before = int_cursor("before")
     unread = NotificationQuery().show == "unread"
     with reading() as read:
         person = current_user.person_id
         messages = list_notifications(
-            read.session, person, limit=PAGE_SIZE + 1, before=before, unread=unread, grouped=True
+            read.session, person, limit=PAGE_SIZE + 1, before=before, unread=unread, in_bell=True
         )
         page_messages, pagination = cursor_page("before", messages, PAGE_SIZE, lambda message: message.id)
         descriptions = _without_same_day_repeats(page_messages, _describe_messages(read, page_messages))
@@ -109,7 +109,6 @@ def index() -> str:
             today=bangkok_date(read.now),
             yesterday=bangkok_date(read.now - dt.timedelta(days=1)),
             only_unread=unread,
-            before=before,
             newest_message_id=page_messages[0].id if page_messages else None,
             pagination=pagination,
         )
@@ -120,10 +119,13 @@ def index() -> str:
 @background
 @describe_route(_l("How many messages are unread"), expect.ANY_USER)
 def bell() -> Response:
-    """Return the bell's markup if the unread count differs from the page's, and otherwise 204."""
-    if NotificationQuery().seen == str(current_user.unread):
+    """Return the bell's markup if the counts of news and of tasks differ from the page's, and otherwise 204."""
+    query = NotificationQuery()
+    with reading() as read:
+        to_do = count_to_do(read, current_user)
+    if query.seen == str(current_user.unread) and query.work in {"", str(to_do)}:
         return make_response("", 204)
-    return make_response(render_template("notifications/_bell.html"))
+    return make_response(render_template("notifications/_bell.html", to_do=to_do))
 
 
 @blueprint.get("/<int:message_id>")
@@ -132,7 +134,7 @@ def bell() -> Response:
     _l("Go to what a message is about"), expect.RECORD_OWNER, trace=_l("The message counts as read from then on.")
 )
 def follow(message_id: int) -> AnyResponse:
-    """Mark a message as read, and redirect to its subject or to all new tasks of its group."""
+    """Mark a message as read, and redirect to its subject or to the list of everything in its group."""
     with unit_of_work() as uow:
         message = _own_message(uow, message_id)
         if message is None:
@@ -152,7 +154,7 @@ def follow(message_id: int) -> AnyResponse:
 @signed_in
 @describe_route(_l("Mark a message as read"), expect.FOREIGN_RECORD_IGNORED)
 def read_one(message_id: int) -> AnyResponse:
-    """Mark one message as read."""
+    """Mark one message as read. Only the pages of earlier releases have a button for this."""
     with unit_of_work() as uow:
         mark_read(uow.session, current_user.person_id, min(message_id, MAX_ID), now=uow.now)
     sent = MarkReadAction()
@@ -185,7 +187,7 @@ def _tab_of(message: NotificationMessage) -> str:
 def _message_url(message: NotificationMessage, *, whole_group: bool) -> str:
     """Return the URL for a message, or "" if the user cannot open it in their current capacity.
 
-    With `whole_group`, the URL is that of the inbox, which lists all new tasks of the group.
+    With `whole_group`, the URL is that of a list: the inbox for a task, or the plan's proposals for a proposal.
     """
     facts = message.facts
     may_see = "confirmation" in facts or _may_see_task(message)
@@ -198,11 +200,19 @@ def _message_url(message: NotificationMessage, *, whole_group: bool) -> str:
     ):
         # A head who is no administrator sees their requests on their office's page.
         return _approval_url(facts) if may_see else url_for("staffing.offices")
+    if whole_group and may_see and (list_url := _list_url(message)):
+        return list_url
     if not is_owner(message):
         return _others_work_url(message)
-    if whole_group and may_see:
-        return url_for("tasks.inbox", tab=TaskList.TO_DO.value)
     return url_for("tasks.show", task_id=str(facts.get("task_id", ""))) if may_see else ""
+
+
+def _list_url(message: NotificationMessage) -> str:
+    """Return the URL of the list that holds a message's task or proposal, or "" if it is about neither."""
+    if "sender_office" in message.facts:
+        cycle, _separator, unit = _business_key(message).partition("/")
+        return url_for("projects.proposals", cycle=cycle, unit=unit)
+    return url_for("tasks.inbox", tab=TaskList.TO_DO.value) if is_owner(message) else ""
 
 
 def _others_work_url(message: NotificationMessage) -> str:
@@ -350,14 +360,17 @@ def _other_capacity(message: NotificationMessage) -> Capacity | None:
 
 def _describe_messages(read: Reading, messages: Sequence[NotificationMessage]) -> list[NotificationView]:
     groups = load_message_groups(read.session, current_user.person_id, messages)
-    subjects = _subjects(
-        read, [*messages, *(message for group in groups.values() for message in still_waiting(group)[:1])]
-    )
+    subjects = _subjects(read, messages)
+    members = {message.id: message for group in (messages, *groups.values()) for message in group}
+    named = {message.id: message for message in with_display_names(read, list(members.values()))}
     return [
-        describe_message(message, subjects.get(_business_key(message)))
+        describe_message(named[message.id], subjects.get(_business_key(message)))
         if message.gathered_at is None
-        else describe_task_group(with_display_names(read, groups[message.gathered_at]), subjects)
-        for message in with_display_names(read, messages)
+        else describe_group(
+            [named[member.id] for member in groups[message.gathered_at] or [message]],
+            subjects.get(_business_key(message)),
+        )
+        for message in messages
     ]
 
 

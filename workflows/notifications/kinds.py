@@ -86,7 +86,7 @@ class MessageKind(StrEnum):
 
     `taken_back` is about one or more tasks, and has the `task_id`, `name`, `business_key` and `group` of the first. It
     adds `count`, `how` (a `TaskRemoval`), `reason` (if one was given) and `all_in` (the national intake closed
-    automatically).
+    automatically). It has `unstarted` if the tasks are simply no longer needed and the recipient had claimed none.
 
     `acted_for` has `name` (the order's number), `group` (the position), `person` (the substitute), `by` (who recorded
     it), `how` (the kind of order, missing in older messages), `from` and `until` (timestamps, null for no end) and

@@ -1,7 +1,7 @@
 """Stores notifications without duplicates, queues a delivery for each external channel, and lists and marks them.
 
-A notification holds "facts", from which its text is rendered in the reader's language. New tasks that arrive close
-together share a `gathered_at` time, and count as one group.
+A notification holds "facts", from which its text is rendered in the reader's language. `grouping` decides which
+notifications the bell shows, and which of them it combines.
 """
 
 from __future__ import annotations
@@ -17,8 +17,8 @@ from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared
-from workflows.notifications.grouping import find_open_groups, is_newest
-from workflows.notifications.kinds import MessageKind, NewTaskCause, is_sent_after_departure, kind_of_stored
+from workflows.notifications.grouping import IS_ANNOUNCEMENT, IS_NEWS, find_groups, is_newest, topic_of
+from workflows.notifications.kinds import MessageKind, is_sent_after_departure, kind_of_stored
 from workflows.notifications.models import UNREAD_NEW_TASK, Delivery, Notification
 from workflows.notifications.preferences import IN_APP_ONLY, NewTaskTiming, RecipientSettings, load_recipient_settings
 from workflows.notifications.scheduling import schedule_deliveries
@@ -36,7 +36,9 @@ _GROUPED_COUNT: Final = (
 """Counts notifications, treating each group as one."""
 
 _COUNT: Final = Prepared(
-    select(_GROUPED_COUNT).select_from(Notification).where(_NOTIFICATION.person_id == bindparam("person"), _UNREAD)
+    select(_GROUPED_COUNT)
+    .select_from(Notification)
+    .where(_NOTIFICATION.person_id == bindparam("person"), _UNREAD, IS_NEWS)
 )
 _MARK_SUPERSEDED: Final = Prepared(
     update(Notification)
@@ -58,8 +60,8 @@ class Notice:
     """A notification to create. Each person is notified at most once for each `key`.
 
     An urgent notice is sent immediately (or when quiet hours end), and the others in the morning digest. `channels`
-    lists the channels that a rule requires; if it is empty, the person's preferences apply. The notification appears in
-    the application whatever the channels. `with_task` means that the person is being notified of the new task at the
+    lists the channels that a rule requires; if it is empty, the person's preferences apply. The notification is stored
+    whatever the channels. `with_task` means that the person is being notified of the new task at the
     same moment, so this notice goes only to people who have turned off messages about new tasks.
     """
 
@@ -116,9 +118,8 @@ def _insert_batch(session: Session, notices: Sequence[Notice], now: dt.datetime)
     ]
     if not notices:
         return {}
-    open_groups = find_open_groups(
-        session, {notice.person_id for notice in notices if notice.kind is MessageKind.NEW_TASK}, now
-    )
+    topics = [topic_of(notice.person_id, notice.kind, notice.facts) for notice in notices]
+    group_starts = find_groups(session, {topic for topic in topics if topic}, now)
     rows = [
         {
             "person_id": notice.person_id,
@@ -129,9 +130,10 @@ def _insert_batch(session: Session, notices: Sequence[Notice], now: dt.datetime)
             "read_at": now
             if notice.with_task or _is_muted(notice, recipients.get(notice.person_id, IN_APP_ONLY))
             else None,
-            **_new_task_columns(notice, open_groups, now),
+            "task_id": int(str(notice.facts["task_id"])) if notice.kind is MessageKind.NEW_TASK else None,
+            "gathered_at": group_starts[topic] if topic else None,
         }
-        for notice in notices
+        for notice, topic in zip(notices, topics, strict=True)
     ]
     dialect = postgresql if session.connection().dialect.name == "postgresql" else sqlite
     statement = dialect.insert(Notification).on_conflict_do_nothing(index_elements=["person_id", "key"])
@@ -171,7 +173,7 @@ def prefetch_unread_count(session: Session, person_id: str) -> None:
 
 
 def unread_count(session: Session, person_id: str) -> int:
-    """Count a person's unread notifications. Every page needs this, so the statement is prepared once."""
+    """Count the unread entries of a person's bell. Every page needs this, so the statement is prepared once."""
     session.flush()
     return int(_COUNT.scalar(session.connection(), {"person": person_id}))
 
@@ -183,7 +185,7 @@ def list_notifications(
     limit: int = 20,
     before: int | None = None,
     unread: bool = False,
-    grouped: bool = False,
+    in_bell: bool = False,
 ) -> list[NotificationMessage]:
     """Return one page of a person's notifications, the newest first.
 
@@ -193,15 +195,15 @@ def list_notifications(
         limit: The maximum number of notifications.
         before: The ID of the last notification on the previous page.
         unread: Whether to return only unread notifications.
-        grouped: Whether to return only the newest notification of each group.
+        in_bell: Whether to return only news, and only the newest notification of each group.
     """
     statement = select(*_COLUMNS).where(_NOTIFICATION.person_id == person_id)
     if unread:
         statement = statement.where(_UNREAD)
     if before is not None:
         statement = statement.where(_NOTIFICATION.id < before)
-    if grouped:
-        statement = statement.where(is_newest(unread=unread))
+    if in_bell:
+        statement = statement.where(IS_NEWS, is_newest(unread=unread))
     return _fetch_messages(
         session, statement.order_by(_NOTIFICATION.id.desc()).limit(max(1, min(limit, MAX_PAGE_SIZE)))
     )
@@ -214,7 +216,9 @@ def load_message_groups(
     moments = {message.gathered_at for message in messages if message.gathered_at is not None}
     groups: dict[dt.datetime, list[NotificationMessage]] = {moment: [] for moment in moments}
     if moments:
-        query = select(*_COLUMNS).where(_NOTIFICATION.person_id == person_id, _NOTIFICATION.gathered_at.in_(moments))
+        query = select(*_COLUMNS).where(
+            _NOTIFICATION.person_id == person_id, _NOTIFICATION.gathered_at.in_(moments), IS_NEWS
+        )
         for message in _fetch_messages(session, query.order_by(_NOTIFICATION.id.desc()).limit(MAX_GROUPED_MESSAGES)):
             assert message.gathered_at is not None
             groups[message.gathered_at].append(message)
@@ -236,22 +240,27 @@ def _fetch_messages(session: Session, statement: Select[Any]) -> list[Notificati
 
 
 def mark_read(session: Session, person_id: str, message_id: int, *, now: dt.datetime) -> bool:
-    """Mark a person's notification and the rest of its group as read, and return whether any was unread."""
+    """Mark a person's notification and the earlier ones of its group as read, and return whether any was unread."""
     selected = aliased(Notification)
     group_start = (
         select(selected.gathered_at).where(selected.id == message_id, selected.person_id == person_id).scalar_subquery()
     )
-    in_group = or_(_NOTIFICATION.id == message_id, _NOTIFICATION.gathered_at == group_start)
+    in_group = or_(
+        _NOTIFICATION.id == message_id, and_(_NOTIFICATION.gathered_at == group_start, _NOTIFICATION.id < message_id)
+    )
     statement = update(Notification).where(_NOTIFICATION.person_id == person_id, _UNREAD, in_group)
     return session.connection().execute(statement.values(read_at=now)).rowcount > 0
 
 
 def mark_all_read(session: Session, person_id: str, *, now: dt.datetime, upto: int | None = None) -> int:
-    """Mark a person's notifications as read, up to the newest that they have seen, and return the count."""
-    condition = and_(_NOTIFICATION.person_id == person_id, _UNREAD)
+    """Mark a person's notifications as read, up to the newest that they have seen, and count the entries.
+
+    Announcements of tasks stay unread, because those that were read are no longer sent.
+    """
+    condition = and_(_NOTIFICATION.person_id == person_id, _UNREAD, ~IS_ANNOUNCEMENT)
     if upto is not None:
         condition = and_(condition, _NOTIFICATION.id <= upto)
-    count = session.scalar(select(_GROUPED_COUNT).select_from(Notification).where(condition))
+    count = session.scalar(select(_GROUPED_COUNT).select_from(Notification).where(condition, IS_NEWS))
     session.connection().execute(update(Notification).where(condition).values(read_at=now))
     return int(count or 0)
 
@@ -266,16 +275,6 @@ def mark_new_tasks_superseded(session: Session, tasks: Collection[int], *, now: 
     if tasks:
         statement = update(Notification).where(_NOTIFICATION.task_id.in_(tasks), UNREAD_NEW_TASK)
         session.connection().execute(statement.values(read_at=now))
-
-
-def _new_task_columns(notice: Notice, open_groups: Mapping[str, dt.datetime], now: dt.datetime) -> dict[str, object]:
-    """Return the columns that link a new-task notification to its task and its group."""
-    if notice.kind is not MessageKind.NEW_TASK:
-        return {"task_id": None, "gathered_at": None}
-    # Returned or rejected work is shown separately, because a group would hide the reason.
-    is_ungrouped = notice.facts.get("how") in {NewTaskCause.RETURNED, NewTaskCause.REJECTED}
-    since = None if is_ungrouped else open_groups.get(notice.person_id, now)
-    return {"task_id": int(str(notice.facts["task_id"])), "gathered_at": since}
 
 
 def _wants_new_task_messages(recipient: RecipientSettings) -> bool:

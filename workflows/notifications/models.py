@@ -48,7 +48,7 @@ class Notification(Base):
     created_at: Mapped[Moment]
     read_at: Mapped[Moment | None]
     task_id: Mapped[Ref | None]  # the new task; the notification becomes obsolete when it ends
-    gathered_at: Mapped[Moment | None]  # the start time of the group that is shown as one message
+    gathered_at: Mapped[Moment | None]  # the start time of the group that the bell shows as one entry
 
 
 class Delivery(Base):

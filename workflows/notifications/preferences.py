@@ -42,7 +42,7 @@ class NewTaskTiming(StrEnum):
 
     AT_ONCE = "at_once"  # tasks that arrive together are sent as one message
     MORNING = "morning"  # in the morning digest
-    LIST = "list"  # only in the application's notification list
+    LIST = "list"  # only in the inbox
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -62,11 +62,14 @@ def schedule_deliveries(
         channels = [channel for channel in required if channel in recipient.open] or preferred
     prefers_digest = new_task_timing is NewTaskTiming.MORNING if is_new_task else recipient.preferences.digest
     digest = prefers_digest and not urgent
-    if digest:
-        send_at = next_morning(now)
-    else:
-        send_at = after_quiet_hours(now + NEW_TASKS_WAIT if is_new_task else now, recipient.preferences.quiet)
-    return [ScheduledDelivery(channel, send_at, digest) for channel in channels]
+    send_at = after_quiet_hours(now + NEW_TASKS_WAIT if is_new_task else now, recipient.preferences.quiet)
+    return [
+        ScheduledDelivery(channel, next_morning(now), digest=True)
+        # A webhook's receiver may act on the type `message.due_today`, which a digest does not have.
+        if digest and (channel, kind) != (Channel.WEBHOOK, MessageKind.DUE_TODAY)
+        else ScheduledDelivery(channel, send_at, digest=False)
+        for channel in channels
+    ]
 
 
 def next_morning(now: dt.datetime) -> dt.datetime:

@@ -177,7 +177,7 @@ def test_the_events_of_a_saturday_leave_on_monday_each_once_by_every_channel(pos
         )
 
 
-def test_a_return_keeps_its_reason_among_other_new_tasks(story: ReviewStory) -> None:
+def test_the_bell_shows_a_return_with_its_reason_but_no_other_new_task(story: ReviewStory) -> None:
     story.open_cycle("NU1", "TH-52")
     story.to_review("TH-52")
     story.engine.run_due()
@@ -187,4 +187,4 @@ def test_a_return_keeps_its_reason_among_other_new_tasks(story: ReviewStory) -> 
 
     listed = part(story, "/notifications", r"<main.*?</main>", PLANNERS)
 
-    assert ("งานใหม่: ส่งข้อมูลให้กลุ่มจังหวัด" in listed, listed.count("เหตุผล: ขาดตัวชี้วัด")) == (True, 1)
+    assert ("งานใหม่: ส่งข้อมูลให้กลุ่มจังหวัด" in listed, listed.count("เหตุผล: ขาดตัวชี้วัด")) == (False, 1)

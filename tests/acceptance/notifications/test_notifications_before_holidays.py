@@ -15,7 +15,6 @@ from web.notifications.delivery.channels import transports_of
 from web.notifications.delivery.worker import Courier
 from workflows.core.calendar import BANGKOK
 from workflows.notifications.channels import Channel
-from workflows.notifications.messages import unread_count
 from workflows.organization.models import Person
 
 SITE = "https://plans.example.go.th"
@@ -55,10 +54,6 @@ class Week:
             self.courier.deliver(Channel.EMAIL)
         return [(str(one["To"]).partition("@")[0], str(one["Subject"])) for one in self.mail.messages()]
 
-    def bell(self, office: str) -> int:
-        with self.product.engine.reading() as read:
-            return unread_count(read.session, self.product.holder(office).actor.id)
-
 
 @pytest.fixture
 def week(sqlite_url: str, tmp_path: Path) -> Iterator[Week]:
@@ -88,4 +83,3 @@ def test_who_hears_of_new_tasks_around_days_off(week: Week) -> None:
     assert ("demo-th50-agency", "งานใหม่: ส่งข้อมูลให้จังหวัด – จังหวัดเชียงใหม่") in back_at_work
     assert {person[:9] for person, _subject in back_at_work} == {"demo-th50"}, "Lampang has heard all on Friday"
     assert len(back_at_work) == len(dict(back_at_work)), "nobody gets two letters on that morning"
-    assert week.bell(LAMPANG) == 1

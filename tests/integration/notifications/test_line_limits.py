@@ -63,7 +63,7 @@ def test_long_texts_fit_and_keep_their_link(office, line):
 
     single, summary, reply = line.texts
     assert single.endswith(f"\n{SITE}/notifications/1?openExternalBrowser=1")
-    assert summary.endswith(f"\n{SITE}/notifications?openExternalBrowser=1")
+    assert summary.endswith(f"\n{SITE}/tasks?openExternalBrowser=1")
     assert utf16_length(summary) > 4_500
     assert reply == "🍎" * 2_499 + "…"
 

@@ -12,7 +12,7 @@ from tests.support.notifications.deliveries import january_at, lease_parcels, op
 from workflows.notifications.delivery.dispatch import mark_sent
 from workflows.notifications.delivery.log import LogFilter, find_deliveries
 from workflows.notifications.kinds import MessageKind, NewTaskCause
-from workflows.notifications.messages import Notice, mark_all_read, notify, unread_count
+from workflows.notifications.messages import Notice, list_notifications, mark_all_read, mark_read, notify, unread_count
 from workflows.notifications.preference_commands import get_preferences, mute, save_preferences
 from workflows.notifications.preferences import NewTaskTiming, NotificationPreferences
 
@@ -57,7 +57,7 @@ def test_a_cycle_that_opens_is_one_letter(session: Session) -> None:
 
     assert early == []
     assert [(person, len(names)) for person, names in parcel_contents(letters)] == [("ann", 94)]
-    assert unread_count(session, "ann") == 1
+    assert unread_count(session, "ann") == 0
 
 
 def test_no_more_than_two_letters_of_new_tasks_leave_in_an_hour(session: Session) -> None:
@@ -101,8 +101,9 @@ def test_what_comes_on_a_saturday_waits_for_monday(session: Session) -> None:
 
 def test_what_the_person_has_seen_needs_no_letter(session: Session) -> None:
     come(session, 1, now=january_at("10:00"))
-    mark_all_read(session, "ann", now=january_at("10:02"))
+    mark_read(session, "ann", list_notifications(session, "ann")[0].id, now=january_at("10:02"))
     come(session, 2, now=january_at("10:03"))
+    mark_all_read(session, "ann", now=january_at("10:04"))  # The bell does not show the second task.
 
     assert parcel_contents(lease_parcels(session, january_at("10:05"))) == [("ann", ["2"])]
     assert [(row.state, row.trouble) for row in find_deliveries(session, LogFilter())][-1] == ("dropped", "read")

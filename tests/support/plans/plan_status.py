@@ -11,7 +11,7 @@ import pytest
 from tests.support.pages.inbox_rows import strip_markup
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import NESDC, Product
-from workflows.notifications.messages import NotificationMessage, list_notifications, mark_all_read
+from workflows.notifications.messages import NotificationMessage, list_notifications, mark_read
 
 PLANNERS = "province_strategy@TH-52"
 GOVERNOR = "governor@TH-52"
@@ -32,8 +32,9 @@ def news(story: ReviewStory, *offices: str) -> list[list[NotificationMessage]]:
     people = [story.product.holder(office).actor.id for office in offices]
     with story.engine.unit_of_work() as uow:
         found = [list_notifications(uow.session, person, unread=True) for person in people]
-        for person in people:
-            mark_all_read(uow.session, person, now=uow.now)
+        for person, messages in zip(people, found, strict=True):
+            for message in messages:
+                mark_read(uow.session, person, message.id, now=uow.now)
     story.clock.advance(seconds=1)
     return found
 

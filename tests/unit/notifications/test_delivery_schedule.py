@@ -34,6 +34,14 @@ def reach(*channels: Channel, **wishes: object) -> RecipientSettings:
     return RecipientSettings(open=frozenset(channels), preferences=NotificationPreferences(**wishes), muted=frozenset())  # type: ignore[arg-type]
 
 
+def test_a_reminder_on_the_due_day_joins_the_summary_except_for_a_webhook() -> None:
+    recipient = reach(EMAIL, Channel.WEBHOOK, choices={"*": (EMAIL, Channel.WEBHOOK)})
+
+    deliveries = schedule_deliveries(MessageKind.DUE_TODAY, recipient, at("08:30"))
+
+    assert [(delivery.channel, delivery.digest) for delivery in deliveries] == [(EMAIL, True), (Channel.WEBHOOK, False)]
+
+
 def test_what_is_urgent_leaves_at_once_and_alone() -> None:
     (leaving,) = schedule_deliveries(MessageKind.OVERDUE, reach(EMAIL), at("08:30"), urgent=True)
 

@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 import pytest
+from lxml import html
 
 from engine import Task
-from tests.support.notifications.deliveries import OVER, tell
+from tests.support.notifications.deliveries import OVER
+from tests.support.notifications.deliveries import tell as tell_anything
 from tests.support.web import GOVERNOR, LAMPHUN, PLANNERS, Office
 from workflows.notifications.kinds import MessageKind
 
 TODAY = "2026-11-24T16:59:59+00:00"
+tell = partial(tell_anything, by="wichai")  # The bell shows a reminder only if a person sent it.
 
 
 def about(task: Task, **facts: object) -> dict[str, object]:
@@ -162,6 +167,66 @@ def test_all_are_marked_as_read_but_not_what_came_meanwhile(office: Office) -> N
 
     assert "ทำเครื่องหมายว่าอ่านแล้ว 2 รายการ" in done
     assert "ยังไม่ได้อ่าน 1 รายการ" in done
+
+
+@pytest.mark.parametrize(
+    ("kind", "facts", "is_news"),
+    [
+        (MessageKind.NEW_TASK, {"how": "opened", "reason": "", "name": 'The "returned" plan'}, False),
+        (MessageKind.NEW_TASK, {"how": "opened", "reason": "A step was skipped."}, True),
+        (MessageKind.NEW_TASK, {"how": "returned"}, True),
+        (MessageKind.NEW_TASK, {"how": "rejected"}, True),
+        (MessageKind.DUE_SOON, {}, False),
+        (MessageKind.DUE_TODAY, {}, False),
+        (MessageKind.DUE_SOON, {"as": "superior"}, True),
+        (MessageKind.OVERDUE, {}, True),
+        (MessageKind.TAKEN_BACK, {"how": "withdrawn", "unstarted": True}, False),
+        (MessageKind.TAKEN_BACK, {"how": "withdrawn"}, True),
+    ],
+)
+def test_the_bell_leaves_out_what_the_inbox_shows(office, kind, facts, is_news):
+    message = tell_anything(office, kind=kind, **facts)
+    browser = office.browser("somchai")
+
+    page = html.fromstring(browser.get("/notifications").text)
+
+    assert (len(page.find_class("note-row")), page.xpath("//@data-count")) == (is_news, [str(int(is_news))])
+    assert browser.get(f"/notifications/{message}").status_code == 303, "an email's link still works"
+
+
+@pytest.mark.both_databases
+def test_a_plans_decisions_are_one_entry_and_its_proposals_are_another(office):
+    def tell_of(plan, kind, **facts):
+        return tell_anything(office, kind=kind, business_key=plan, **{"as": "concerned"}, **facts)
+
+    for plan in ("FY/TH-52", "FY/TH-51"):
+        for body in ("central_team", "cabinet"):
+            latest = tell_of(plan, MessageKind.PLAN_RESULT, body=body, outcome="approve", next="announce")
+    for sender, count in (("A", 1), ("B", 5), ("A", 3)):
+        proposal = tell_of(
+            "FY/TH-52", MessageKind.PLAN_OFFER, how="open", offer=1, count=count, province=sender, sender_office=sender
+        )
+    browser = office.browser("somchai")
+
+    page = html.fromstring(browser.get("/notifications").text)
+
+    links = page.xpath("//a[@data-row-link]")
+    assert [len(row.xpath(".//details//a")) for row in page.find_class("note-row")] == [3, 1, 1]
+    assert page.xpath("//@data-count") == ["3"]
+    assert "2 หน่วยงานส่งข้อเสนอโครงการรวม 9 รายการ" in links[0].text_content()
+    assert [link.get("href") for link in links[:2]] == [f"/notifications/{proposal}?all=1", f"/notifications/{latest}"]
+    assert browser.get(links[0].get("href")).location.endswith("/proposals")
+    assert 'data-count="2"' in browser.get("/notifications").text
+
+
+def test_the_inbox_and_the_bells_poll_count_the_tasks_for_the_navigation(office):
+    browser = office.browser("somchai")
+    assert browser.get("/notifications/bell?seen=0&work=0").status_code == 204
+
+    office.start()
+
+    assert 'data-work="1"' in browser.get("/notifications/bell?seen=0&work=0").text
+    assert 'data-work="1"' in browser.get("/tasks").text
 
 
 def test_the_list_goes_on_page_by_page(office: Office, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -57,6 +57,12 @@ def task_filter(user: SignedIn) -> InboxFilter:
     return _capacity_filter(user.person_id, user.capacity)
 
 
+def count_to_do(read: Reading, user: SignedIn) -> int:
+    """Count the tasks in the user's inbox, which lists those of all their capacities, up to 100."""
+    inbox_filter = replace(task_filter(user), groups=user.all_groups)
+    return read.inbox.counts({TaskList.TO_DO: 99}, inbox_filter)[TaskList.TO_DO]
+
+
 def count_work(read: Reading, person_id: str, capacity: Capacity) -> int:
     """Count the tasks that a person has or can claim in any one of their capacities. Each list is capped.
 

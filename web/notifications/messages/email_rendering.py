@@ -33,6 +33,7 @@ from web.notifications.messages.sentences import (
     deduplication_key,
     describe_message,
     due_of,
+    is_owner,
 )
 from web.notifications.messages.template_language import (
     MessageTemplate,
@@ -52,6 +53,8 @@ from workflows.organization.custom_cases import parse_case_key
 
 MAX_LIST_LINES: Final = 100
 """The maximum number of lines in an email's list. Further items are only counted."""
+
+_INBOX_KINDS: Final = frozenset({MessageKind.NEW_TASK, MessageKind.DUE_SOON, MessageKind.DUE_TODAY})
 
 
 @dataclass(frozen=True, slots=True)
@@ -206,18 +209,21 @@ def render_with_template(
 def _template_names(parcel: Parcel) -> list[str]:
     """Return the candidate templates for a parcel, the most specific first. The last determines the layout.
 
-    A digest with only new tasks uses the new tasks template, and a single new task is named in the subject.
+    A digest with only new tasks uses the new tasks template, and a single new task is named in the subject. So is a
+    single task that is due today.
     """
     kinds = {message.kind for message in parcel.messages}
     if kinds == {MessageKind.NEW_TASK}:
         is_single_task = len({deduplication_key(message) for message in parcel.messages}) == 1
         return [str(MessageKind.NEW_TASK), MESSAGE] if is_single_task else [NEW_TASKS]
-    return [DIGEST] if parcel.digest else [str(parcel.messages[0].kind), MESSAGE]
+    is_single_reminder = kinds == {MessageKind.DUE_TODAY} and len(parcel.messages) == 1
+    return [DIGEST] if parcel.digest and not is_single_reminder else [str(parcel.messages[0].kind), MESSAGE]
 
 
 def _main_link(layout: str, items: Sequence[EmailItem]) -> str:
     if layout == DIGEST:
-        return _external_url("notifications.index")
+        has_work = any(item.message.kind in _INBOX_KINDS and is_owner(item.message) for item in items)
+        return _external_url("tasks.inbox" if has_work else "notifications.index")
     return (
         items[0].url if layout == MESSAGE else _external_url("notifications.follow", message_id=items[0].said.id, all=1)
     )

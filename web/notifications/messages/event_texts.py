@@ -6,7 +6,7 @@ comment from a consultation, and an offer is a project that a province proposes 
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from flask_babel import LazyString, ngettext
@@ -157,6 +157,15 @@ def describe_offer(facts: Mapping[str, object], _unit: str) -> str:
     if origin := text(facts, "into_from"):
         sentence += " " + _("That project of the cluster came from the province %(name)s.", name=area_name(origin))
     return sentence
+
+
+def summarize_proposals(messages: Sequence[Mapping[str, object]]) -> str:
+    """Return how many offices sent how many proposals. A revised proposal that is sent again counts again."""
+    count = sum(number(facts, "count") or 1 for facts in messages)
+    offices = {text(facts, "province"): text(facts, "sender_office") for facts in messages}
+    if len(offices) == 1:
+        return str(_("Proposals from %(sender)s: %(count)s", sender=offices.popitem()[1], count=count))
+    return str(_("%(offices)s offices sent %(count)s proposals.", offices=len(offices), count=count))
 
 
 def _describe_proposal_act(facts: Mapping[str, object]) -> str:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
@@ -33,12 +33,12 @@ from web.notifications.messages.event_texts import (
     describe_subscription,
     describe_task_note,
     describe_waiting_opinions,
+    summarize_proposals,
 )
 from web.notifications.messages.new_task_texts import (
     describe_new_task,
     format_reason_note,
     new_task_headline,
-    summarize_new_tasks,
 )
 from web.notifications.messages.result_texts import describe_plan_result, result_headline
 from workflows.core.numbers import without_exponent
@@ -77,7 +77,8 @@ class NotificationView:
     unread: bool
     note: str = ""  # The reason that was given.
     brief: str = ""  # A shorter text for a subject line.
-    many: int = 0  # The number of new tasks that are grouped in this line.
+    is_summary: bool = False  # The text sums up a group, so it links to a list.
+    folded: Sequence[NotificationView] = ()  # The notifications that this one replaces or sums up.
 
 
 Sentence = Callable[[Mapping[str, object], str], str]
@@ -119,33 +120,14 @@ def describe_message(
     )
 
 
-def describe_task_group(
-    messages: Sequence[NotificationMessage], subjects: Mapping[str, TaskSubject]
-) -> NotificationView:
-    """Summarise a group of new tasks, given newest first, in one line. `subjects` is keyed by business key.
-
-    Tasks that are done or now belong to someone else are omitted as long as others are still waiting.
-    """
-    waiting = still_waiting(messages)
-    subject = subjects.get(_text(waiting[0].facts, "business_key"))
-    if len(waiting) == 1:
-        return describe_message(waiting[0], subject)
-    is_one_plan = subject is not None and len({message.facts.get("business_key") for message in waiting}) == 1
-    return NotificationView(
-        id=waiting[0].id,
-        text=summarize_new_tasks(waiting, subject.unit if subject is not None and is_one_plan else ""),
-        about=subject.title if subject is not None and is_one_plan else "",
-        kind="due",
-        icon="inbox",
-        at=waiting[0].created_at,
-        unread=waiting[0].read_at is None,
-        many=len(waiting),
-    )
-
-
-def still_waiting(messages: Sequence[NotificationMessage]) -> Sequence[NotificationMessage]:
-    """Return the unread messages of a group, or all of them if none is unread."""
-    return [message for message in messages if message.read_at is None] or messages
+def describe_group(messages: Sequence[NotificationMessage], subject: TaskSubject | None) -> NotificationView:
+    """Prepare a group, given newest first, as one entry: a plan's latest decision, or the sum of proposals."""
+    views = [describe_message(message, subject) for message in messages]
+    entry = replace(views[0], unread=any(view.unread for view in views), folded=views[1:])
+    if entry.folded and messages[0].kind is MessageKind.PLAN_OFFER:
+        text = summarize_proposals([message.facts for message in messages])
+        return replace(entry, text=text, note="", is_summary=True, folded=views)
+    return entry
 
 
 def deduplication_key(message: NotificationMessage) -> str:

@@ -48,6 +48,7 @@ from workflows.deadlines.due_dates.notifications import escalation_notification_
 from workflows.deadlines.due_dates.states import TASK_OPENED, DeadlineEventKind
 from workflows.notifications.kinds import Audience, MessageKind
 from workflows.notifications.messages import Notice, create_notifications, mark_new_tasks_superseded, mark_superseded
+from workflows.notifications.scheduling import DIGEST_DELAY
 from workflows.organization.directory.position_holders import CachedPositions, PositionLookup
 from workflows.organization.units import unit_names
 
@@ -248,13 +249,15 @@ class _Batch:
         comes_with_task = self._is_covered_by_task_announcement(deadline, planned)
         if not comes_with_task and any(recipient.audience == Audience.OWNER for recipient, _channels in people):
             self._reminded.append(deadline.task_id)
+        # A reminder on the due day joins the morning digest, unless that may have been sent already.
+        has_missed_digest = self._now >= days_off.opening(day_of(self._now)) + DIGEST_DELAY
         self._notices += [
             Notice(
                 person_id=recipient.person,
                 kind=_message_kind(planned.step.days, recipient.audience),
                 key=key,
                 facts={**facts, "as": recipient.audience, "group": recipient.group},
-                urgent=planned.step.days >= 0,
+                urgent=planned.step.days > 0 or (planned.step.days == 0 and has_missed_digest),
                 channels=channels,
                 with_task=comes_with_task and recipient.audience == Audience.OWNER,
                 in_app_only=(recipient.person, channels) in notified_again,

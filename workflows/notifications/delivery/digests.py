@@ -16,7 +16,6 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar import DaysOff, day_of, moment_of, read_calendar
 from workflows.notifications.channels import Channel
-from workflows.notifications.grouping import GROUPING_WINDOW
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, OFFICE_HOUR_KINDS, MessageKind
 from workflows.notifications.models import WAITING, Delivery, Notification
 from workflows.notifications.preferences import NotificationPreferences
@@ -26,6 +25,9 @@ from workflows.organization.geography import NATION
 from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.roles import split_group
 from workflows.organization.structure.calendar_areas import areas_of
+
+GROUPING_WINDOW: Final = dt.timedelta(minutes=30)
+"""The minimum interval between two messages about a person's new tasks."""
 
 ALREADY_READ: Final = "read"
 """The reason in the delivery log for a new task that the recipient saw before it was due to be sent."""

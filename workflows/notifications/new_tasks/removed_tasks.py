@@ -154,6 +154,9 @@ def _notice(
 ) -> Notice:
     event, task, people = removals[0]
     detail = json.loads(event.detail)
+    reason = withdrawals[task.id].details["reason"] if task.id in withdrawals else detail["reason"]
+    is_all_in = len(removals) == 1 and _intake_closed_automatically(uow, task)
+    is_news = reason or is_all_in or any(map(_may_have_started, removals))
     return Notice(
         person_id=person,
         kind=MessageKind.TAKEN_BACK,
@@ -166,7 +169,14 @@ def _notice(
             "group": people.get(person, ""),
             "count": len(removals),
             "how": detail["how"],
-            "reason": withdrawals[task.id].details["reason"] if task.id in withdrawals else detail["reason"],
-            "all_in": len(removals) == 1 and _intake_closed_automatically(uow, task),
+            "reason": reason,
+            "all_in": is_all_in,
+            **({} if is_news else {"unstarted": True}),
         },
     )
+
+
+def _may_have_started(removal: RemovedTask) -> bool:
+    """Return whether the task was assigned, or is part of a call, on which an office works without claiming it."""
+    event, task, _people = removal
+    return bool(json.loads(event.detail)["from"]) or answers_call(task.process_id, task.candidate_groups)

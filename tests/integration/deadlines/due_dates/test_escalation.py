@@ -7,11 +7,13 @@ import threading
 from collections import Counter
 
 import pytest
+from sqlalchemy import select
 
 from engine import ProcessEngine
 from tests.integration.deadlines.due_dates.conftest import DUE, GOVERNOR, HEAD, PLANNER, Clockwork
-from workflows.core.calendar import HolidayKind, SeedHoliday, add_holidays, end_of, moment_of
+from workflows.core.calendar import HolidayKind, SeedHoliday, add_holidays, day_of, end_of, moment_of
 from workflows.notifications.delivery.log import LogFilter, find_deliveries
+from workflows.notifications.models import Delivery
 from workflows.organization.models import Person
 
 MINUS_5 = dt.date(2026, 1, 12)
@@ -132,6 +134,21 @@ def test_an_outage_of_a_week_is_caught_up_once_in_order_and_says_how_late(clockw
     assert clockwork.told("ann") == [*SOON, ("due_today", 0), ("overdue", 1)]
     late = [line.at - line.planned_at for line in clockwork.clock().history if line.planned_at is not None]
     assert late == [back - moment_of(day, OPENS) for day in (MINUS_5, MINUS_1, DUE, PLUS_1)]
+
+
+@pytest.mark.parametrize(("time", "is_in_summary"), [("08:30", True), ("10:00", False)])
+def test_a_reminder_on_the_due_day_joins_the_morning_summary_unless_it_comes_after_it(
+    clockwork: Clockwork, time: str, *, is_in_summary: bool
+) -> None:
+    with clockwork.driver.engine.unit_of_work("boss") as uow:
+        uow.session.add(Person(id="ann", name="ann", email="ann@example.go.th"))
+    clockwork.begin()
+
+    clockwork.at(DUE, time)
+
+    with clockwork.driver.engine.reading() as read:
+        (delivery,) = read.session.scalars(select(Delivery))
+        assert (delivery.kind, delivery.digest, day_of(delivery.due_at)) == ("due_today", is_in_summary, DUE)
 
 
 def test_levels_that_are_due_together_send_each_person_one_email(clockwork: Clockwork) -> None:

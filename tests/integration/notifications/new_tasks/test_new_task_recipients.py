@@ -148,23 +148,8 @@ def test_a_task_that_is_due_soon_is_one_message_and_its_reminder_takes_the_place
 
     desk.driver.run_due_at("2026-01-07T08:30:00+07:00")  # one working day before it is due
 
-    assert opened == ([OPENED], 1), "the rung that lies behind it says nothing beside"
+    assert opened == ([OPENED], 0), "the rung that lies behind it says nothing beside"
     assert desk.heard("ann") == [("due_soon", "")]
-
-
-def test_many_at_a_time_are_one_at_the_bell(desk: Desk) -> None:
-    desk.deploy()
-    for minutes in (0, 9, 20):
-        desk.driver.clock.advance(minutes=minutes)
-        desk.start()
-        desk.driver.engine.run_due()
-    together = desk.bell("ann"), len(desk.heard("ann"))
-    desk.driver.clock.advance(minutes=1)
-    desk.start()
-    desk.driver.engine.run_due()
-
-    assert together == (1, 3)
-    assert desk.bell("ann") == 2, "what comes half an hour after the first stands for itself"
 
 
 def test_tasks_of_before_this_version_are_no_news(desk: Desk) -> None:

@@ -22,8 +22,6 @@ from tests.support.plans.decisions import (
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import NESDC
 from workflows.core.calendar import day_of
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, mark_all_read, mark_new_tasks_superseded, notify
 from workflows.plans.review import agendas
 
 __all__ = ["bodies"]
@@ -130,7 +128,7 @@ def test_an_objection_is_read_everywhere_and_cabinets_next_result_ends_what_it_h
     objects("TH-52", "เป็นคนละพื้นที่")
     assert bodies.task("cabinet_resolution").name.endswith(" (หน่วยงานขอให้ทบทวนมติ)")
     bodies.engine.run_due()
-    assert "(หน่วยงานขอให้ทบทวนมติ)" in bodies.browser("cabinet@TH").get("/notifications").text
+    assert "(หน่วยงานขอให้ทบทวนมติ)" in bodies.browser("cabinet@TH").get("/tasks").text
     assert "เหตุผล: ขัดกับแผนชาติ" not in desk.get(cycle).text
     for office in ("governor@TH-52", NESDC, "cluster_office@NU1"):
         assert "เหตุผล: เป็นคนละพื้นที่" in bodies.browser(office).get("/notifications").text
@@ -166,17 +164,3 @@ def test_a_unit_is_told_that_the_intake_was_closed_without_its_plan(bodies: Revi
     unit, told = bodies.browser(PLANNER), "สศช. ปิดรับแผนชุดนี้แล้ว โดยยังไม่มีแผนของจังหวัดลำปาง"
     assert told in unit.get("/notifications").text
     assert "ปิดรับแผนชุดนี้" not in bodies.browser("province_strategy@TH-50").get("/notifications").text
-
-
-def test_a_new_task_that_still_waits_is_labelled_with_its_own_plan(bodies: ReviewStory) -> None:
-    desk, own = bodies.product.holder(NESDC).actor.id, bodies.key("TH-52")
-    with bodies.engine.unit_of_work() as uow:
-        mark_all_read(uow.session, desk, now=uow.now)
-        for task, key in ((901, own), (902, bodies.key("TH-50"))):
-            facts = {"task_id": task, "name": "รวมรายการ", "business_key": key}
-            notify(uow.session, [Notice(person_id=desk, kind=MessageKind.NEW_TASK, key=key, facts=facts)], now=uow.now)
-        mark_new_tasks_superseded(uow.session, [902], now=uow.now)
-
-    line = text_of(bodies.browser(NESDC).get("/notifications").text, "(//li[contains(@class, 'note-row')])[1]")
-
-    assert ("งานใหม่: รวมรายการ" in line, "ลำปาง" in line, "เชียงใหม่" in line) == (True, True, False)
