@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 import uuid
 from types import SimpleNamespace
 
@@ -13,9 +14,11 @@ from sqlalchemy import update
 from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
 from web.core.text.formatting import Urgency
-from web.notifications.messages import escalation_texts
+from web.notifications.messages import email_rendering, escalation_texts
 from web.notifications.messages.email_rendering import render_parcel
+from web.notifications.messages.template_language import MessageTemplate
 from workflows.core.calendar import day_of
+from workflows.deadlines.conversation.queries import Delay
 from workflows.deadlines.conversation.time_requests import grant_time
 from workflows.deadlines.due_dates import OrganizationPositions
 from workflows.deadlines.due_dates.models import TaskDeadline
@@ -69,19 +72,28 @@ def test_an_escalation_explains_the_delay_and_quotes_the_note_only_in_emails_to_
             )
             return render_parcel(read, parcel)
 
-    facts = dict(render().facts)
-    assert office_holder(engine, "agency@TH-58-AGRI", engine.clock.now()).name in facts["Who has it"]
-    assert facts["Waiting since"] == "30 September 2026"
-    assert NOTE in facts["Cause"]
-    assert "not answered yet" in facts["Time requested"]
-    assert "NESDC" in facts["Told next"]
+    email = render()
+    _greeting, opening, link, closing = (part.words or part.block for part in email.parts if part.block != "facts")
+    officer = office_holder(engine, "agency@TH-58-AGRI", engine.clock.now()).name
+    assert email.subject.startswith("1 working day late: ")
+    assert opening.startswith(f"{officer} asks for time until ")
+    assert NOTE in opening
+    assert opening.endswith("Nobody has answered.")
+    assert (link, email.facts, "Open the request" in email.html or not email.url) == ("link", (), True)
+    assert re.search("was due on .*NESDC.* will be told on ", closing)
     assert NOTE in render(digest=True).text
     national = render("demo-th-nesdc")
-    assert facts["Cause"].startswith(dict(national.facts)["Cause"])
+    assert "Cause: " in national.text
     for rendered in (national, *(render(channel=channel) for channel in (Channel.LINE, Channel.PUSH, Channel.WEBHOOK))):
         assert NOTE not in repr(rendered)
     monkeypatch.setattr(escalation_texts, "partner_mask_for", lambda *_: SimpleNamespace(mask_text=lambda _: "masked"))
-    assert dict(render().facts)["Cause"].endswith("“masked”")
+    assert "“masked”" in render().text
+    own = MessageTemplate("Late: {{task}}", "{{sentence}}\n\n{{facts}}", "overdue_below/en/1")
+    with monkeypatch.context() as patch:
+        patch.setattr(email_rendering, "find_template", lambda *_: own)
+        assert re.search("1 working day late.*Task: .*Status: .*asks for time", render().text, re.DOTALL)
+    monkeypatch.setattr(escalation_texts, "find_delay", lambda *_: Delay(None, None))
+    assert f"The task has been with {officer}" in render().text
     monkeypatch.setattr(OrganizationPositions, "holders_of", lambda *_: {})
     assert "Nobody holds this position" in render().text
 

@@ -24,7 +24,7 @@ from web.core.text.translated_names import load_translations
 from web.core.text.truncation import truncate, utf16_length
 from web.core.users.current_user import SignedIn
 from web.notifications.messages.deputy_texts import DELEGATION_KINDS, with_display_names
-from web.notifications.messages.escalation_texts import escalation_facts
+from web.notifications.messages.escalation_texts import Escalation, describe_escalation
 from web.notifications.messages.new_task_texts import reason_of, summarize_new_tasks, with_task_count
 from web.notifications.messages.sentences import (
     KINDS_WITH_REASON,
@@ -41,6 +41,7 @@ from web.notifications.messages.template_language import (
     fill_placeholders,
     find_template,
     parts_of,
+    shipped_text,
 )
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.dispatch import Parcel
@@ -65,6 +66,7 @@ class EmailItem:
     said: NotificationView
     url: str
     facts: Sequence[tuple[str, str]]
+    escalation: Escalation | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,7 +168,7 @@ def render_with_template(
     newest = {deduplication_key(message): message for message in with_display_names(read, parcel.messages)}
     items = [_item(message, subjects.get(str(message.facts.get("business_key"))), today) for message in newest.values()]
     if parcel.channel == Channel.EMAIL:  # Other channels must not carry notes.
-        items[:MAX_LIST_LINES] = [_with_escalation_facts(read, item) for item in items[:MAX_LIST_LINES]]
+        items[:MAX_LIST_LINES] = [_with_escalation(read, item, subjects) for item in items[:MAX_LIST_LINES]]
     layout = _template_names(parcel)[-1]
     values = _placeholder_values(read, parcel, items, subjects)
     if layout == NEW_TASKS:
@@ -177,6 +179,13 @@ def render_with_template(
     lines = [] if layout == MESSAGE else lines_of(items)
     settings_url = _external_url("notification_settings.show")
     subject_values = {**values, "sentence": items[0].said.brief or values["sentence"]} if layout == MESSAGE else values
+    escalation = items[0].escalation if layout == MESSAGE else None
+    if escalation and template == shipped_text(MESSAGE, parcel.language):
+        # An office's own template keeps its sentence and its table, which has a row for the escalation.
+        subject_values = {**values, "sentence": escalation.subject}
+        closing = f"{escalation.background} {escalation.outlook}".strip()
+        values |= {"sentence": escalation.opening, "why": f"{closing}\n{values['why']}"}
+        items[0] = replace(items[0], facts=())
     parts = list(parts_of(template.body, values))
     subject = fill_placeholders(template.subject, subject_values)
     html = render_template(
@@ -188,6 +197,7 @@ def render_with_template(
         url=url,
         settings_url=settings_url,
         language=parcel.language,
+        button=escalation.button if escalation else "",
     )
     return RenderedMessage(
         parcel=parcel,
@@ -287,13 +297,15 @@ def _item(message: NotificationMessage, subject: TaskSubject | None, today: dt.d
     )
 
 
-def _with_escalation_facts(read: Reading, item: EmailItem) -> EmailItem:
-    """Add an escalation's facts to its table, and to the note that a digest shows in place of the table."""
-    facts = escalation_facts(read, item.message)
-    if not facts:
+def _with_escalation(read: Reading, item: EmailItem, subjects: Mapping[str, TaskSubject]) -> EmailItem:
+    """Add an escalation's state to its table, and to the note that a digest shows in place of the table."""
+    escalation = describe_escalation(read, item.message, subjects.get(str(item.message.facts.get("business_key"))))
+    if escalation is None:
         return item
-    note = " · ".join(f"{label}: {value}" for label, value in facts)
-    return replace(item, facts=[*item.facts, *facts], said=replace(item.said, note=note))
+    note = f"{escalation.opening} {escalation.outlook}".strip()
+    return replace(
+        item, facts=[*item.facts, (_("Status"), note)], said=replace(item.said, note=note), escalation=escalation
+    )
 
 
 def _placeholder_values(

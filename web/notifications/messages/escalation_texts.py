@@ -1,11 +1,12 @@
-"""Describes a late task in the email to a superior: who has it, why it is late and what follows.
+"""Describes a late task in the email to a superior: what is asked, or who has the task, and what follows.
 
 These facts are read when the email is written. The notification stores none of them, so it keeps no copy of a note.
 """
 
 from __future__ import annotations
 
-from typing import Final
+import datetime as dt
+from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
 from flask_babel import ngettext
@@ -13,10 +14,13 @@ from flask_babel import ngettext
 from engine import Task
 from web.core.composition import Reading, directory, present_user
 from web.core.permissions.partner_masking import hidden_office_label, hides_opinion_author, partner_mask_for
+from web.core.task_panels.registry import TaskSubject
 from web.core.text import labels
 from web.core.text.formatting import bangkok_date, join_with_and, long_date
 from web.core.text.translated_names import translated
+from web.notifications.messages.sentences import due_of
 from workflows.core.calendar import was_overdue_on_arrival
+from workflows.core.form_values import number, text
 from workflows.deadlines.conversation.models import CaseNote
 from workflows.deadlines.conversation.permissions import participant_in
 from workflows.deadlines.conversation.queries import find_delay
@@ -36,33 +40,66 @@ from workflows.organization.structure.calendar_areas import areas_of
 _MAX_NAMED: Final = 3
 
 
-def escalation_facts(read: Reading, message: NotificationMessage) -> list[tuple[str, str]]:
-    """Return an escalation's labelled facts for the signed-in recipient, or none if its deadline no longer runs."""
+class Escalation(NamedTuple):
+    """The texts of an escalation email, in the order in which they are read."""
+
+    subject: str
+    opening: str  # What is asked of the reader, or else who has the task.
+    button: str
+    background: str  # Which task was due when.
+    outlook: str  # The effect on the planning cycle, and who is told next.
+
+
+def describe_escalation(read: Reading, message: NotificationMessage, subject: TaskSubject | None) -> Escalation | None:
+    """Return an escalation's texts for the signed-in recipient, or None if its deadline no longer runs."""
     if message.kind is not MessageKind.OVERDUE_BELOW or "clock" not in message.facts:
-        return []
+        return None
     deadline = read.session.get(TaskDeadline, message.facts["clock"])
     if deadline is None or deadline.state != DeadlineState.RUNNING:
-        return []
+        return None
     task = read.tasks.get(str(deadline.task_id))
     positions = CachedPositions(OrganizationPositions(), read.session, read.now, task.candidate_groups)
     delay = find_delay(read.session, task.id)
-    facts = [
-        (_("Who has it"), _describe_holder(read, task, positions)),
-        (_("Waiting since"), long_date(task.claimed_at if task.assignee and task.claimed_at else task.created_at)),
-        (_("Cause"), _describe_cause(read, task, deadline, delay.explanation)),
-    ]
-    if delay.open_request is not None:
-        facts.append(
-            (_("Time requested"), _("Until %(date)s, not answered yet", date=long_date(delay.open_request.until)))
+    until = delay.open_request.until if delay.open_request else None
+    cause = _describe_cause(read, task, deadline, delay.explanation)
+    if delay.open_request and until:
+        author = delay.open_request.author
+        who = (
+            hidden_office_label()
+            if hides_opinion_author(task)
+            else directory().names_of(read.session, [author])[author]
         )
-    facts.append((_("Effect of the delay"), _describe_effect(read, task)))
-    facts.append((_("Told next"), _describe_next(read, deadline.id, positions)))
-    return facts
+        asked = _("%(who)s asks for time until %(date)s.", who=who, date=long_date(until))
+        opening = [asked, cause, _("Nobody has answered.")]
+    else:
+        opening = [_describe_holder(read, task, positions), cause]
+    name = translated(text(message.facts, "name"))
+    unit = subject.unit if subject else ""
+    background = _(
+        "%(task)s was due on %(date)s.",
+        task=f"“{name}”" + (f" ({subject.title})" if subject else ""),
+        date=due_of(message.facts),
+    )
+    return Escalation(
+        subject=ngettext(
+            "%(num)d working day late: %(who)s",
+            "%(num)d working days late: %(who)s",
+            max(number(message.facts, "working_days_late") or 0, 1),
+            who=translated(text(message.facts, "office")) or " – ".join(filter(None, (name, unit))),
+        ),
+        opening=" ".join(filter(None, opening)),
+        button=_("Open the request") if until else _("Open the task"),
+        background=background,
+        outlook=" ".join(
+            filter(None, (_describe_risk(read, task, until), _describe_next(read, deadline.id, positions)))
+        ),
+    )
 
 
 def _describe_holder(read: Reading, task: Task, positions: CachedPositions) -> str:
+    since = long_date(task.claimed_at if task.assignee and task.claimed_at else task.created_at)
     if hides_opinion_author(task):
-        return hidden_office_label()
+        return str(_("The task has been with %(who)s since %(date)s.", who=hidden_office_label(), date=since))
     holders = {group: [holder.person for holder in positions.holders_of(group)] for group in task.candidate_groups}
     candidates = [*task.candidate_users, *(person for group in holders.values() for person in group)]
     excluded = excluded_people(read.session, task)
@@ -74,34 +111,42 @@ def _describe_holder(read: Reading, task: Task, positions: CachedPositions) -> s
     names = list(directory().names_of(read.session, people[:_MAX_NAMED]).values())
     if len(people) > _MAX_NAMED:
         names.append(ngettext("and %(num)d more", "and %(num)d more", len(people) - _MAX_NAMED))
-    nobody = _("Nobody in this position may answer") if candidates else _("Nobody holds this position")
-    who = ", ".join(names) if people else nobody
-    return " · ".join(filter(None, (who, titles)))
+    if not people:
+        nobody = _("Nobody in this position may answer") if candidates else _("Nobody holds this position")
+        return f"{nobody}: {titles}." if titles else f"{nobody}."
+    who = ", ".join(names) + (f" ({titles})" if titles else "")
+    return str(_("The task has been with %(who)s since %(date)s.", who=who, date=since))
 
 
 def _describe_cause(read: Reading, task: Task, deadline: TaskDeadline, explanation: CaseNote | None) -> str:
     recorded = read.session.get(DelayCause, deadline.id)
-    if recorded is None and was_overdue_on_arrival(deadline.due, deadline.started_at):
-        return labels.label(labels.COUNTED_CAUSES, ARRIVED_OVERDUE_CAUSE)
-    if recorded is None:
-        return str(_("No cause given yet"))
-    cause = labels.label(labels.DELAY_CAUSES, recorded.cause)
-    if explanation is None or not explanation.text or explanation.cause != recorded.cause:
-        return cause
+    if recorded is not None:
+        cause = labels.label(labels.DELAY_CAUSES, recorded.cause)
+        if explanation and explanation.cause == recorded.cause and (words := _readable_text(read, task, explanation)):
+            return f"{cause}: “{words}”"
+    elif was_overdue_on_arrival(deadline.due, deadline.started_at):
+        cause = labels.label(labels.COUNTED_CAUSES, ARRIVED_OVERDUE_CAUSE)
+    else:
+        return ""
+    return str(_("Cause: %(cause)s.", cause=cause))
+
+
+def _readable_text(read: Reading, task: Task, note: CaseNote) -> str:
     reader = present_user()
-    if not participant_in(read, task, reader.person_id, reader.actor.groups).may_read(explanation):
-        return cause
+    if not note.text or not participant_in(read, task, reader.person_id, reader.actor.groups).may_read(note):
+        return ""
     mask = partner_mask_for(read, task.business_key)
-    return f"{cause}: “{mask.mask_text(explanation.text) if mask else explanation.text}”"
+    return mask.mask_text(note.text) if mask else note.text
 
 
-def _describe_effect(read: Reading, task: Task) -> str:
+def _describe_risk(read: Reading, task: Task, requested: dt.date | None) -> str:
+    """Return the effect on a date of the cycle, if the latest safe date has come or the request goes beyond it."""
     safe = find_safe_date(read, task)
-    if safe is None:
-        return str(_("No date of a planning cycle depends directly on this task."))
+    today = bangkok_date(read.now)
+    if safe is None or (safe.latest > today and safe.latest >= (requested or today)):
+        return ""
     date = long_date(safe.latest)
     target = {"milestone": translated(safe.milestone_name), "deadline": long_date(safe.deadline)}
-    today = bangkok_date(read.now)
     if safe.latest >= today:
         return str(_("Finish by %(date)s at the latest to reach “%(milestone)s” by %(deadline)s.", date=date, **target))
     if safe.deadline < today:
@@ -117,6 +162,7 @@ def _describe_next(read: Reading, deadline_id: int, positions: CachedPositions) 
         read.session, deadline_id, positions=positions, areas_of=areas_of, besides=present_user().person_id
     )
     if upcoming is None:
-        return str(_("Nobody else will be told."))
+        return ""
     at, groups = upcoming
-    return f"{join_with_and(list(directory().group_titles(read.session, groups).values()))} · {long_date(at)}"
+    titles = join_with_and(list(directory().group_titles(read.session, groups).values()))
+    return str(_("%(who)s will be told on %(date)s.", who=titles, date=long_date(at)))
