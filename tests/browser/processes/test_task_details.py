@@ -25,7 +25,9 @@ def test_a_detail_opens_with_one_tap_and_keeps_text_and_focus(office, address, o
             action(*arguments)
         return opened.value
 
-    expect(opened_by(page.tap, "#open-history").locator("#detail-history section > .timeline")).to_be_in_viewport()
+    expect(
+        opened_by(page.tap, "#open-history").locator("#detail-history [data-history] > .timeline")
+    ).to_be_in_viewport()
     diagram = opened_by(page.press, "#open-diagram", "Enter").locator("#detail-diagram")
 
     if scripts:

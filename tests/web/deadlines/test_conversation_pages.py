@@ -52,6 +52,21 @@ def follow_notification(product, position):
     return browser_of(product, position).get(f"/notifications/{message.id}", follow_redirects=True)
 
 
+def test_a_tasks_heading_offers_time_and_counts_the_notes_and_the_thread_folds_its_history(product):
+    task = give_task(product)
+    officer = browser_of(product, AGENCY)
+    before = html.fromstring(officer.get(f"/tasks/{task.id}").text)
+    (url,) = before.xpath("//a[@data-ask-for-time]/@href")
+
+    officer.post(url, {"cause": "disaster", "text": "At the flood", "until": LATER.isoformat()})
+
+    after = html.fromstring(officer.get(f"/tasks/{task.id}").text)
+    thread = html.fromstring(browser_of(product, GOVERNOR).get(deadline_url(product, task)).text)
+    assert [page.xpath("//a[@data-has-notes]/@href") for page in (before, after)] == [[], ["#detail-history"]]
+    assert thread.xpath("//li[@data-note][not(ancestor::details)]/@data-note") == ["request"]
+    assert thread.xpath("//details[@data-history][not(@open)]//li")
+
+
 def test_a_superior_gives_time_with_one_button_and_a_second_answer_is_refused(product):
     task = give_task(product)
     officer, governor = browser_of(product, AGENCY), browser_of(product, GOVERNOR)

@@ -74,6 +74,7 @@ class Slots:
     more_facts: list[Fact] = field(default_factory=list)  # The detail "about" shows those that do not fit.
     concerns: list[Concern] = field(default_factory=list)
     actions: list[ActionLink] = field(default_factory=list)
+    links: list[ActionLink] = field(default_factory=list)
     # The HTML summary of the document to be signed.
     subject: str = ""
     omitted_field_keys: set[str] = field(default_factory=set)
@@ -109,6 +110,11 @@ class Slots:
         """Add a link above the form. Only the first main action is emphasized."""
         self.actions.append(ActionLink(label, url, code, main and not any(action.is_main for action in self.actions)))
         self.replaces_form |= replaces_form
+        return ""
+
+    def link(self, label: str, url: str, code: str) -> str:
+        """Add a link to the task's heading, after its due date."""
+        self.links.append(ActionLink(label, url, code, is_main=False))
         return ""
 
     def fold_form(self, title: str, *, opened: bool) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
@@ -35,8 +36,7 @@ from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory, filter_filled_positions, split_capacity
 from workflows.organization.roles import unit_of
 
-RECENT_ENTRIES: Final = 4
-RECENT_ENTRIES_WITH_CASE: Final = 15
+RECENT_ENTRIES: Final = 15
 _POLICY: Final = Authority(Directory())
 _EVENT_OF_NOTE: Final[dict[str, DeadlineEventKind]] = {
     NoteKind.REQUEST: DeadlineEventKind.EXPLAINED,
@@ -48,10 +48,10 @@ _IN_CASE_HISTORY: Final = frozenset(
 
 
 class ThreadEntries(NamedTuple):
-    """The folded and the visible entries of a thread, each oldest first."""
+    """The folded and the visible part of a thread's notes or history, each oldest first."""
 
-    earlier: list[NoteEntry | HistoryLine]
-    recent: list[NoteEntry | HistoryLine]
+    earlier: Sequence[NoteEntry | HistoryLine]
+    recent: Sequence[NoteEntry | HistoryLine]
 
 
 class TaskThread:
@@ -87,10 +87,17 @@ class TaskThread:
         """The history of the task's case, which only the task's own page shows."""
         return task_history(self._read, self.task)
 
-    def entries(self, *, with_deadline: bool, with_case: bool) -> ThreadEntries:
-        """Merge the notes with the chosen histories. An open request is never folded."""
-        entries: list[NoteEntry | HistoryLine] = list(reversed(self.case_history.lines)) if with_case else []
-        if with_deadline and self.deadline:
+    def note_entries(self) -> ThreadEntries:
+        """Return what people wrote. An open request is never folded."""
+        entries = describe_notes(self._read, self.task, self.notes)
+        older = entries[:-RECENT_ENTRIES]
+        pinned = [entry for entry in older if entry.note in (self.open_request, self.last_return_request)]
+        return ThreadEntries([entry for entry in older if entry not in pinned], [*pinned, *entries[-RECENT_ENTRIES:]])
+
+    def history_entries(self, *, with_case: bool) -> ThreadEntries:
+        """Return the system's lines about the deadline, and optionally the case, unless a note says the same."""
+        entries = list(reversed(self.case_history.lines)) if with_case else []
+        if self.deadline:
             told = {(_EVENT_OF_NOTE.get(note.kind), note.at, note.author) for note in self.notes}
             events = tuple(
                 event
@@ -99,16 +106,8 @@ class TaskThread:
                 and not (with_case and event.kind in _IN_CASE_HISTORY)
             )
             entries += describe_deadline_history(self._read, replace(self.deadline, history=events))
-        entries += describe_notes(self._read, self.task, self.notes)
         entries.sort(key=lambda entry: entry.at)
-        count = RECENT_ENTRIES_WITH_CASE if with_case else RECENT_ENTRIES
-        earlier = entries[:-count]
-        pinned = [
-            entry
-            for entry in earlier
-            if isinstance(entry, NoteEntry) and entry.note in (self.open_request, self.last_return_request)
-        ]
-        return ThreadEntries([entry for entry in earlier if entry not in pinned], [*pinned, *entries[-count:]])
+        return ThreadEntries(entries[:-RECENT_ENTRIES], entries[-RECENT_ENTRIES:])
 
     @lazy_property
     def earlier_tasks(self) -> list[tuple[Task, list[NoteEntry]]]:

@@ -12,7 +12,7 @@ from tests.support.plans.cluster_inputs import bodies
 from tests.support.plans.decisions import BOTH, about, agenda, screened
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
-from web.deadlines.conversation.thread import RECENT_ENTRIES_WITH_CASE
+from web.deadlines.conversation.thread import RECENT_ENTRIES
 from workflows.plans.queries import observations, plan_summaries
 from workflows.plans.states import FileRole
 
@@ -66,7 +66,7 @@ def test_a_late_plan_joins_the_agenda_of_its_region_with_what_was_typed(bodies: 
     assert [name in uniting for name in ("เชียงใหม่", "ลำปาง")] == [True, True]
     assert [line for line in lines if "ถอนผล" in line] == []
     assert {"เชียงใหม่" in line or "ลำปาง" in line for line in lines if "กลั่นกรอง" in line.split(" · ")[0]} == {True}
-    assert len(history.xpath("//ol[@class='timeline'][not(ancestor::details)]/li")) <= RECENT_ENTRIES_WITH_CASE
+    assert len(history.xpath("//*[@data-history]/ol/li")) <= RECENT_ENTRIES
     assert history.xpath("//*[@data-earlier]//li")
     assert "รวม" in text_of(bodies.page(first).text, "//*[@data-withdrawn]")
     bodies.decide("regional_review", "agree", "agree")
