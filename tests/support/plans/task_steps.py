@@ -37,14 +37,15 @@ def upload(product: Product, key: str, name: str) -> None:
 
 
 @cached_scenario_step
-def to_the_draft(product: Product) -> str:
+def to_the_draft(product: Product, *, with_file: bool = True) -> str:
     """Bring a revised plan to where its first edition can be sent on; returns its key."""
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     product.act(key, "close_collection", {"comment": "ปิดรับ"})
     product.act(key, "analysis", {"summary": "วิเคราะห์"})
     product.act(key, "survey", {"respondents": 10, "summary": "สำรวจ"})
-    upload(product, key, "ร่างแรก.pdf")
+    if with_file:
+        upload(product, key, "ร่างแรก.pdf")
     return key
 
 

@@ -62,3 +62,10 @@ def test_planner_and_committee_are_told_what_the_signature_will_ask_for(product:
     product.act(key, "sign_submission", {"comment": "ขาดแบบ จ.1"}, "return")
     upload(product, key, "ร่างแก้ไข.pdf")
     assert f"{told} จึงควรเพิ่มไฟล์ก่อนส่ง" in page_of("amend")
+
+
+def test_a_draft_without_a_plan_document_is_told_to_write_a_chapter(product: Product) -> None:
+    task = product.task(to_the_draft(product, with_file=False), "draft").id
+    planner = product.browser(product.holder(PLANNER).actor.id, PLANNER)
+
+    assert "ยังขาด: เล่มแผน โปรดเขียนเนื้อหาอย่างน้อยหนึ่งบท" in planner.get(f"/tasks/{task}").text

@@ -104,6 +104,14 @@ def describe_missing_files(missing: Mapping[FileRole, Demand], form: BoundForm |
     """Describe the missing files and what to do. A signer cannot add files, only return the plan."""
     facts = {"names": labels.file_roles(missing, level), "field": reason_field_label(form)}
     is_author = find_edition_control(form) is not None
+    if is_author and missing.get(FileRole.PLAN) is Demand.REQUIRED:
+        return str(
+            _(
+                "Still missing: %(names)s. Write at least one chapter (in an action plan, add a project), or upload "
+                "the plan.",
+                **facts,
+            )
+        )
     if Demand.REQUIRED in missing.values():
         message = _("Still missing: %(names)s. Add the files, then send.", **facts)
         return str(message if is_author else _("Still missing: %(names)s. Return the plan to its writers.", **facts))
