@@ -101,6 +101,14 @@ def test_a_letter_may_move_money_before_its_project_change(office, paving_before
     assert weir(office).available == 0
 
 
+@pytest.mark.parametrize(("second", "third", "recalled"), [((3, 6), (4, 5), 0), ((3, 7), (3, 6), 1)])
+def test_a_recall_after_a_restored_or_moved_allotment_counts(office, second, third, recalled):
+    for day, (remaining, paving) in zip((4, 10, 20), ((4, 6), second, third), strict=True):
+        allot(office, day, remaining, paving=paving)
+    position = run(office, lambda uow: load_year_position(uow.session, 1))
+    assert (weir(office).returned, position.total.returned) == (recalled * MILLION, MILLION)
+
+
 def test_recalls_add_up_across_other_letters(office):
     for day, remaining, paving in ((2, 4, 1), (4, 3, 1), (6, 3, 2), (8, 3, 4), (10, 2, 4), (12, 2, 6)):
         allot(office, day, remaining, paving=paving)

@@ -31,7 +31,7 @@ from workflows.plans.content.checks.findings import list_open_findings
 from workflows.plans.content.objects.kinds import Body, Project
 from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.projects.summaries import summarise_projects
+from workflows.plans.content.projects.summaries import summary_of
 from workflows.plans.content.similarity.across_plans import LocatedProject
 from workflows.plans.content.similarity.duplicate_search import DuplicateQuery, DuplicateSearchRunner, request_search
 from workflows.plans.content.similarity.similar_pairs import find_similar_pairs
@@ -96,9 +96,8 @@ def measure_jobs(run: BenchmarkRun) -> Iterator[Measurement]:
 def measure_duplicate_search(run: BenchmarkRun, engine: ProcessEngine, plan_key: str) -> Iterator[Measurement]:
     """Measure the duplicate search from request to stored result. A quarter of the projects are the province's."""
     items = list(objects(run.full_or_quick(2_000, 20), chapters=0))
-    projects = [
-        LocatedProject.of(FRAME.unit, summary) for summary in summarise_projects(orjson.loads(_file(items))["objects"])
-    ]
+    summaries = Content(FRAME, items).map_projects(summary_of).values()
+    projects = [LocatedProject.of(FRAME.unit, summary) for summary in summaries]
     own_count = len(projects) // 4
     rotations = count()
 

@@ -25,6 +25,7 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
+from web.core.runtime.cpu_slots import heavy_computation
 from web.core.text.areas import area_name
 from web.core.text.funders import FUNDER_LABELS
 from web.plans.projects.blueprint import sealed
@@ -112,7 +113,8 @@ def index() -> str | Response:
         results = _search_from_request(read)
         search = results.search
         if ProjectQuery().file_format:
-            return download_sheet(search_sheet(search, results.goal_names), "xlsx")
+            with heavy_computation():
+                return download_sheet(search_sheet(search, results.goal_names), "xlsx")
         total = search.total()
         page = offset_page("page", total.projects)
         projects = search.page(skip=page.offset, limit=PAGE_SIZE)

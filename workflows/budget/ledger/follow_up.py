@@ -83,7 +83,7 @@ REENTRY: Final[Binding[ReentryRequest]] = Binding(
     Contract(
         BUDGET_REENTRY,
         (_RECORD_AGAIN, EVALUATE_AGAIN, REVIEW_AMOUNTS),
-        (FixedRole(_RECORD_AGAIN, _LEDGER_ROLE_REASON),),
+        tuple(FixedRole(action, _LEDGER_ROLE_REASON) for action in (_RECORD_AGAIN, REVIEW_AMOUNTS)),
     ),
     ReentryRequest.process_instance_id,
 )

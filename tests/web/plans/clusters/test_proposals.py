@@ -11,6 +11,7 @@ from tests.support.pages.crawl import Visitor, traced_statements
 from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.offers import CLUSTER, FIRE, LAMPANG, ROAD, PlanDrafters
 from tests.support.plans.proposals import propose_for_office
+from tests.support.plans.submitted_content import submit_content
 from tests.support.product import Product
 from tests.support.speedups.sampling import rounds
 from workflows.plans.content import commands
@@ -116,6 +117,21 @@ def test_a_cut_is_not_funded_until_the_cluster_accepts_again(product, cluster, l
     assert (disagreements(lampang), cluster.content().money()) == (["funded_by_nobody"], {2028: 600})
     cluster.answer(lampang.offer(uid), "taken")
     assert (tasks(product), cluster.content().money()) == ([], {2028: 800})
+
+
+def test_a_mark_after_the_signature_settles_the_task_only_while_another_edition_can_come(product, cluster, lampang):
+    offer = lampang.offer(lampang.write(FIRE, "5208", 8))
+    cluster.answer(offer, "taken")
+    with product.engine.unit_of_work() as uow:
+        submit_content(uow, LAMPANG, lampang.content().items.values())
+        get_document(uow.session, LAMPANG).state = "submitted"
+
+    assert lampang.send(f"{lampang.offers}/{offer}/funder?funder=cluster", {})[0] == 303
+    assert (disagreements(lampang), tasks(product)) == (["funded_twice"], [])
+    with product.engine.unit_of_work() as uow:
+        uow.session.execute(update(Document).filter_by(plan_key=LAMPANG).values(state="announced"))
+    product.engine.run_due()
+    assert roles_with_tasks(product) == PROVINCE
 
 
 def test_an_explanation_holds_for_one_side_until_the_facts_change(product, cluster, lampang):

@@ -28,9 +28,9 @@ def goals(*numbers):
     return tuple(Alignment(tree="strategy", node=f"ด้านที่ {number}") for number in numbers)
 
 
-def project(name, *amounts, copies="", **fields):
+def project(name, *amounts, copies="", unit="TH-52", **fields):
     """Return a project with one activity. An amount is a year, baht and source. Copies are from an earlier cycle."""
-    origin = ObjectOrigin(plan="FY2570/TH-52", edition=1, uid=f"{copies}1") if copies else None
+    origin = ObjectOrigin(plan=f"FY2570/{unit}", edition=1, uid=f"{copies}1") if copies else None
     money = tuple(Money(year=year, satang=100 * baht, source=source) for year, baht, source in amounts)
     return (
         Item(uid=name, body=Project(name=name, **fields)),
@@ -48,10 +48,14 @@ PLANS = {
         *project("hope", (2028, 50, "งบกลุ่มจังหวัด")),
         *project("=1+1", stated_total=400),
     ],
-    "TH-51": project("fire", (2028, 1000, "")),  # has the uids of Lampang's project
+    "TH-51": [
+        *project("fire", (2028, 998, "")),  # has the uids of Lampang's project
+        *project("weir", (2028, 3, "งบกลุ่มจังหวัด"), (2028, 2, "งบจังหวัด")),
+    ],
     "NU1": [
         *project("fires", (2028, 6, "งบจังหวัด"), copies="fire", alignments=goals(5)),
         *project("routes", (2028, 30, "อบจ."), copies="route"),  # The cluster has relabelled it.
+        *project("weirs", (2028, 3, ""), copies="weir", unit="TH-51"),
         *project("fair", (2028, 7, "งบจังหวัด")),
     ],
 }
@@ -75,18 +79,18 @@ def test_each_request_counts_once_on_the_page_in_the_workbook_and_after_the_upgr
             return list(book.active.values)[1:]
 
         assert totals() == [
-            *("Province 1,001", "Cluster 6", "Ministries 200", "Other funders 30", "Counted, each request once 1,237"),
-            *(f"Left out: {COPIED} 38", f"Left out: {OTHER_PLAN} 57", "Listed in the plans 1,332"),
+            *("Province 1,001", "Cluster 9", "Ministries 200", "Other funders 30", "Counted, each request once 1,240"),
+            *(f"Left out: {COPIED} 41", f"Left out: {OTHER_PLAN} 57", "Listed in the plans 1,338"),
             "Without a year, and in no total 4",
         ]
-        assert [line.rpartition(" ")[2] for line in totals(by="goal")] == ["1", "6", "200", "1,030"]
+        assert [line.rpartition(" ")[2] for line in totals(by="goal")] == ["1", "6", "200", "1,033"]
         assert totals("unit=TH-52&q=fire")[:3] == [
             "Province 1",
             "Counted, each request once 1",
             f"Left out: {COPIED} 8",
         ]
         rows = exported()
-        assert [sum(row[column] or 0 for row in rows) for column in (-4, -3, -1)] == [1332, 1237, 4]
+        assert [sum(row[column] or 0 for row in rows) for column in (-4, -3, -1)] == [1338, 1240, 4]
         assert ("=1+1", None) in [(row[4], row[6]) for row in rows]
         served = exported("goal=strategy:ด้านที่ 2")
         assert [(row[4], *row[6:10], *row[-4:-1]) for row in served] == [

@@ -102,9 +102,11 @@ def _export_sheet(session: Session, cycle: Cycle, projects: CycleProjects, count
     search = ProjectSearch(session, scope.sources, ProjectFilter())
     columns = AmountColumns(GoalNames(session, search.goals_by_unit()))
     editions = {source.document.unit: source.edition for source in search.sources.values()}
+    exported = projects.rows(0, count)
+    units = {row.unit for row in exported}
     lines: defaultdict[tuple[str, str], list[AmountLine]] = defaultdict(list)
     for sha256, source in search.sources.items():
-        for line in search.lines(sha256):
+        for line in search.lines(sha256) if source.document.unit in units else ():
             lines[source.document.unit, line.project.uid].append(line)
     headings = [
         *(_("Province or cluster"), _("Rank"), _("Project"), _("Office in charge"), _("Part of the request")),
@@ -125,6 +127,6 @@ def _export_sheet(session: Session, cycle: Cycle, projects: CycleProjects, count
             cycle.fiscal_year,
             *columns.merged_cells(row.unit, lines[row.unit, row.uid]),
         ]
-        for row in projects.rows(0, count)
+        for row in exported
     ]
     return ExportSheet(f"{cycle.code}-projects", headings, rows)

@@ -38,6 +38,7 @@ from workflows.plans.content.new_plan.copying import copies_by_origin
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.answering import possible_outcomes
 from workflows.plans.content.offers.events import Side
+from workflows.plans.content.offers.follow_up import is_settled_in_draft
 from workflows.plans.content.offers.marking import funder_to_mark, plan_to_mark
 from workflows.plans.content.offers.merged import (
     parts_from_offers,
@@ -248,6 +249,7 @@ def single_offer_context(
         return context | {
             "has_changed": is_changed,
             "may_revise": is_changed or not _is_with_receiver(proposal),
+            "is_settled_in_draft": bool(proposal.disagreements) and is_settled_in_draft(read.session, proposal),
             "marks": {} if office else _marks(read, workspace, [proposal]),
         }
     outcomes = possible_outcomes(proposal) if may_speak and workspace.may_write else []

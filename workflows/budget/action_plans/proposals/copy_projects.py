@@ -251,6 +251,9 @@ def _annual_project(candidate: CandidateProject, year: int, share: OfficeShare |
     return replace(
         project.body,
         links=tuple(dict.fromkeys(link for link in links if link.kind is not Kind.NEED)),
+        alignments=tuple(
+            dict.fromkeys((*project.body.alignments, *(project_set.body.alignments if project_set else ())))
+        ),
         parties=tuple(dict.fromkeys((*candidate.leads, *project.body.parties))),
         provinces=tuple(sorted(provinces_served(source, project.uid))),
         typed=_unparsed_texts_for_year(project.body, year),

@@ -53,7 +53,8 @@ _Lines = Mapping[int, Sequence[AssignedLine]]  # By statement id.
 def allotment_changes(session: Session, year_id: int, year: YearPosition) -> list[AllotmentChange]:
     """Return the changes of a year's allotments, the earliest first."""
     letters = _load_letters(session, [year_id])
-    return list(_changes(letters[year_id], _load_lines(session, letters, {year_id: year}), year))
+    changes = _changes(letters[year_id], _load_lines(session, letters, {year_id: year}), year)
+    return [change for change in changes if change.amount]
 
 
 def recalled_amounts(session: Session, years: Mapping[int, YearPosition]) -> Counter[int]:
@@ -126,6 +127,8 @@ def _letters_around_falls(session: Session, letters: _Letters) -> _Letters:
 
 def _changes(letters: Sequence[_Letter], lines: _Lines, year: YearPosition) -> Iterator[AllotmentChange]:
     allotted: Counter[int] = Counter()
+    outstanding: Counter[int] = Counter()  # recalled and not allotted again
+    given: Counter[int] = Counter()  # moved to other activities
     previous: LedgerStatement | None = None
     for statement, original in letters:
         earlier_lines = lines[previous.id] if previous else ()
@@ -139,6 +142,7 @@ def _changes(letters: Sequence[_Letter], lines: _Lines, year: YearPosition) -> I
         gains.subtract(later_gains)
         amounts = {}
         falls: Counter[int] = Counter()
+        excesses: Counter[int] = Counter()
         rises = beyond_budgets = 0
         for activity_id in sorted({*allotted, *totals}):
             amount = totals[activity_id] - allotted[activity_id]
@@ -147,13 +151,18 @@ def _changes(letters: Sequence[_Letter], lines: _Lines, year: YearPosition) -> I
                 falls[activity_id] = min(0, gains[activity_id]) - amount
             money = year.activities[activity_id]
             budget = (money.budget or 0) + money.released - later_gains[activity_id]
-            rise = max(0, amount - max(0, gains[activity_id]))
+            excesses[activity_id] = allotted[activity_id] - budget
+            rise = max(0, amount - max(0, gains[activity_id]) - outstanding[activity_id])
+            outstanding[activity_id] = max(0, outstanding[activity_id] - max(0, amount))
             rises += rise
             beyond_budgets += min(rise, max(0, totals[activity_id] - budget))
         recalls = _recalls(+falls, rises, beyond_budgets)
+        given += falls - recalls
+        _charge_to_givers(recalls, recalls & excesses, given)
+        outstanding += recalls
         allotted.update(amounts)
         for activity_id, amount in amounts.items():
-            if amount:
+            if amount or recalls[activity_id]:
                 yield AllotmentChange(statement.as_of, activity_id, amount, recalls[activity_id])
         previous = statement
 
@@ -170,6 +179,18 @@ def _recalls(falls: Counter[int], rises: int, beyond_budgets: int) -> Counter[in
         recalls[activity_id] = max(0, falls[activity_id] - moved)
         moved = max(0, moved - falls[activity_id])
     return recalls
+
+
+def _charge_to_givers(recalls: Counter[int], beyond_budgets: Counter[int], given: Counter[int]) -> None:
+    """Count a recall of money that a letter had moved against the activities whose budgets still hold it."""
+    for receiver_id, amount in beyond_budgets.items():
+        remaining = amount
+        for giver_id in sorted(given):
+            charged = min(remaining, given[giver_id])
+            recalls.update({receiver_id: -charged})
+            recalls[giver_id] += charged
+            given[giver_id] -= charged
+            remaining -= charged
 
 
 def _totals(lines: Sequence[AssignedLine]) -> Counter[int]:

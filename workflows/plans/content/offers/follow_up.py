@@ -49,8 +49,10 @@ from workflows.plans.content.offers.recording import add_event, update_revisions
 from workflows.plans.content.offers.relays import missing_relays
 from workflows.plans.content.offers.texts import required_reason
 from workflows.plans.content.offers.upgrade_notice import UPGRADED, notify_of_pickable_copies
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of
 from workflows.plans.content.storage.removed_offers import OfferFate
+from workflows.plans.data_requests.inputs import is_signed
 from workflows.plans.editions.lifecycle import find_document, get_document, planner_group_of
 from workflows.plans.models import Cycle, Document, Edition
 from workflows.plans.states import FINAL_STATES, VOID_STATES, DocumentState
@@ -145,6 +147,16 @@ def disagreements_once_signed(session: Session, plan: Document) -> list[OpenDisa
             signed = proposal.with_report(side, _report_of(proposal, side, plan, requests, accepted))
         found += [OpenDisagreement(signed, kind, side) for kind in signed.open_disagreements(side)]
     return found
+
+
+def is_settled_in_draft(session: Session, proposal: Proposal) -> bool:
+    """Return whether a signed plan's next edition has none of a proposal's disagreements, while it can still come."""
+    plan = find_document(session, proposal.plan_key_of(Side.SENDER))
+    if plan is None or not is_signed(plan) or plan.state in FINAL_STATES:
+        return False
+    draft = PlanRequests(get_working_content(session, plan))
+    report = draft.report(proposal, Side.SENDER, accepted_amounts(session, [proposal]))
+    return not proposal.with_report(Side.SENDER, report).disagreements
 
 
 def add_partner_events(uow: UnitOfWork, holder: Document, events: Iterable[ProposalEvent]) -> list[ProposalEvent]:
@@ -310,7 +322,7 @@ def _open_work(
             work.setdefault((holder.unit, TaskKind.UNSENT), []).append((proposal, own_side))
         if proposal.open_return and not (proposal.is_from_office and proposal.holder.state in FINAL_STATES):
             work.setdefault((proposal.sender, TaskKind.RETURNED), []).append((proposal, Side.SENDER))
-        if proposal.open_disagreements(Side.SENDER):
+        if proposal.open_disagreements(Side.SENDER) and not is_settled_in_draft(session, proposal):
             work.setdefault((proposal.sender, TaskKind.DISAGREEMENT), []).append((proposal, Side.SENDER))
     return work
 

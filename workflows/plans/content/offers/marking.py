@@ -2,15 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.errors import OfferChanged
-from workflows.plans.content.offers.events import Disagreement, Side
-from workflows.plans.content.offers.follow_up import acknowledge
+from workflows.plans.content.offers.events import Disagreement
 from workflows.plans.content.offers.later_plans import find_later_plan
 from workflows.plans.content.offers.record import Position, Proposal, get_proposal
 from workflows.plans.content.projects.funders import Funder, funded_amounts, paid_by
@@ -22,8 +21,6 @@ from workflows.plans.models import Document
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
-
-_CORRECTED_LATER: Final = "แก้ไขแหล่งงบประมาณในแผนฉบับถัดไปแล้ว"
 
 
 def plan_to_mark(session: Session, plan: Document) -> Document:
@@ -45,7 +42,7 @@ def mark_funder(uow: UnitOfWork, plan_key: str, offer_id: int, funder: Funder) -
     """List an offered project's money under the province or the cluster. The amounts of third parties stay theirs.
 
     Only the province's draft changes. Return whether the plan is signed, so that the mark awaits the next edition.
-    It then serves as the explanation of the signed edition's disagreement. Repeating the command changes nothing.
+    Repeating the command changes nothing.
 
     Raises:
         NotAuthorized: The actor is not a writer of the plan.
@@ -64,7 +61,4 @@ def mark_funder(uow: UnitOfWork, plan_key: str, offer_id: int, funder: Funder) -
             raise OfferChanged(state=proposal.state)
         for item in marked:
             copy.change(item.uid, item.body)
-    is_for_next_edition = is_signed(copy.document)
-    if is_for_next_edition and marked != items and proposal.open_disagreements(Side.SENDER):
-        acknowledge(uow, plan_key, offer_id, _CORRECTED_LATER)
-    return is_for_next_edition
+    return is_signed(copy.document)

@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from enum import StrEnum
 
-from sqlalchemy import ColumnElement, case, select
+from sqlalchemy import ColumnElement, case, func, null, select
 from sqlalchemy.orm import aliased
 
 from workflows.plans.content.models import SealedAmount
@@ -29,13 +29,26 @@ def omission_of_amount(cluster_hashes: Collection[str]) -> ColumnElement[str | N
     """Return the `Omission` of a `SealedAmount` in SQL, or null if the amount counts.
 
     `cluster_hashes` are the clusters' editions in the sum. No other edition affects it, so a hidden one cannot leak.
+    A province's own money is a top-up, and counts, if it also lists the whole copied amount as the cluster's.
     """
     copy = aliased(SealedAmount)
     copies = select(copy.uid).where(copy.copied_key == SealedAmount.key, copy.sha256.in_(cluster_hashes))
+    marked = aliased(SealedAmount)
+    marked_sum = select(func.sum(marked.satang)).where(
+        *(getattr(marked, name) == getattr(SealedAmount, name) for name in ("sha256", "uid", "key")),
+        marked.funder == Funder.CLUSTER,
+    )
+    copied_sum = copies.with_only_columns(func.sum(copy.satang)).where(copy.funder == Funder.CLUSTER)
+    is_top_up = (SealedAmount.funder == Funder.PROVINCE) & (
+        marked_sum.correlate(SealedAmount).scalar_subquery() >= copied_sum.correlate(SealedAmount).scalar_subquery()
+    )
     is_of_cluster = SealedAmount.sha256.in_(cluster_hashes)
     other_funder = case((is_of_cluster, str(Funder.PROVINCE)), else_=str(Funder.CLUSTER))
     return case(
-        (~is_of_cluster & copies.correlate(SealedAmount).exists(), str(Omission.COPIED)),
+        (
+            ~is_of_cluster & copies.correlate(SealedAmount).exists(),
+            case((is_top_up, null()), else_=str(Omission.COPIED)),
+        ),
         (SealedAmount.funder == other_funder, str(Omission.OTHER_PLAN)),
     )
 
