@@ -1,12 +1,14 @@
-"""R19: long random sequences of the ledger's commands keep the rules of money."""
+"""R19: long random sequences of the commands of the ledger and of proposals keep the rules of money."""
 
 from __future__ import annotations
 
+import gc
 from contextlib import closing
 
 from tests.soak.harness.outcome import Outcome, ProgressCallback, silent
 from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.budget.random_ledger import HISTORY_LENGTH, RandomLedgers
+from tests.support.plans.random_negotiations import RandomNegotiations
 
 WHAT = "money"
 FULL = 4_000
@@ -14,9 +16,18 @@ SHORT = 4
 
 
 def run(place: SoakWorkspace, histories: int, seed: int, tell: ProgressCallback = silent) -> Outcome:
-    """Play random histories. The first failure ends the run, with the few actions that cause it."""
-    with closing(RandomLedgers(place.home("r19"))) as ledgers:
-        for number in range(histories):
-            ledgers.search(seed + number)
-            tell(number + 1, histories)
-    return Outcome(f"{histories * HISTORY_LENGTH:,} actions", f"{ledgers.accepted.total():,} were not refused")
+    """Play random histories of the ledger, and a quarter as many negotiations.
+
+    The first failure ends the run, with the few actions that cause it.
+    """
+    played = stored = 0
+    total = histories + histories // 4
+    for simulation, count in ((RandomLedgers, histories), (RandomNegotiations, histories // 4)):
+        with closing(simulation(place.home(f"r19-{played}"))) as player:
+            gc.freeze()  # The collector would otherwise scan the loaded modules again and again.
+            for number in range(count):
+                player.search(seed + number)
+                played += 1
+                tell(played, total)
+            stored += player.accepted.total()
+    return Outcome(f"{played * HISTORY_LENGTH:,} actions", f"{stored:,} were accepted")

@@ -3,13 +3,17 @@
 from contextlib import ExitStack
 
 import pytest
+from sqlalchemy import select
 
 from tests.upgrades import dialog_steps, funding, spending
 from tests.upgrades.cases import waits_at
 from tests.upgrades.conftest import MANIFESTS, on_both_databases
 from tests.upgrades.office import Office
+from workflows.budget.contracts.commands import withdraw_contract_version
+from workflows.budget.ledger.models import ContractVersion
 from workflows.budget.upgrade.changed_amounts import COMPARED_AMOUNTS
 from workflows.install import deploy_definitions
+from workflows.notifications.models import Notification
 
 WITH_RULES = [version for version, manifest in MANIFESTS.items() if "steps" in manifest]
 _CORRECTED_BAHT = {
@@ -62,8 +66,8 @@ def test_contracts_beside_sheets_keep_their_amounts_or_get_a_task(released, open
 
     listed = {
         change["name"]: (change["old"], change["new"])
-        for case in office.engine.instances(process_id="budget-reentry")
-        for change in office.engine.instance(case.id).variables.get("changes", ())
+        for task in office.engine.tasks(element_id="review_amounts")
+        for change in office.engine.instance(task.instance_id).variables["changes"]
     }
     assert listed == {
         f"โครงการ {uid}": tuple(
@@ -73,14 +77,30 @@ def test_contracts_beside_sheets_keep_their_amounts_or_get_a_task(released, open
     }
     assert office.engine.incidents() == []
 
+    # The office typed 750,000 beside this contract. Its total must not keep the contract after a withdrawal.
+    with office.work() as uow:
+        contract = uow.session.scalars(select(ContractVersion).filter_by(number="2/2570")).one()
+        withdraw_contract_version(uow, contract.project_id, contract.id, "บันทึกผิด")
+    assert spending.amounts(office)["other-commitments"]["committed"] == 0
+
 
 @on_both_databases(WITH_RULES)
 def test_accepted_offers_keep_their_amounts_and_events(released, open_office):
     expected = released.manifest["funding"]
     office = open_office("funding")
 
-    if released.folder.name == "2fb75b350":  # This release let an office dispute the province's refusal.
-        expected["proposals"]["declined after acceptance"]["disagreements"].clear()
-        expected["tasks"].remove("agency@TH-55-A1")
-        expected["tasks"].remove("province_strategy@TH-55")
-    assert funding.describe(office) | {"moment": expected["moment"]} == expected
+    found = funding.describe(office)
+    assert found["amounts"] == expected["amounts"]
+    for name, stored in expected["proposals"].items():
+        proposal = found["proposals"][name]
+        added = {act for _side, act, *_rest in proposal["events"][len(stored["events"]) :]}
+        assert (proposal["state"], proposal["events"][: len(stored["events"])]) == (stored["state"], stored["events"])
+        assert added <= {"report"}
+    disagreements = {name: proposal["disagreements"] for name, proposal in found["proposals"].items()}
+    assert {name: kinds for name, kinds in disagreements.items() if kinds} == {
+        **{name: ["funded_twice"] for name in ("requested twice", "explained", "with a ministry", "merged")},
+        **{name: ["funded_by_nobody"] for name in ("raised", "declined")},
+    }
+    assert found["tasks"] == ["province_strategy@TH-55"]
+    (notice,) = (row for row in office.rows(Notification) if "pickable" in row.facts)
+    assert "requested twice · marked · with a ministry\"" in notice.facts

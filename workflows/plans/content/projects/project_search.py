@@ -281,7 +281,8 @@ class ProjectSearch:
         for uid, year, funder, source, satang, omission in connection.execute(amounts.order_by(*columns)).all():
             if (own_lines := lines.get(uid)) is None:
                 continue
-            sources, listed = (source,) if source else (), satang
+            sources: tuple[str, ...] = (source,) if source else ()
+            listed = satang
             omissions, counted = ((omission,), 0) if omission else ((), satang)
             if own_lines and own_lines[-1].year == year and own_lines[-1].funder == funder:
                 last = own_lines.pop()
