@@ -283,7 +283,8 @@ class ProjectSearch:
                 continue
             sources: tuple[str, ...] = (source,) if source else ()
             listed = satang
-            omissions, counted = ((omission,), 0) if omission else ((), satang)
+            omissions: tuple[str, ...] = (omission,) if omission else ()
+            counted = 0 if omission else satang
             if own_lines and own_lines[-1].year == year and own_lines[-1].funder == funder:
                 last = own_lines.pop()
                 sources, omissions = _distinct(last.sources + sources), _distinct(last.omissions + omissions)
