@@ -281,8 +281,10 @@ class ProjectSearch:
         for uid, year, funder, source, satang, omission in connection.execute(amounts.order_by(*columns)).all():
             if (own_lines := lines.get(uid)) is None:
                 continue
-            sources, listed = (source,) if source else (), satang
-            omissions, counted = ((omission,), 0) if omission else ((), satang)
+            sources: tuple[str, ...] = (source,) if source else ()
+            listed = satang
+            omissions: tuple[str, ...] = (omission,) if omission else ()
+            counted = 0 if omission else satang
             if own_lines and own_lines[-1].year == year and own_lines[-1].funder == funder:
                 last = own_lines.pop()
                 sources, omissions = _distinct(last.sources + sources), _distinct(last.omissions + omissions)
