@@ -63,7 +63,7 @@ def _offer(read: Reading, offer_id: int) -> Entry:
         else _("The proposal is withdrawn, and its receiver is notified."),
         withdraw=lambda uow, reason: withdraw(uow, plan_key, offer_id, reason),
         consequences=[
-            _("It stays in the receiver's plan until the receiver changes its answer. Both sides get a task.")
+            _("It stays in the receiver's plan until the receiver answers again. The receiver is notified.")
             if proposal.acceptance and not proposal.is_removed
             else _("The receiver will no longer consider this proposal. No plan changes.")
         ],

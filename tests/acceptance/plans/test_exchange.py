@@ -36,7 +36,7 @@ from workflows.core.richtext.blocks import Block, Run
 from workflows.data.releases.commands import withdraw
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.plans.commands import reissue_due
-from workflows.plans.content.checks.funding_findings import requested_by_cluster
+from workflows.plans.content.checks.funding_findings import requested_by_partner
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.annual_values import Evidence
 from workflows.plans.content.objects.kinds import Activity, Issue, Project, Section
@@ -488,8 +488,8 @@ def test_a_project_that_the_cluster_accepted_is_not_requested_twice_unnoticed(pa
 
     content = lampang.content()
     with lampang.office.engine.reading() as read:
-        accepted = requested_by_cluster(read.session, replace(content.frame, fiscal_year=2029))
-        assert not requested_by_cluster(read.session, replace(content.frame, fiscal_year=2033))
+        accepted = requested_by_partner(read.session, replace(content.frame, fiscal_year=2029))
+        assert not requested_by_partner(read.session, replace(content.frame, fiscal_year=2033))
     assert set(accepted) == set(uids)
     candidates = list_candidate_projects(content, Content(content.frame, []), accepted)
     assert {(candidate.satang > 0, candidate.needs_money_this_year) for candidate in candidates} == {

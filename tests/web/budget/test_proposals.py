@@ -27,6 +27,7 @@ from workflows.plans.access.read_log import FileAccessMethod, UnattachedFile, re
 from workflows.plans.content import commands
 from workflows.plans.content.annual.requests import basis_of, requested_amount
 from workflows.plans.content.checks.findings import Gap, list_open_findings
+from workflows.plans.content.checks.funding_findings import PartnerRequest
 from workflows.plans.content.errors import StructureReadOnly
 from workflows.plans.content.history.undo import undo
 from workflows.plans.content.models import ContentChange
@@ -109,7 +110,8 @@ def test_picking_copies_one_year_once_and_the_structure_is_read_only(office):
 
 def test_the_picker_marks_a_project_that_the_cluster_accepted(office, monkeypatch):
     monkeypatch.setattr(
-        "workflows.budget.action_plans.proposals.copy_projects.requested_by_cluster", lambda *_: {"weir"}
+        "workflows.budget.action_plans.proposals.copy_projects.requested_by_partner",
+        lambda *_: {"weir": PartnerRequest("ฝาย", ())},
     )
 
     page = html.fromstring(office.browser("planner").get(url(office, "pick?scope=all")).text)

@@ -71,7 +71,7 @@ _REMEDIES: Final[Mapping[Gap, LazyString]] = {
         _l("Fill it in on each project's page, or for many at once in the exported workbook."),
     ),
     **dict.fromkeys(CITATION_GAPS, _l("Update each baseline, or give a reason for keeping it.")),
-    Gap.IN_CLUSTER_PLAN: _l("Remove each, or change its funding source to the cluster."),
+    Gap.IN_CLUSTER_PLAN: _l("Remove each, or change its funding source."),
     Gap.SUM_MISMATCH: _l("Correct the total or the years of each."),
     **dict.fromkeys(
         (

@@ -161,7 +161,9 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.DUPLICATE: _l("The project seems to repeat another."),
     Gap.ALIKE: _l("Another project nearby or with a similar name includes the same works."),
     Gap.LEFT_OF_OFFER: _l("It came from an offer whose answer has since changed, but it still counts in the plan."),
-    Gap.IN_CLUSTER_PLAN: _l("The cluster has accepted this project, so its budget would be requested twice."),
+    Gap.IN_CLUSTER_PLAN: _l(
+        "This project is in both the province's and the cluster's plan, so its budget would be requested twice."
+    ),
     Gap.ABOVE_PLAN: _l("The request exceeds this year's amount in the development plan."),
     Gap.OPEN_COMMENT: _l("A comment on the content is not resolved yet."),
 }
@@ -180,7 +182,7 @@ COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.SMALL_AMOUNT: _l("Amounts below 1,000 baht, where millions may be meant"),
     Gap.DUPLICATE: _l("Projects that may repeat another, so that their budget counts twice"),
     Gap.LEFT_OF_OFFER: _l("Parts of offers that stay in the plan despite a changed answer"),
-    Gap.IN_CLUSTER_PLAN: _l("Projects whose budget the cluster also requests"),
+    Gap.IN_CLUSTER_PLAN: _l("Projects whose budget is requested twice"),
     Gap.ABOVE_PLAN: _l("Projects that request more than the development plan has for the year"),
     Gap.ALIKE: _l("Projects with the same works as another, nearby or with a similar name"),
 }

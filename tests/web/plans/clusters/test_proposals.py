@@ -15,6 +15,7 @@ from tests.support.plans.submitted_content import submit_content
 from tests.support.product import Product
 from tests.support.speedups.sampling import rounds
 from workflows.plans.content import commands
+from workflows.plans.content.checks.funding_findings import requested_by_partner
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.offers.record import open_disagreements
@@ -132,6 +133,22 @@ def test_a_mark_after_the_signature_settles_the_task_only_while_another_edition_
         uow.session.execute(update(Document).filter_by(plan_key=LAMPANG).values(state="announced"))
     product.engine.run_due()
     assert roles_with_tasks(product) == PROVINCE
+
+
+def test_the_action_plan_that_must_not_request_a_shared_project_is_warned(product, cluster, lampang):
+    def warned():
+        with product.engine.reading() as read:
+            found = (requested_by_partner(read.session, side.content().frame) for side in (lampang, cluster))
+            return [dict(requests.values()) for requests in found]
+
+    fire = lampang.offer(lampang.write(FIRE, "5208", 8))
+    road = lampang.offer(lampang.write(ROAD, "5208", 60, "กรมทางหลวง"))
+    for offer in (fire, road):
+        cluster.answer(offer, "taken")
+    assert warned() == [{FIRE: ("province",), ROAD: ("province", "ministry")}, {}]
+
+    lampang.send(f"{lampang.offers}/{fire}/withdraw", {"reason": "ทำเอง"})
+    assert warned() == [{ROAD: ("province", "ministry")}, {FIRE: ("cluster",)}]
 
 
 def test_an_explanation_holds_for_one_side_until_the_facts_change(product, cluster, lampang):

@@ -25,6 +25,8 @@ def office(database_url, tmp_path):
             add(uow, office.key, Section(name="ความต้องการของประชาชน"))
             uid = add(uow, office.key, Project(name="กาแฟคุณภาพ")).item.uid
             add(uow, office.key, Activity(name="อบรม", money=(Money(year=2028, satang=400_000_000),)), parent=uid)
+            ministry_money = (Money(year=2028, satang=20_000_000_000, source="กรมทางหลวง"),)
+            add(uow, office.key, Activity(name="ถนน", money=ministry_money), parent=uid)
             offer_projects(uow, office.key, [uid], note="ตลาดร่วม")
             offer = uow.session.query(Offer).one()
             accepted = new_event(offer, Side.RECEIVER, Act.ACCEPT, at=uow.now)
@@ -48,6 +50,7 @@ def test_the_signer_sees_gaps_first_and_no_invented_deadline(office):
     )
     assert "ความต้องการของประชาชน" in chapters
     assert "กาแฟคุณภาพ" in disagreement
+    assert texts(page, "//*[@data-funder]") == ["งบของแผนนี้ 4,000,000 บาท", "กระทรวง 200,000,000 บาท"]
     assert governor.get(texts(page, "//*[@data-open-disagreements]//a/@href")[0]).status_code == 200
 
     with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:

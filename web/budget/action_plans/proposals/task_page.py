@@ -43,7 +43,7 @@ def _proposals_panel(read: Reading, task: Task) -> Contribution | None:
     share = office.writes if office else None
     candidates = pickable_projects(read, workspace, office)
     due = [
-        candidate for candidate in candidates if candidate.needs_money_this_year and not candidate.is_in_cluster_plan
+        candidate for candidate in candidates if candidate.needs_money_this_year and not candidate.is_requested_twice
     ]
     context = {
         "conflicts": funding_conflicts(read, workspace.whole, office.reads if office else None),

@@ -326,7 +326,7 @@ def _answer_form_context(
     duplicates = (
         Duplicates.of_offers(read, workspace, offers, indexed_projects(read.session, offers)) if is_searched else None
     )
-    likely_duplicates = duplicates.matches_of(row.uid, except_uid=row.into) if duplicates is not None else []
+    likely_duplicates = duplicates.matches_of(row.uid, except_uid=host_uid or "") if duplicates is not None else []
     suggested_uids = [
         *filter(None, [host_uid]),
         *(candidate.uid for candidate, _near in likely_duplicates if candidate.uid in content.items),

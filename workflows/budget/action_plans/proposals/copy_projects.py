@@ -20,7 +20,7 @@ from workflows.budget.action_plans.proposals.initial_content import (
 )
 from workflows.budget.ledger.owners import is_own_office
 from workflows.plans.content.annual.requests import request_of
-from workflows.plans.content.checks.funding_findings import requested_by_cluster
+from workflows.plans.content.checks.funding_findings import PartnerRequest, requested_by_partner
 from workflows.plans.content.linking.planned_projects import find_drafted_plan, match_proposals, planned_projects
 from workflows.plans.content.objects.annual_values import Request
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
@@ -68,7 +68,7 @@ class CandidateProject:
     namesake: Item[Project] | None
     source: Content
     is_in_draft: bool = False
-    is_in_cluster_plan: bool = False
+    is_requested_twice: bool = False
 
     def is_led_by(self, share: OfficeShare | None) -> bool:
         """Return whether the office that `share` belongs to leads the project."""
@@ -93,11 +93,11 @@ class CandidateProject:
 
 
 def list_candidate_projects(
-    source: Content, plan: Content, in_cluster_plan: Collection[str] = ()
+    source: Content, plan: Content, partner_requests: Mapping[str, PartnerRequest] | None = None
 ) -> list[CandidateProject]:
     """Return the projects of the development plan `source` that can still be picked, in their order there.
 
-    The cluster requests money for the projects `in_cluster_plan`, so any that the province requests too are marked.
+    Those whose money the other unit of an offer requests too, according to `partner_requests`, are marked.
     """
     matches = match_proposals(plan, source)
     linked_last = sorted(plan.every(Project), key=lambda proposal: request_of(proposal.body).from_plan)
@@ -107,8 +107,13 @@ def list_candidate_projects(
         namesake = namesakes.get(project.uid)
         if project.uid not in plan.items and not (namesake and request_of(namesake.body).from_plan):
             candidate = _build_candidate(source, project, plan.frame.fiscal_year, namesake)
-            if project.uid in in_cluster_plan and candidate.needs_money_this_year and not candidate.ministry:
-                candidate = replace(candidate, is_in_cluster_plan=True)
+            request = partner_requests.get(project.uid) if partner_requests else None
+            if (
+                request
+                and candidate.needs_money_this_year
+                and (not candidate.ministry or Funder.MINISTRY in request.funders)
+            ):
+                candidate = replace(candidate, is_requested_twice=True)
             unpicked.append(candidate)
     return unpicked
 
@@ -117,10 +122,10 @@ def find_candidates(
     read: UnitOfWork, document: Document, plan: Content, share: OfficeShare | None
 ) -> list[CandidateProject]:
     """Return the unpicked projects that the holder of `share` may read. The draft's version replaces the sealed one."""
-    in_cluster_plan = requested_by_cluster(read.session, plan.frame)
+    partner_requests = requested_by_partner(read.session, plan.frame)
     edition = find_source_edition(read.session, document)
     source = edition.content(read.session) if edition else Content(plan.frame, ())
-    sealed = list_candidate_projects(source, plan, in_cluster_plan)
+    sealed = list_candidate_projects(source, plan, partner_requests)
     if (drafted := find_drafted_plan(read.session, plan.frame)) is None:
         return sealed
     draft = get_working_content(read.session, drafted)
@@ -128,7 +133,7 @@ def find_candidates(
     successors = match_proposals(source, draft)
     return [
         replace(candidate, is_in_draft=True)
-        for candidate in list_candidate_projects(draft, plan, in_cluster_plan)
+        for candidate in list_candidate_projects(draft, plan, partner_requests)
         if candidate.item.uid in readable
     ] + [candidate for candidate in sealed if successors.get(candidate.item.uid) not in readable]
 

@@ -76,7 +76,7 @@ class Gap(StrEnum):
     # `other` is the same work on another stretch or nearby, has the same name, or is a similar offer
     ALIKE = "alike"
     LEFT_OF_OFFER = "left_of_offer"  # left over from a province's proposal, but not accepted by the cluster
-    IN_CLUSTER_PLAN = "in_cluster_plan"  # an action plan requests money that the cluster requests too
+    IN_CLUSTER_PLAN = "in_cluster_plan"  # a province's and its cluster's plans request the same money
     ABOVE_PLAN = "above_plan"  # an action plan requests `text` baht, which is more than the development plan has
     OPEN_COMMENT = "open_comment"  # not part of the content, but has a rule at each step like the others
 

@@ -1,8 +1,8 @@
-"""Finds an action plan's requests for money that conflict with the cluster's plan or with the development plan."""
+"""Finds an action plan's requests for money that conflict with the partner's plan or with the development plan."""
 
 from __future__ import annotations
 
-from typing import Final
+from typing import Final, NamedTuple
 
 from sqlalchemy.orm import Session
 
@@ -15,37 +15,57 @@ from workflows.plans.content.linking.planned_projects import find_development_pl
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.name_matching import matching_key
 from workflows.plans.content.objects.tree import Content, PlanFrame
-from workflows.plans.content.offers.events import Side
+from workflows.plans.content.offers.events import ACCEPTING_ACTS, Act, Requested, Side
 from workflows.plans.content.offers.funding import PlanRequests
-from workflows.plans.content.offers.record import OpenDisagreement, open_disagreements, proposals_in_period
+from workflows.plans.content.offers.record import OpenDisagreement, Position, open_disagreements, proposals_in_period
 from workflows.plans.content.projects.funders import Funder, funded_amounts, satang_of
 from workflows.plans.content.similarity.similar_pairs import project_name_key
 from workflows.plans.data_requests.inputs import is_signed
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document
-from workflows.plans.states import VOID_STATES, PlanLevel, is_action_key
+from workflows.plans.states import VOID_STATES, is_action_key
 
 FUNDING_GAPS: Final = frozenset({Gap.IN_CLUSTER_PLAN, Gap.ABOVE_PLAN})
 
 
+class PartnerRequest(NamedTuple):
+    """A project that the partner requests, and the funders that this unit must not ask for it too."""
+
+    name: str
+    funders: tuple[Funder, ...]
+
+
 @once_per_reading
 def funding_findings(session: Session, content: Content) -> list[ContentFinding]:
-    """Return the findings about money that the cluster requests too, or that exceeds the development plan."""
+    """Return the requests for money that the partner makes too, or that exceed the development plan."""
     if not (is_action_key(content.frame.plan) and content.every(Project)):
         return []
-    return _cluster_findings(session, content) + _excess_findings(session, content)
+    return _partner_findings(session, content) + _excess_findings(session, content)
 
 
 @once_per_reading
-def requested_by_cluster(session: Session, frame: PlanFrame) -> dict[str, str]:
-    """Return the names of a province's projects whose money its cluster requests in this period, by uid."""
-    plan = find_development_plan(session, frame) if frame.level == PlanLevel.PROVINCE else None
-    proposals = proposals_in_period(session, plan) if plan else ()
-    return {
-        proposal.uid: proposal.name
-        for proposal, _side in proposals
-        if proposal.is_requested_by_cluster and proposal.holder.state not in VOID_STATES
-    }
+def requested_by_partner(session: Session, frame: PlanFrame) -> dict[str, PartnerRequest]:
+    """Return the development plan's projects that the other unit of an offer is to request, by uid.
+
+    An accepted project is the cluster's to request. Once it is withdrawn or declined it is the province's again,
+    although a signed edition of the cluster still has its copy.
+    """
+    plan = find_development_plan(session, frame)
+    requests = {}
+    for proposal, side in proposals_in_period(session, plan) if plan else ():
+        if proposal.is_from_office or proposal.holder.state in VOID_STATES:
+            continue
+        copied = proposal.last(Side.RECEIVER, *ACCEPTING_ACTS)
+        is_back = copied is not None and (proposal.position is Position.WITHDRAWN or proposal.acceptance is None)
+        requested = proposal.requested_by(Side.SENDER if is_back else Side.RECEIVER)
+        if requested not in {Requested.OWN, Requested.OTHER} or is_back == (side is Side.SENDER):
+            continue
+        funders = (Funder(frame.level),) if requested is Requested.OWN else (Funder(frame.level), Funder.MINISTRY)
+        if side is Side.SENDER:
+            requests[proposal.uid] = PartnerRequest(proposal.name, funders)
+        elif copied and copied.act == Act.ACCEPT:
+            requests[copied.target] = PartnerRequest(proposal.name, funders)
+    return requests
 
 
 @once_per_reading
@@ -73,18 +93,18 @@ def _project_uid(disagreement: OpenDisagreement) -> str:
     return proposal.acceptance.target if proposal.acceptance else proposal.listed_uid
 
 
-def _cluster_findings(session: Session, content: Content) -> list[ContentFinding]:
-    """Report the province's requests that the cluster makes too. A dropped project is known by its name."""
-    names = requested_by_cluster(session, content.frame)
-    keys = set(map(matching_key, names.values()))
+def _partner_findings(session: Session, content: Content) -> list[ContentFinding]:
+    """Report the requests that the partner makes too. A project that the plan has dropped is known by its name."""
+    by_uid = requested_by_partner(session, content.frame)
+    by_name = {matching_key(request.name): request for request in by_uid.values()}
     planned = planned_projects(session, content)
     amounts = content.map_projects(funded_amounts)
-    return [
-        ContentFinding(Gap.IN_CLUSTER_PLAN, uid, "name")
-        for uid, key in content.map_projects(project_name_key).items()
-        if (uid in names or (planned[uid].uid in names if uid in planned else key in keys))
-        and satang_of(amounts[uid], Funder.PROVINCE)
-    ]
+    findings = []
+    for uid, key in content.map_projects(project_name_key).items():
+        request = by_uid.get(uid) or (by_uid.get(planned[uid].uid) if uid in planned else by_name.get(key))
+        if request and satang_of(amounts[uid], *request.funders):
+            findings.append(ContentFinding(Gap.IN_CLUSTER_PLAN, uid, "name"))
+    return findings
 
 
 def _excess_findings(session: Session, content: Content) -> list[ContentFinding]:
