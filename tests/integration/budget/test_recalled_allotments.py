@@ -95,6 +95,7 @@ def test_a_letter_may_move_money_before_its_project_change(office, paving_before
     allot(office, 4, 4, paving=paving_before)
     allot(office, 20, remaining, paving=paving)
     assert weir(office).returned == recalled * MILLION
+    assert weir(office).moved_away == (4 - remaining - recalled) * MILLION
 
     run(office, reserve_funds, 1, "change-1", {WEIR: (4 - recalled) * MILLION})
 
@@ -107,6 +108,18 @@ def test_a_recall_after_a_restored_or_moved_allotment_counts(office, second, thi
         allot(office, day, remaining, paving=paving)
     position = run(office, lambda uow: load_year_position(uow.session, 1))
     assert (weir(office).returned, position.total.returned) == (recalled * MILLION, MILLION)
+
+
+@pytest.mark.parametrize("is_included", [False, True])
+def test_a_recall_counts_after_the_project_change_that_a_letter_anticipated(office, is_included):
+    allot(office, 4, 4)
+    allot(office, 6, 6, paving=4)
+    run(office, move_funds, 1, [Move(PAVING, WEIR, 2 * MILLION)], on=dt.date(2027, 1, 7))
+    transfer_id = run(office, lambda uow: last_transfer_id(uow.session, 1))
+    allot(office, 8, 5, paving=4, **({"last_movement": transfer_id} if is_included else {}))
+
+    total = run(office, lambda uow: load_year_position(uow.session, 1).total)
+    assert (weir(office).returned, total.returned, total.moved_away) == (MILLION, MILLION, 0)
 
 
 def test_recalls_add_up_across_other_letters(office):

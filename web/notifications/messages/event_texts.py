@@ -19,6 +19,7 @@ from web.core.text.formatting import weekday_date
 from web.notifications.messages.new_task_texts import shorten_to_line
 from workflows.core.form_values import as_day, mapping, number, text
 from workflows.notifications.kinds import TaskRemoval
+from workflows.plans.content.offers.events import Scope
 from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.content.storage.removed_offers import OfferFate
 from workflows.plans.review.agendas import MERGE_REASON
@@ -177,6 +178,8 @@ def _describe_proposal_act(facts: Mapping[str, object]) -> str:
         "into": text(facts, "into"),
         "sender": office or area_name(text(facts, "province")),
     }
+    if text(facts, "scope") == Scope.REVISION_ONLY:
+        return str(_("The revision of “%(name)s” was declined. The accepted version stays in the plan.", **values))
     sentences: dict[str, LazyString | str] = {
         "return": _l("“%(name)s” has been returned for revision.", **values),
         "refer": _l("“%(name)s” has been referred to another funder: %(into)s", **values),

@@ -98,7 +98,7 @@ class ProjectContracts:
             raise InvalidEntry(field="activity")
         payer = self.payers[key]
         money = payer.ledger.activities[payer.id]
-        free = (money.budget or 0) - money.reserved - money.returned - payer.used
+        free = (money.budget or 0) - max(money.reserved, money.moved_away) - money.returned - payer.used
         counted = payer.spending.counted_already(key, on, value)
         held = replaces.terms.shares.get(key, 0) if replaces else 0
         available = max(0, free + counted + held) if continues else max(0, free) + counted + held

@@ -189,6 +189,8 @@ def _announce_changes(
 ) -> None:
     """Announce the event where an office's amount has risen, and a correction where its amounts only fell.
 
+    Any fall of an allotment is a correction, because the office must not spend that money.
+
     The notice names one project and counts all of the office's projects that have such an amount. If more follow on
     the same occasion, its count is updated.
     """
@@ -202,8 +204,10 @@ def _announce_changes(
     for position, project_ids in _projects_by_position(uow, year_id).items():
         if changed := sorted(filter(differences.get, project_ids)):
             largest = max(changed, key=lambda project_id: differences[project_id])
-            how = event if differences[largest] > 0 else BudgetEvent.CORRECTED
-            facts_by_position[position] = {"how": how, "project": names[largest]}
+            smallest = min(changed, key=lambda project_id: differences[project_id])
+            named = smallest if event is BudgetEvent.ALLOTMENT and differences[smallest] < 0 else largest
+            how = event if differences[named] > 0 else BudgetEvent.CORRECTED
+            facts_by_position[position] = {"how": how, "project": names[named]}
             if how is event:
                 facts_by_position[position]["affected"] = sum(after.get(key, 0) > 0 for key in project_ids)
     _notify_positions(uow, year_id, f"{event}:{occasion}", facts_by_position)

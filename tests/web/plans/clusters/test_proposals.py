@@ -215,6 +215,9 @@ def test_declining_keeps_an_accepted_version_and_is_final_for_an_office(product,
 
     assert lampang.answer(revision, "declined")[0] == 303
     assert (lampang.content().money(), tasks(product)) == ({2028: 76_800}, [])
+    (row,) = fetch_texts(lampang.browser, PROPOSALS, "//tr[@data-proposal]")
+    assert ("ไม่รับฉบับแก้ไข" in row, "รับไว้ 768" in row) == (True, True)
+    assert "ฉบับที่รับไว้เดิมยังอยู่" in product.browser(product.holder(AGENCY).actor.id).get("/notifications").text
 
     lampang.answer(revision, "taken")
     assert lampang.answer(revision, "declined")[0] == 303

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from itertools import pairwise
 from typing import Final, NamedTuple
 
@@ -53,24 +53,35 @@ _Lines = Mapping[int, Sequence[AssignedLine]]  # By statement id.
 def allotment_changes(session: Session, year_id: int, year: YearPosition) -> list[AllotmentChange]:
     """Return the changes of a year's allotments, the earliest first."""
     letters = _load_letters(session, [year_id])
-    changes = _changes(letters[year_id], _load_lines(session, letters, {year_id: year}), year)
+    changes, _moved = _replay(letters[year_id], _load_lines(session, letters, {year_id: year}), year)
     return [change for change in changes if change.amount]
 
 
-def recalled_amounts(session: Session, years: Mapping[int, YearPosition]) -> Counter[int]:
-    """Return the sum of all recalls by activity id. `years` has positions with their budgets, by year id.
+def set_recalls(session: Session, years: Mapping[int, YearPosition]) -> None:
+    """Set the money that letters have recalled or moved away, up to each activity's unallotted budget.
 
     A fall is no recall if a correction added it to a letter that recalled nothing, if the letter includes a transfer
     that explains it, if the letter moves the money to other activities, or if the money may be in a line that nobody
     has matched yet.
     """
-    letters = _letters_around_falls(session, _load_letters(session, years))
+    unallotted = {year_id: amounts for year_id, year in years.items() if (amounts := _unallotted_budgets(year))}
+    if not unallotted:
+        return
+    letters = _letters_around_falls(session, _load_letters(session, unallotted))
     lines = _load_lines(session, letters, years)
-    recalled: Counter[int] = Counter()
     for year_id, of_year in letters.items():
-        for change in _changes(of_year, lines, years[year_id]):
+        year = years[year_id]
+        changes, moved = _replay(of_year, lines, year)
+        recalled: Counter[int] = Counter()
+        for change in changes:
             recalled[change.activity_id] += change.recalled
-    return +recalled
+        gains = transferred_since(year.statements[StatementKind.ALLOTMENT], year.transfers)
+        for activity_id, amount in unallotted[year_id].items():
+            # A later transfer brings its allotment along, unless a letter has already moved it.
+            free = max(0, amount - max(0, gains[activity_id] - max(0, moved[activity_id])))
+            money = year.activities[activity_id]
+            money.recalled = min(recalled[activity_id], free)
+            money.moved_away = max(0, min(min(0, gains[activity_id]) - moved[activity_id], free - money.recalled))
 
 
 def transferred_since(statement: LedgerStatement, transfers: Sequence[Movement]) -> Counter[int | None]:
@@ -81,6 +92,18 @@ def transferred_since(statement: LedgerStatement, transfers: Sequence[Movement])
             gains[move.source_id] -= move.amount
             gains[move.target_id] += move.amount
     return gains
+
+
+def _unallotted_budgets(year: YearPosition) -> dict[int, int]:
+    """Return the budgets that exceed their allotments, by activity id. A year end that is stored as amounts stays."""
+    if not year.has_several_allotments or StatementKind.ALLOTMENT not in year.statements:
+        return {}
+    unallotted = {
+        activity_id: (money.budget or 0) - money.allotted
+        for activity_id, money in year.activities.items()
+        if money.allotted is not None and not (money.lapsed or money.carried)
+    }
+    return {activity_id: satang for activity_id, satang in unallotted.items() if satang > 0}
 
 
 def _load_letters(session: Session, year_ids: Collection[int]) -> defaultdict[int, list[_Letter]]:
@@ -125,10 +148,14 @@ def _letters_around_falls(session: Session, letters: _Letters) -> _Letters:
     return {year_id: [letter for letter in of_year if letter in needed] for year_id, of_year in letters.items()}
 
 
-def _changes(letters: Sequence[_Letter], lines: _Lines, year: YearPosition) -> Iterator[AllotmentChange]:
+def _replay(
+    letters: Sequence[_Letter], lines: _Lines, year: YearPosition
+) -> tuple[list[AllotmentChange], Counter[int]]:
+    """Return the letters' changes, and what they have moved to or from each activity ahead of a transfer."""
+    changes = []
     allotted: Counter[int] = Counter()
     outstanding: Counter[int] = Counter()  # recalled and not allotted again
-    given: Counter[int] = Counter()  # moved to other activities
+    moved: Counter[int] = Counter()
     previous: LedgerStatement | None = None
     for statement, original in letters:
         earlier_lines = lines[previous.id] if previous else ()
@@ -142,38 +169,44 @@ def _changes(letters: Sequence[_Letter], lines: _Lines, year: YearPosition) -> I
         gains.subtract(later_gains)
         amounts = {}
         falls: Counter[int] = Counter()
+        rises: Counter[int] = Counter()
+        beyond_budgets: Counter[int] = Counter()
         excesses: Counter[int] = Counter()
-        rises = beyond_budgets = 0
         for activity_id in sorted({*allotted, *totals}):
             amount = totals[activity_id] - allotted[activity_id]
             amount = amounts[activity_id] = min(0, amount + unmatched) if amount < 0 else amount
+            # The letter may include a transfer whose money an earlier letter has moved.
+            settled = min(max(gains[activity_id], min(0, moved[activity_id])), max(0, moved[activity_id]))
+            moved[activity_id] -= settled
+            gain = gains[activity_id] - settled
             if was_recall and activity_id in in_falling_lines:
-                falls[activity_id] = min(0, gains[activity_id]) - amount
-            money = year.activities[activity_id]
-            budget = (money.budget or 0) + money.released - later_gains[activity_id]
+                falls[activity_id] = min(0, gain) - amount
+            budget = (year.activities[activity_id].budget or 0) + year.activities[activity_id].released
             excesses[activity_id] = allotted[activity_id] - budget
-            rise = max(0, amount - max(0, gains[activity_id]) - outstanding[activity_id])
+            rises[activity_id] = max(0, amount - max(0, gain) - outstanding[activity_id])
+            beyond_budgets[activity_id] = min(
+                rises[activity_id], max(0, totals[activity_id] - budget + later_gains[activity_id])
+            )
             outstanding[activity_id] = max(0, outstanding[activity_id] - max(0, amount))
-            rises += rise
-            beyond_budgets += min(rise, max(0, totals[activity_id] - budget))
-        recalls = _recalls(+falls, rises, beyond_budgets)
-        given += falls - recalls
-        _charge_to_givers(recalls, recalls & excesses, given)
+        # A letter whose rises equal its falls only moves money. Else a rise within the budget is an instalment.
+        received = rises if rises.total() == (+falls).total() else beyond_budgets
+        recalls = _recalls(+falls, received.total())
+        if given := falls - recalls:
+            moved.update(received)
+            moved.subtract(given)
+        _charge_to_givers(recalls, recalls & excesses, moved)
         outstanding += recalls
         allotted.update(amounts)
-        for activity_id, amount in amounts.items():
-            if amount or recalls[activity_id]:
-                yield AllotmentChange(statement.as_of, activity_id, amount, recalls[activity_id])
+        changes += [
+            AllotmentChange(statement.as_of, activity_id, amount, recalls[activity_id])
+            for activity_id, amount in amounts.items()
+        ]
         previous = statement
+    return changes, moved
 
 
-def _recalls(falls: Counter[int], rises: int, beyond_budgets: int) -> Counter[int]:
-    """Return a letter's falls without the money that it moves to other activities ahead of a project change.
-
-    A letter whose rises equal its falls only moves money. In any other letter, a rise within the activity's budget is
-    an instalment. The moved money comes from a fall of the same amount, or else from the smallest falls.
-    """
-    moved = rises if rises == falls.total() else beyond_budgets
+def _recalls(falls: Counter[int], moved: int) -> Counter[int]:
+    """Return a letter's falls without the `moved` money, which is a fall of that amount or else the smallest falls."""
     recalls = falls.copy()
     for activity_id in sorted(falls, key=lambda key: (falls[key] != moved, falls[key])):
         recalls[activity_id] = max(0, falls[activity_id] - moved)
@@ -181,15 +214,14 @@ def _recalls(falls: Counter[int], rises: int, beyond_budgets: int) -> Counter[in
     return recalls
 
 
-def _charge_to_givers(recalls: Counter[int], beyond_budgets: Counter[int], given: Counter[int]) -> None:
+def _charge_to_givers(recalls: Counter[int], beyond_budgets: Counter[int], moved: Counter[int]) -> None:
     """Count a recall of money that a letter had moved against the activities whose budgets still hold it."""
     for receiver_id, amount in beyond_budgets.items():
         remaining = amount
-        for giver_id in sorted(given):
-            charged = min(remaining, given[giver_id])
-            recalls.update({receiver_id: -charged})
-            recalls[giver_id] += charged
-            given[giver_id] -= charged
+        for giver_id, given in sorted((-moved).items()):
+            charged = min(remaining, given)
+            for counter in (recalls, moved):
+                counter.update({giver_id: charged, receiver_id: -charged})
             remaining -= charged
 
 

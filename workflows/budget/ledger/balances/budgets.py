@@ -7,7 +7,6 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from workflows.budget.ledger.balances.allotments import transferred_since
 from workflows.budget.ledger.balances.positions import YearPosition, add_amount
 from workflows.budget.ledger.models import LedgerStatement, Movement
 from workflows.budget.ledger.states import MovementKind, StatementKind
@@ -36,22 +35,6 @@ def derive_budgets(year: YearPosition) -> None:
     for kind in STAGES.keys() & year.statements.keys():
         _distribute_statement(year, kind, STAGES[kind])
     _set_budget(year, year.transfers)
-
-
-def unallotted_budgets(year: YearPosition) -> dict[int, int]:
-    """Return the most that can count as recalled, by activity id.
-
-    A year end that is stored as amounts stays as it is.
-    """
-    if not year.has_several_allotments or StatementKind.ALLOTMENT not in year.statements:
-        return {}
-    gains = transferred_since(year.statements[StatementKind.ALLOTMENT], year.transfers)
-    unallotted = {
-        activity_id: (money.budget or 0) - money.allotted - max(0, gains[activity_id])
-        for activity_id, money in year.activities.items()
-        if money.allotted is not None and not (money.lapsed or money.carried)
-    }
-    return {activity_id: satang for activity_id, satang in unallotted.items() if satang > 0}
 
 
 def apply_movement(year: YearPosition, move: Movement) -> None:

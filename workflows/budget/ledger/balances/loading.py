@@ -9,8 +9,8 @@ from functools import cache
 from sqlalchemy import Executable, Select, bindparam, case, func, select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances.allotments import HAS_SEVERAL_ALLOTMENTS, recalled_amounts
-from workflows.budget.ledger.balances.budgets import TRANSFERS, apply_movement, derive_budgets, unallotted_budgets
+from workflows.budget.ledger.balances.allotments import HAS_SEVERAL_ALLOTMENTS, set_recalls
+from workflows.budget.ledger.balances.budgets import TRANSFERS, apply_movement, derive_budgets
 from workflows.budget.ledger.balances.positions import BudgetPosition, YearPosition
 from workflows.budget.ledger.balances.spending import derive_spending
 from workflows.budget.ledger.contracts.committed import ActivitySpending
@@ -46,7 +46,7 @@ def load_year_positions(
     Without `all_sheets`, the figures are the same and load faster, but `sheets` may lack the earlier ones.
     """
     years = load_budgets(session, year_ids, all_sheets=all_sheets)
-    _set_recalls(session, years)
+    set_recalls(session, years)
     for year in years.values():
         derive_spending(year)
     return years
@@ -189,17 +189,6 @@ def _add_reports(session: Session, years: Mapping[int, YearPosition]) -> None:
             total += ActivitySpending((), omitted, omitted).contracted(row.as_of)
         figure = SpendingFigure(row.as_of, None if total is None else max(0, total - row.paid), row.paid, row.report_id)
         year.reported.setdefault(row.activity_id, []).append(figure)
-
-
-def _set_recalls(session: Session, years: Mapping[int, YearPosition]) -> None:
-    """Set the money that is recalled and not allotted again. The budget keeps its figure."""
-    unallotted = {year_id: amounts for year_id, year in years.items() if (amounts := unallotted_budgets(year))}
-    if not unallotted:
-        return
-    recalled = recalled_amounts(session, {year_id: years[year_id] for year_id in unallotted})
-    for year_id, amounts in unallotted.items():
-        for activity_id in amounts.keys() & recalled.keys():
-            years[year_id].activities[activity_id].recalled = min(recalled[activity_id], amounts[activity_id])
 
 
 def _without_restated_sheets(session: Session, statements: Sequence[LedgerStatement]) -> Sequence[LedgerStatement]:

@@ -45,6 +45,7 @@ class BudgetPosition:
     returned: int = 0  # The higher of the next two amounts.
     recorded_return: int = 0
     recalled: int = 0  # Recalled by an allotment letter, and not allotted again.
+    moved_away: int = 0  # Moved to other activities by a letter, which no project change has followed yet.
     released: int = 0  # Released as leftover money, and no longer part of the activity's budget.
     lapsed_contract: int = 0  # the part of `lapsed` that was committed
     stated_committed: int | None = None  # unlike `committed`, this includes what has lapsed

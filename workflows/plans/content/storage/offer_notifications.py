@@ -78,7 +78,7 @@ def notify_of_offers(
         "into_from": into_from,
     }
     if event is not None:
-        facts |= {"act": event.act, "reason": event.reason, "into": event.target_name}
+        facts |= {"act": event.act, "reason": event.reason, "into": event.target_name, "scope": event.scope}
     if has_office:
         facts["sender_office"] = get_unit(session, first.province).name_th
     # `turn` counts the offer's answers and withdrawals, so each of them is notified once.
