@@ -103,4 +103,4 @@ def test_accepted_offers_keep_their_amounts_and_events(released, open_office):
     }
     assert found["tasks"] == ["province_strategy@TH-55"]
     (notice,) = (row for row in office.rows(Notification) if "pickable" in row.facts)
-    assert "requested twice · marked · with a ministry\"" in notice.facts
+    assert 'requested twice · marked · with a ministry"' in notice.facts
