@@ -20,6 +20,7 @@ from workflows.core.errors import DomainError
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
 from workflows.plans.content.models import Offer, ProposalTask
+from workflows.plans.content.objects.funders import Funder, totals_by_funder
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Money
@@ -30,7 +31,6 @@ from workflows.plans.content.offers.marking import mark_funder
 from workflows.plans.content.offers.queries import offered_content
 from workflows.plans.content.offers.record import load_proposals
 from workflows.plans.content.offers.sending import changed_since_offered, offer_projects, withdraw
-from workflows.plans.content.projects.funders import Funder, totals_by_funder
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions.lifecycle import get_document

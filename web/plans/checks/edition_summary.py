@@ -48,9 +48,9 @@ from workflows.plans.content.checks.signer_concerns import is_missing_part
 from workflows.plans.content.diff.file_comparison import compare_content_files
 from workflows.plans.content.diff.substance import is_plan_level
 from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects.funders import totals_by_funder
 from workflows.plans.content.objects.kinds import Indicator, Project, Target
 from workflows.plans.content.projects.budget_totals import money_by_issues, money_by_source, unread_amounts
-from workflows.plans.content.projects.funders import totals_by_funder
 from workflows.plans.content.storage.outdated_books import find_outdated_books
 from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.editions.edition_status import signature_on

@@ -65,11 +65,11 @@ from workflows.plans.content.checks.funding_findings import disagreements_about_
 from workflows.plans.content.checks.signer_concerns import concerns_signer, is_missing_part
 from workflows.plans.content.editing.comments import open_comments
 from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects.funders import totals_by_funder
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.events import Disagreement
 from workflows.plans.content.overview import overview_of
 from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.projects.funders import totals_by_funder
 from workflows.plans.content.queries import count_unreviewed_objects
 from workflows.plans.content.storage.images import filter_damaged_content
 from workflows.plans.content.storage.outdated_books import find_outdated_books

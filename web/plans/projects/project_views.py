@@ -59,11 +59,11 @@ from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS
 from workflows.plans.content.editing.chapter_text import diff_segments
 from workflows.plans.content.editing.merging_save import SaveOutcome
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
+from workflows.plans.content.objects.funders import funded_amounts
 from workflows.plans.content.objects.kinds import Activity, Indicator, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.offers.queries import offers_in_projects
-from workflows.plans.content.projects.funders import funded_amounts
 from workflows.plans.content.projects.served_provinces import provinces_served, source_province_by_activity
 from workflows.plans.content.storage.working_copy import new_uid
 from workflows.plans.errors import PlanNotFound

@@ -39,13 +39,13 @@ from workflows.plans.content import commands
 from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
 from workflows.plans.content.models import ContentObject
+from workflows.plans.content.objects.funders import totals_by_funder
 from workflows.plans.content.objects.kinds import Project, ProjectSet
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.projects.batches import SavedStep
 from workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
-from workflows.plans.content.projects.funders import totals_by_funder
 from workflows.plans.content.projects.summaries import ProjectSummary
 from workflows.plans.content.storage.working_copy import get_writable_plan
 

@@ -16,13 +16,13 @@ from sqlalchemy.orm import Session
 from engine import Cache
 from workflows.plans.content.diff.substance import is_plan_level
 from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects.funders import FunderTotals, totals_by_funder
 from workflows.plans.content.objects.issue_numbers import numbered_issues
 from workflows.plans.content.objects.kinds import Indicator, Project, Target
 from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Horizon, YearValue
 from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.projects.funders import FunderTotals, totals_by_funder
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.models import PlanFile

@@ -21,12 +21,12 @@ from workflows.plans.content.call.drafts import send_drafts
 from workflows.plans.content.call.errors import CallClosed, DraftsUnsent
 from workflows.plans.content.call.invitations import close_call, invite
 from workflows.plans.content.models import Offer
+from workflows.plans.content.objects.funders import Funder, funder_of
 from workflows.plans.content.objects.kinds import Activity, Issue, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Party
 from workflows.plans.content.offers.answering import OfferReply, record_offer_answer
 from workflows.plans.content.offers.sending import withdraw
-from workflows.plans.content.projects.funders import Funder, funder_of
 from workflows.plans.content.queries import working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.errors import PlanNotFound

@@ -8,11 +8,11 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.inputs import Button, Code, Many, Parameter
 from web.core.record_forms import Checkbox, Choice, Day, Form, LongText, Text
+from workflows.plans.content.objects.funders import CLUSTER_SOURCE
 from workflows.plans.content.offers.answering import MAX_FUNDER_LENGTH, OfferReply
 from workflows.plans.content.offers.events import Act
 from workflows.plans.content.offers.record import Position, Proposal
 from workflows.plans.content.offers.texts import MAX_TEXT_LENGTH
-from workflows.plans.content.projects.funders import CLUSTER_SOURCE
 
 
 class OfferForm(Form):

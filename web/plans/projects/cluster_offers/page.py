@@ -35,6 +35,7 @@ from web.plans.working_copy import Workspace
 from workflows.core.money import format_baht
 from workflows.plans.content.models import Offer, SealedProject
 from workflows.plans.content.new_plan.copying import copies_by_origin
+from workflows.plans.content.objects.funders import Funder
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.answering import possible_outcomes
 from workflows.plans.content.offers.events import Side
@@ -65,7 +66,6 @@ from workflows.plans.content.offers.queries import (
 from workflows.plans.content.offers.record import Position, Proposal, load_proposals
 from workflows.plans.content.offers.sending import changed_since_offered, member_provinces
 from workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
-from workflows.plans.content.projects.funders import Funder
 from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 from workflows.plans.content.similarity.across_plans import Proximity
 from workflows.plans.content.storage.cache import get_working_content

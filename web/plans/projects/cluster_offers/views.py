@@ -37,12 +37,12 @@ from web.plans.projects.cluster_offers.page import (
 from web.plans.working_copy import load_workspace, plan_to_write
 from workflows.organization.geography import clusters
 from workflows.plans.content.models import Offer
+from workflows.plans.content.objects.funders import Funder
 from workflows.plans.content.offers.answering import answer_together, record_offer_answer
 from workflows.plans.content.offers.follow_up import acknowledge
 from workflows.plans.content.offers.marking import mark_funder
 from workflows.plans.content.offers.queries import OfferState, get_offer_holder, get_offer_with_history
 from workflows.plans.content.offers.sending import OFFER_ENTRY, offer_projects
-from workflows.plans.content.projects.funders import Funder
 from workflows.plans.content.similarity.duplicate_search import (
     DuplicateSearchRunner,
     SearchProgress,

@@ -23,6 +23,7 @@ from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.checks.funding_findings import PartnerRequest, requested_by_partner
 from workflows.plans.content.linking.planned_projects import find_drafted_plan, match_proposals, planned_projects
 from workflows.plans.content.objects.annual_values import Request
+from workflows.plans.content.objects.funders import Funder, funded_amounts, stated_source
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
 from workflows.plans.content.objects.project_names import is_administration_name
 from workflows.plans.content.objects.tree import Content, Item
@@ -30,7 +31,6 @@ from workflows.plans.content.objects.values import Kind, Link, Party, Typed
 from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.projects.amounts import requested_amounts
 from workflows.plans.content.projects.batches import ProjectBatch
-from workflows.plans.content.projects.funders import Funder, funded_amounts, stated_source
 from workflows.plans.content.projects.lead_offices import project_lead_offices
 from workflows.plans.content.projects.served_provinces import provinces_served
 from workflows.plans.content.similarity.similar_pairs import project_name_key

@@ -32,8 +32,8 @@ from workflows.imports.readers.pipeline.repeated_sheets import repeated_sheets, 
 from workflows.imports.readers.sheets import OpenedFile, column_to_letters
 from workflows.imports.readers.tables import table_below
 from workflows.imports.readers.values.areas import AreaLookup, thai_area_name
+from workflows.plans.content.objects.funders import is_area_money
 from workflows.plans.content.project_reader.reader import ProjectLine, read_projects
-from workflows.plans.content.projects.funders import is_area_money
 
 _SAMPLED_PLACES: Final = 200
 

@@ -8,10 +8,10 @@ from __future__ import annotations
 from typing import Final
 
 from workflows.plans.content.objects.annual_values import BASIS_UID, Evidence, Request
+from workflows.plans.content.objects.funders import Funder, funder_of
 from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Project
 from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Money, Stage
-from workflows.plans.content.projects.funders import Funder, funder_of
 
 _DEFAULT_REQUEST: Final = Request()
 

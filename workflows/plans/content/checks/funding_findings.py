@@ -12,13 +12,13 @@ from workflows.plans.content.annual.requests import requested_amount
 from workflows.plans.content.checks.finding_types import ContentFinding, Gap
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.linking.planned_projects import find_development_plan, planned_projects
+from workflows.plans.content.objects.funders import Funder, funded_amounts, satang_of
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.name_matching import matching_key
 from workflows.plans.content.objects.tree import Content, PlanFrame
 from workflows.plans.content.offers.events import ACCEPTING_ACTS, Act, Requested, Side
 from workflows.plans.content.offers.funding import PlanRequests
 from workflows.plans.content.offers.record import OpenDisagreement, Position, open_disagreements, proposals_in_period
-from workflows.plans.content.projects.funders import Funder, funded_amounts, satang_of
 from workflows.plans.content.similarity.similar_pairs import project_name_key
 from workflows.plans.data_requests.inputs import is_signed
 from workflows.plans.editions.lifecycle import get_document

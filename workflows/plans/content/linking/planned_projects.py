@@ -21,12 +21,12 @@ from workflows.plans.content.annual.requests import requested_funder
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.linking.source_editions import NOT_IN_FORCE, source_for_year
 from workflows.plans.content.models import ContentObject
+from workflows.plans.content.objects.funders import Funder, funded_amounts, satang_of
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.projects.amounts import requested_amounts
-from workflows.plans.content.projects.funders import Funder, funded_amounts, satang_of
 from workflows.plans.content.similarity.similar_pairs import project_name_key
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.sealing import sealed_bytes

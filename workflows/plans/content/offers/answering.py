@@ -17,6 +17,7 @@ from workflows.core.calendar import day_of
 from workflows.plans.access.edition_access import Reader, find_readable_editions
 from workflows.plans.content.models import Offer, ProposalEvent
 from workflows.plans.content.new_plan.copying import copies_by_origin
+from workflows.plans.content.objects.funders import CLUSTER_SOURCE
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, ObjectOrigin
 from workflows.plans.content.offers.copies import add_revision, is_unedited, update_project_fields
@@ -65,7 +66,6 @@ from workflows.plans.content.offers.record import STATE_BY_ANSWER, Position, Pro
 from workflows.plans.content.offers.recording import add_event
 from workflows.plans.content.offers.sending import create_offer, offer_projects, withdraw
 from workflows.plans.content.offers.texts import clean_offer_text, required_reason
-from workflows.plans.content.projects.funders import CLUSTER_SOURCE
 from workflows.plans.content.queries import edition_content
 from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers, source_plan_key
 from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy

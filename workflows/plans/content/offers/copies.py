@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from workflows.plans.content.models import Offer
 from workflows.plans.content.new_plan.copying import add_detached
 from workflows.plans.content.objects.codec import to_json
+from workflows.plans.content.objects.funders import Funder, funder_of, paid_by, source_of_total
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.tree import Item, ObjectOrigin
 from workflows.plans.content.objects.values import Link
@@ -24,7 +25,6 @@ from workflows.plans.content.offers.queries import (
     offered_content,
 )
 from workflows.plans.content.offers.record import Proposal, load_proposals
-from workflows.plans.content.projects.funders import Funder, funder_of, paid_by, source_of_total
 from workflows.plans.content.storage.working_copy import WorkingCopy
 from workflows.plans.states import PlanLevel
 

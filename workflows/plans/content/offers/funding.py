@@ -11,12 +11,12 @@ from sqlalchemy.orm import Session
 
 from engine import Cache
 from workflows.plans.content.new_plan.copying import copies_by_origin
+from workflows.plans.content.objects.funders import FundedAmount, Funder, funded_amounts, satang_of
 from workflows.plans.content.objects.rows import content_from_file, read_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.events import Report, Requested, Scope, Share, Side
 from workflows.plans.content.offers.queries import last_sealed_edition
 from workflows.plans.content.offers.record import Proposal
-from workflows.plans.content.projects.funders import FundedAmount, Funder, funded_amounts, satang_of
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.sealing import find_content_file, intact_files, sealed_bytes
 from workflows.plans.data_requests.inputs import is_signed

@@ -6,13 +6,13 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from workflows.plans.content.objects.funders import Funder, funded_amounts, paid_by
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.errors import OfferChanged
 from workflows.plans.content.offers.events import Disagreement
 from workflows.plans.content.offers.later_plans import find_later_plan
 from workflows.plans.content.offers.record import Position, Proposal, get_proposal
-from workflows.plans.content.projects.funders import Funder, funded_amounts, paid_by
 from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.data_requests.inputs import is_signed
 from workflows.plans.editions.lifecycle import get_document

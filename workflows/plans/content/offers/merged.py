@@ -15,6 +15,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.plans.content.models import ContentChange, Offer
+from workflows.plans.content.objects.funders import Funder, paid_by
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.offers.queries import (
@@ -25,7 +26,6 @@ from workflows.plans.content.offers.queries import (
     offered_content,
     offers_to,
 )
-from workflows.plans.content.projects.funders import Funder, paid_by
 from workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document

@@ -18,6 +18,7 @@ from sqlalchemy.orm import Session, aliased
 
 from workflows.organization.geography import cluster_of
 from workflows.plans.content.models import Offer, ProposalEvent
+from workflows.plans.content.objects.funders import CLUSTER_SOURCE
 from workflows.plans.content.offers.events import (
     ACCEPTING_ACTS,
     ANSWER_ACTS,
@@ -32,7 +33,6 @@ from workflows.plans.content.offers.events import (
     new_event,
 )
 from workflows.plans.content.offers.queries import OfferState, OfferWithState, is_from_office, offers_to
-from workflows.plans.content.projects.funders import CLUSTER_SOURCE
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document
 from workflows.plans.states import VOID_STATES

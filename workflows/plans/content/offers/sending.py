@@ -17,6 +17,7 @@ from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.organization.geography import cluster_of, province_of, provinces_overlapping
 from workflows.plans.content.models import Offer
 from workflows.plans.content.new_plan.copying import detach_with_parts
+from workflows.plans.content.objects.funders import Funder, paid_by
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import file_of_items, read_file
 from workflows.plans.content.objects.tree import Content
@@ -35,7 +36,6 @@ from workflows.plans.content.offers.queries import (
 from workflows.plans.content.offers.record import Position, Proposal, load_proposals
 from workflows.plans.content.offers.recording import add_event
 from workflows.plans.content.offers.texts import clean_offer_text
-from workflows.plans.content.projects.funders import Funder, paid_by
 from workflows.plans.content.projects.project_index import index_once
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.offer_notifications import notify_of_offers, position_of

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
+from workflows.plans.content.objects.funders import funded_amounts, funder_of
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.queries import offers_in_projects
-from workflows.plans.content.projects.funders import funded_amounts, funder_of
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.offer_notifications import notify_of_offers
 from workflows.plans.content.storage.removed_offers import OfferFate

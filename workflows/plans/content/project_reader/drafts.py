@@ -17,13 +17,13 @@ from workflows.imports.readers.interpretation.model import Check
 from workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
 from workflows.imports.readers.values.outliers import find_outliers
 from workflows.organization.structure.abbreviations import expand_abbreviations
+from workflows.plans.content.objects.funders import ASKED_OF
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.budgets import RowMoney, sum_row_money
 from workflows.plans.content.project_reader.record_starts import CONTINUED, is_sub_item
 from workflows.plans.content.project_reader.records import ActivityLine, ProjectLine
 from workflows.plans.content.project_reader.row_kinds import ClassifiedRow
 from workflows.plans.content.project_reader.totals import RunningSums, Total
-from workflows.plans.content.projects.funders import ASKED_OF
 
 TitleValue = tuple[str, CellRef]
 """A value from a title or from the name of a sheet, with its source."""

@@ -20,13 +20,13 @@ from workflows.core.richtext.blocks import Block
 from workflows.core.richtext.walk import has_content
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.codec import from_plain
+from workflows.plans.content.objects.funders import stated_source
 from workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
 from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
 from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Stage
 from workflows.plans.content.projects.amounts import requested_amounts
-from workflows.plans.content.projects.funders import stated_source
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.models import PlanFile

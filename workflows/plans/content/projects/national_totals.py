@@ -14,7 +14,7 @@ from sqlalchemy import ColumnElement, case, func, null, select
 from sqlalchemy.orm import aliased
 
 from workflows.plans.content.models import SealedAmount
-from workflows.plans.content.projects.funders import Funder
+from workflows.plans.content.objects.funders import Funder
 from workflows.plans.content.projects.project_goals import Goal
 
 

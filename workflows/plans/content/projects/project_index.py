@@ -14,12 +14,12 @@ from sqlalchemy.orm import Session
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import ContentFile, SealedAmount, SealedProject
 from workflows.plans.content.objects.codec import from_plain
+from workflows.plans.content.objects.funders import funded_amounts
 from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Project, ProjectSet
 from workflows.plans.content.objects.rows import item_from_entry
 from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.funders import funded_amounts
 from workflows.plans.content.projects.project_goals import encode_goals, goals_of
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.projects.summaries import summary_of

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from engine import fold
 from workflows.imports.readers.values.areas import thai_area_name
 from workflows.plans.content.objects.codec import to_plain
+from workflows.plans.content.objects.funders import Funder, funded_amounts
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Part
-from workflows.plans.content.projects.funders import Funder, funded_amounts
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -17,8 +17,8 @@ from sqlalchemy import select
 from engine import UnitOfWork
 from workflows.core.hooks import Hook
 from workflows.plans.content.models import ContentObject, Offer
+from workflows.plans.content.objects.funders import Funder, funder_of
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.funders import Funder, funder_of
 from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers
 from workflows.plans.models import Document
 from workflows.plans.states import PlanLevel

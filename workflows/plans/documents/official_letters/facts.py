@@ -24,9 +24,9 @@ from workflows.organization.positions.capacities import holders_of
 from workflows.organization.positions.titles import position_title, position_titles
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.content.annual.ranked_list import ranked_list
+from workflows.plans.content.objects.funders import CLUSTER_SOURCE, PROVINCE_SOURCE, Funder, totals_by_funder
 from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.projects.budget_totals import load_file_totals
-from workflows.plans.content.projects.funders import CLUSTER_SOURCE, PROVINCE_SOURCE, Funder, totals_by_funder
 from workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
 from workflows.plans.data_requests.selection import VARIABLE, requested_names
 from workflows.plans.documents.models import Letterhead

@@ -18,12 +18,12 @@ from workflows.core.thai import MONTHS
 from workflows.data.periods import is_fiscal
 from workflows.imports.readers.values.areas import PROVINCE, thai_area_name
 from workflows.plans.content.checks.findings import Gap, classify_unparsed_text
+from workflows.plans.content.objects.funders import stated_source
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Programme, Project, Target
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Alignment, Baseline, Horizon, Kind, Part, Place, Typed
 from workflows.plans.content.projects.amounts import requested_amounts
-from workflows.plans.content.projects.funders import stated_source
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.projects.served_provinces import source_province_by_activity
 from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH
