@@ -122,6 +122,19 @@ def test_a_recall_counts_after_the_project_change_that_a_letter_anticipated(offi
     assert (weir(office).returned, total.returned, total.moved_away) == (MILLION, MILLION, 0)
 
 
+def test_a_move_to_an_activity_with_a_recall_keeps_the_returned_total(office):
+    def returned():
+        return run(office, lambda uow: load_year_position(uow.session, 1).total.returned)
+
+    for day, remaining, paving in ((2, 4, 6), (4, 3, 6), (6, 6, 3)):
+        allot(office, day, remaining, paving=paving)
+    assert returned() == MILLION
+    run(office, move_funds, 1, [Move(PAVING, WEIR, 3 * MILLION)], on=dt.date(2027, 1, 7))
+    assert returned() == MILLION
+    allot(office, 8, 4, paving=3)
+    assert returned() == 3 * MILLION
+
+
 def test_recalls_add_up_across_other_letters(office):
     for day, remaining, paving in ((2, 4, 1), (4, 3, 1), (6, 3, 2), (8, 3, 4), (10, 2, 4), (12, 2, 6)):
         allot(office, day, remaining, paving=paving)

@@ -46,6 +46,14 @@ class _Letter(NamedTuple):
     original: LedgerStatement
 
 
+class _History(NamedTuple):
+    """What a year's letters have done. The counters are by activity id."""
+
+    changes: list[AllotmentChange]
+    moved: Counter[int]  # moved to an activity ahead of a transfer, or from it if negative
+    outstanding: Counter[int]  # recalled and not allotted again
+
+
 _Letters = Mapping[int, Sequence[_Letter]]  # By year id, oldest first.
 _Lines = Mapping[int, Sequence[AssignedLine]]  # By statement id.
 
@@ -53,7 +61,7 @@ _Lines = Mapping[int, Sequence[AssignedLine]]  # By statement id.
 def allotment_changes(session: Session, year_id: int, year: YearPosition) -> list[AllotmentChange]:
     """Return the changes of a year's allotments, the earliest first."""
     letters = _load_letters(session, [year_id])
-    changes, _moved = _replay(letters[year_id], _load_lines(session, letters, {year_id: year}), year)
+    changes = _replay(letters[year_id], _load_lines(session, letters, {year_id: year}), year).changes
     return [change for change in changes if change.amount]
 
 
@@ -71,7 +79,7 @@ def set_recalls(session: Session, years: Mapping[int, YearPosition]) -> None:
     lines = _load_lines(session, letters, years)
     for year_id, of_year in letters.items():
         year = years[year_id]
-        changes, moved = _replay(of_year, lines, year)
+        changes, moved, outstanding = _replay(of_year, lines, year)
         recalled: Counter[int] = Counter()
         for change in changes:
             recalled[change.activity_id] += change.recalled
@@ -80,7 +88,7 @@ def set_recalls(session: Session, years: Mapping[int, YearPosition]) -> None:
             # A later transfer brings its allotment along, unless a letter has already moved it.
             free = max(0, amount - max(0, gains[activity_id] - max(0, moved[activity_id])))
             money = year.activities[activity_id]
-            money.recalled = min(recalled[activity_id], free)
+            money.recalled = min(recalled[activity_id], max(free, min(outstanding[activity_id], amount)))
             money.moved_away = max(0, min(min(0, gains[activity_id]) - moved[activity_id], free - money.recalled))
 
 
@@ -148,13 +156,10 @@ def _letters_around_falls(session: Session, letters: _Letters) -> _Letters:
     return {year_id: [letter for letter in of_year if letter in needed] for year_id, of_year in letters.items()}
 
 
-def _replay(
-    letters: Sequence[_Letter], lines: _Lines, year: YearPosition
-) -> tuple[list[AllotmentChange], Counter[int]]:
-    """Return the letters' changes, and what they have moved to or from each activity ahead of a transfer."""
+def _replay(letters: Sequence[_Letter], lines: _Lines, year: YearPosition) -> _History:
     changes = []
     allotted: Counter[int] = Counter()
-    outstanding: Counter[int] = Counter()  # recalled and not allotted again
+    outstanding: Counter[int] = Counter()
     moved: Counter[int] = Counter()
     previous: LedgerStatement | None = None
     for statement, original in letters:
@@ -172,6 +177,7 @@ def _replay(
         rises: Counter[int] = Counter()
         beyond_budgets: Counter[int] = Counter()
         excesses: Counter[int] = Counter()
+        restored = 0
         for activity_id in sorted({*allotted, *totals}):
             amount = totals[activity_id] - allotted[activity_id]
             amount = amounts[activity_id] = min(0, amount + unmatched) if amount < 0 else amount
@@ -183,17 +189,18 @@ def _replay(
                 falls[activity_id] = min(0, gain) - amount
             budget = (year.activities[activity_id].budget or 0) + year.activities[activity_id].released
             excesses[activity_id] = allotted[activity_id] - budget
-            rises[activity_id] = max(0, amount - max(0, gain) - outstanding[activity_id])
-            beyond_budgets[activity_id] = min(
-                rises[activity_id], max(0, totals[activity_id] - budget + later_gains[activity_id])
-            )
+            rise = rises[activity_id] = max(0, amount - max(0, gain))
+            restored += min(rise, outstanding[activity_id])
+            beyond_budgets[activity_id] = min(rise, max(0, totals[activity_id] - budget + later_gains[activity_id]))
             outstanding[activity_id] = max(0, outstanding[activity_id] - max(0, amount))
         # A letter whose rises equal its falls only moves money. Else a rise within the budget is an instalment.
-        received = rises if rises.total() == (+falls).total() else beyond_budgets
-        recalls = _recalls(+falls, received.total())
-        if given := falls - recalls:
+        is_move = rises.total() == (+falls).total()
+        received = rises if is_move else beyond_budgets
+        if given := falls - _recalls(+falls, received.total()):
             moved.update(received)
             moved.subtract(given)
+        # Money that restores a recalled allotment comes from the other activities, whose recall it now is.
+        recalls = _recalls(+falls, received.total() - (restored if is_move else 0))
         _charge_to_givers(recalls, recalls & excesses, moved)
         outstanding += recalls
         allotted.update(amounts)
@@ -202,7 +209,7 @@ def _replay(
             for activity_id, amount in amounts.items()
         ]
         previous = statement
-    return changes, moved
+    return _History(changes, moved, outstanding)
 
 
 def _recalls(falls: Counter[int], moved: int) -> Counter[int]:
