@@ -34,13 +34,13 @@ from web.plans.projects.cluster_offers.page import (
     sent_offers_context,
     single_offer_context,
 )
-from web.plans.working_copy import load_workspace, plan_to_write
+from web.plans.working_copy import load_workspace, plan_to_write, plan_url_arguments
 from workflows.organization.geography import clusters
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.funders import Funder
 from workflows.plans.content.offers.answering import answer_together, record_offer_answer
 from workflows.plans.content.offers.follow_up import acknowledge
-from workflows.plans.content.offers.marking import mark_funder
+from workflows.plans.content.offers.marking import mark_funder, plan_to_mark
 from workflows.plans.content.offers.queries import OfferState, get_offer_holder, get_offer_with_history
 from workflows.plans.content.offers.sending import OFFER_ENTRY, offer_projects
 from workflows.plans.content.similarity.duplicate_search import (
@@ -54,6 +54,7 @@ from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document
 from workflows.plans.paper_records.exchange.importing import received_call
 from workflows.plans.paper_records.exchange.queries import exchange_partners
+from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import PlanLevel
 
 _SEARCH_LOCK: Final = threading.Lock()
@@ -272,8 +273,9 @@ def explain_disagreement(cycle: str, unit: str, offer_id: int) -> Response:
 @describe_route(_l("Mark as the cluster's money"), expect.DRAFT_EDITORS.not_found)
 def mark_offer(cycle: str, unit: str, offer_id: int) -> Response:
     """List an offered project's money under the cluster, or under the province again."""
+    key = plan_key(cycle, unit)
     with reading() as read:
-        key = open_proposal(read, cycle, unit, offer_id)[0].key
+        plan_to_write(read, **plan_url_arguments(plan_to_mark(read.session, get_document(read.session, key)).plan_key))
     funder = Funder.PROVINCE if FunderChoice().funder == Funder.PROVINCE else Funder.CLUSTER
     is_for_next_edition = transact(lambda uow: mark_funder(uow, key, offer_id, funder))
     if is_for_next_edition:
