@@ -162,8 +162,9 @@ def describe_offer(facts: Mapping[str, object], _unit: str) -> str:
 
 
 def summarize_proposals(messages: Sequence[Mapping[str, object]]) -> str:
-    """Return how many offices sent how many proposals. A revised proposal that is sent again counts again."""
-    count = sum(number(facts, "count") or 1 for facts in messages)
+    """Return how many offices sent how many proposals. A sending that repeats an earlier one counts once."""
+    sendings = {(text(facts, "province"), text(facts, "name"), number(facts, "count") or 1) for facts in messages}
+    count = sum(size for _sender, _first_name, size in sendings)
     offices = {text(facts, "province"): text(facts, "sender_office") for facts in messages}
     if len(offices) == 1:
         return str(_("Proposals from %(sender)s: %(count)s", sender=offices.popitem()[1], count=count))

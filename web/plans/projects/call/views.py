@@ -18,7 +18,6 @@ from web.core.permissions.route_guards import signed_in
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.call.forms import InvitationForm, SendingForm
 from web.plans.projects.call.page import require_call
-from web.plans.projects.cluster_offers.labels import ANSWER_LABELS
 from workflows.plans.content.call.drafts import proposing_offices, send_drafts
 from workflows.plans.content.call.intake import get_calling_plan, open_intake
 from workflows.plans.content.call.invitations import close_call, invitable_offices, invitations_of, invite
@@ -109,7 +108,6 @@ def _call_page(cycle: str, unit: str, form: SendingForm | None = None) -> tuple[
             view=call,
             page=offset_page("page", len(call.drafts), size=DRAFTS_PER_PAGE),
             summaries=call.content.map_projects(summary_of),
-            answer_labels=ANSWER_LABELS,
         )
 
 

@@ -84,6 +84,12 @@ OUTCOME_LABELS: Final[Mapping[OfferState, LazyString]] = {
 }
 
 
+def answer_label(proposal: Proposal) -> LazyString:
+    """Name the current answer. A declined revision leaves the accepted version in the plan."""
+    is_revision = proposal.state is OfferState.DECLINED and proposal.has_unaccepted_revision
+    return _l("Revision declined") if is_revision else ANSWER_LABELS[proposal.state]
+
+
 def proposal_url(proposal: Proposal, side: Side) -> str:
     """Return the URL at which one side reads a proposal."""
     cycle, _slash, unit = proposal.plan_key_of(side).partition("/")

@@ -26,7 +26,7 @@ from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.access import open_proposal, open_proposals
 from web.plans.projects.cluster_offers.duplicates import duplicates_of
 from web.plans.projects.cluster_offers.forms import ExplanationForm, OfferForm, ReplyForm
-from web.plans.projects.cluster_offers.labels import proposal_url
+from web.plans.projects.cluster_offers.labels import answer_label, proposal_url
 from web.plans.projects.cluster_offers.page import (
     OFFER_LABELS,
     offers_title,
@@ -59,6 +59,7 @@ from workflows.plans.states import PlanLevel
 
 _SEARCH_LOCK: Final = threading.Lock()
 
+blueprint.add_app_template_global(answer_label)
 blueprint.add_app_template_global(offers_title)
 blueprint.add_app_template_global(proposal_url)
 blueprint.record_once(
