@@ -108,7 +108,7 @@ def test_an_edition_of_sixty_projects_with_changes_is_one_sheet(product: Product
 
     printed = desk.pdf(format="A4", margin=dict.fromkeys(("top", "right", "bottom", "left"), "10mm"))
 
-    assert (desk.locator("[data-change]").count(), desk.locator("#by_source tr").count()) == (6, 5)
+    assert (desk.locator("[data-change]").count(), desk.locator("#by_funder tr").count()) == (6, 4)
     expect(desk.locator("#shortfalls")).to_contain_text("แจ้งล่วงหน้าเพียง 0 วัน จากที่กำหนด 3 วัน")
     expect(desk.locator("#shortfalls")).to_contain_text("ไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, ราชการส่วนภูมิภาค, หน่วยงานอื่นของรัฐ")
     expect(desk.locator("#returns")).to_contain_text("ปรับลดงบประมาณ")

@@ -50,7 +50,7 @@ from workflows.plans.content.diff.substance import is_plan_level
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.funders import totals_by_funder
 from workflows.plans.content.objects.kinds import Indicator, Project, Target
-from workflows.plans.content.projects.budget_totals import money_by_issues, money_by_source, unread_amounts
+from workflows.plans.content.projects.budget_totals import money_by_issues, unread_amounts
 from workflows.plans.content.storage.outdated_books import find_outdated_books
 from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.editions.edition_status import signature_on
@@ -146,7 +146,6 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             targets=content.every(Target),
             all_changes=url_for("findings.compare", cycle=cycle, unit=unit, file_id=file_id),
             changes=changes,
-            by_source=money_by_source(content),
             outdated_books=find_outdated_books(read.session, file),
             blocks=len(causes_of(blocked)) if is_own_plan(document) else None,
             untouched=remarks_on_unchanged_objects(document, edition.number),

@@ -222,12 +222,9 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     content = first.removesuffix("/summary")
     assert len(fetch_texts(screener, search, "//*[@data-row-link]")) == 3
     assert fetch_texts(screener, search.replace("TH-52", "TH-50"), "//*[@data-row-link]") == []
-    for page in (first, content):
-        assert fetch_texts(screener, page, "//*[@data-decide]/@href | //*[@id='by_source']//tbody/tr") == [
-            f"/tasks/{task}",
-            "งบกรม 13,970,000",
-            "ไม่ระบุแหล่งงบประมาณ 5,000,000",
-        ]
+    sums = "//*[@data-decide]/@href | //*[@id='by_funder' or @id='by_source']//tbody/tr"
+    assert fetch_texts(screener, first, sums) == [f"/tasks/{task}", "งบของแผนนี้ 5,000,000", "กระทรวง 13,970,000"]
+    assert fetch_texts(screener, content, sums) == [f"/tasks/{task}", "งบกรม 13,970,000", "ไม่ระบุแหล่งงบประมาณ 5,000,000"]
     (to_road,) = fetch_texts(screener, content, f"//*[@id='object-{road.uid}']//*[@data-pinning]/@href")
     for page in (to_road, f"{pins}&q=ถนน", f"{pins}&area=5201", f"{pins}&least=3,000,000&most=ก"):
         assert fetch_texts(screener, page, "//*[contains(@class, 'content-object')]/@id") == [f"object-{road.uid}"]
