@@ -73,10 +73,7 @@ def test_offers_keep_their_answers_and_exchange_files_import(released, open_offi
     files = [released.sealed_file(file) for file in expected[name]["to_import"]]
     assert records.import_files(office, files) == expected["results"]["imported"][name]
     if name == "cluster":
-        plan = expected["results"]["cluster_plan"]
-        if released.folder.name == "c1dc1fab1":  # This release had no task for the disagreements in the plan.
-            plan["tasks"].append("settle_proposals")
-        assert records.continue_cluster_plan(office) == plan
+        assert records.continue_cluster_plan(office) == expected["results"]["cluster_plan"]
     assert_sound(office)
 
 
