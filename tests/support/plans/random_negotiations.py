@@ -206,7 +206,8 @@ class Negotiation:
     def answer(self, index, answer):
         proposal = _pick(self.offers, index)
         self._answer(CLUSTER, proposal, answer, "joint")
-        if answer in {"taken", "merged"} and proposal.state not in {"taken", "merged"}:
+        is_repeated = proposal.current.state in {"taken", "merged"}  # It then keeps the cluster's edits.
+        if answer in {"taken", "merged"} and not is_repeated:
             with self.engine.reading() as read:
                 offered = offered_content(read.session, proposal.current.row)
                 cluster = get_working_content(read.session, get_document(read.session, self.keys[CLUSTER]))
