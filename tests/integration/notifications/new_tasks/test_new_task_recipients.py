@@ -148,7 +148,7 @@ def test_a_task_that_is_due_soon_is_one_message_and_its_reminder_takes_the_place
 
     desk.driver.run_due_at("2026-01-07T08:30:00+07:00")  # one working day before it is due
 
-    assert opened == ([OPENED], 0), "the rung that lies behind it says nothing beside"
+    assert opened == ([OPENED], 0), "a reminder whose time has passed adds no notification"
     assert desk.heard("ann") == [("due_soon", "")]
 
 

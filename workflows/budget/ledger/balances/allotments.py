@@ -193,7 +193,7 @@ def _replay(letters: Sequence[_Letter], lines: _Lines, year: YearPosition) -> _H
             restored += min(rise, outstanding[activity_id])
             beyond_budgets[activity_id] = min(rise, max(0, totals[activity_id] - budget + later_gains[activity_id]))
             outstanding[activity_id] = max(0, outstanding[activity_id] - max(0, amount))
-        # A letter whose rises equal its falls only moves money. Else a rise within the budget is an instalment.
+        # A letter whose rises equal its falls only moves money. In others, a rise within the budget is an instalment.
         is_move = rises.total() == (+falls).total()
         received = rises if is_move else beyond_budgets
         if given := falls - _recalls(+falls, received.total()):
