@@ -129,12 +129,15 @@ class MenuEntry(NamedTuple):
     starts_group: bool
 
 
-class Link(NamedTuple):
-    """A breadcrumb, tab or view."""
+@dataclass(frozen=True, slots=True)
+class Link:
+    """A breadcrumb, tab or view. A folded tab or view is listed under More, except while it is open."""
 
-    label: LazyString
+    label: LazyString | str
     url: str
     is_current: bool = False
+    count: int = 0
+    is_folded: bool = False
 
 
 class Location(NamedTuple):
@@ -150,7 +153,25 @@ class Location(NamedTuple):
 def install_navigation(app: Flask, declared: Sequence[NavigationPage]) -> None:
     """Give an application the pages that its areas declare, and let its templates show them."""
     app.extensions[_PAGES_EXTENSION] = declared
-    app.jinja_env.globals.update(current_location=current_location, has_navigation=has_navigation, rail_part=rail_part)
+    app.jinja_env.globals.update(
+        current_location=current_location,
+        folded_links=folded_links,
+        has_navigation=has_navigation,
+        page_link=Link,
+        rail_part=rail_part,
+        shown_links=shown_links,
+    )
+
+
+def shown_links(links: Sequence[Link]) -> list[Link]:
+    """Return the tabs or views to draw in a row. A row that would hold only the open page is left out."""
+    shown = [link for link in links if link.is_current or not link.is_folded]
+    return [] if all(link.is_current for link in shown) else shown
+
+
+def folded_links(*rows: Sequence[Link]) -> list[Link]:
+    """Return the tabs and views that More lists."""
+    return [link for links in rows for link in links if link.is_folded and not link.is_current]
 
 
 def navigation_pages() -> Sequence[NavigationPage]:
