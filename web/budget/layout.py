@@ -1,20 +1,22 @@
-"""Defines the tabs of a fiscal year's pages, and lets other features add sections to a project's page."""
+"""Defines the tabs of a fiscal year's pages, and loads the year with the user's permissions."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
+from flask import url_for
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, current_access
+from web.core.composition import Reading, current_access, current_or_new_reading
+from web.core.navigation import Link
 from workflows.budget.ledger.balances import YearPosition, load_year_position, load_year_positions
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, readable_year
 from workflows.budget.ledger.spans import LinkedYear, Spans
 from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
+from workflows.budget.project_changes.queries import readable_changes
 from workflows.core.calendar import day_of
 
 
@@ -27,11 +29,13 @@ class YearPage(NamedTuple):
     endpoint: str
     label: LazyString
     for_agencies: bool = False
-    subpages: tuple[YearPage, ...] = ()  # The further views of a tab.
+    subpages: tuple[YearPage, ...] = ()  # The pages that More lists while this tab or one of them is open.
 
 
+SUMMARY: Final = YearPage("monitoring.summary", _l("Summary"))
+PUBLIC_PROGRESS: Final = YearPage("delivery_releases.show", _l("Public progress"))
+CHANGES: Final = YearPage("project_changes.index", _l("Project changes"), for_agencies=True)
 TABS: Final = (
-    YearPage("monitoring.summary", _l("Summary")),
     YearPage(
         "budget.projects",
         _l("Projects"),
@@ -44,25 +48,18 @@ TABS: Final = (
     ),
     YearPage(
         "budget.overview",
-        _l("Requests and budget"),
+        _l("Budget"),
         subpages=(
             YearPage("budget_statements.matching", _l("Match lines")),
             YearPage("budget_statements.comparison", _l("Compare budgets")),
             YearPage("budget.history", _l("History")),
         ),
     ),
-    YearPage("project_changes.index", _l("Project changes"), for_agencies=True),
-    YearPage(
-        "evaluation.year",
-        _l("Results"),
-        subpages=(
-            YearPage("plan_indicators.index", _l("Indicators")),
-            YearPage("year_end.show", _l("Year end")),
-            YearPage("delivery_releases.show", _l("Public progress")),
-        ),
-    ),
+    YearPage("evaluation.year", _l("Results"), subpages=(YearPage("year_end.show", _l("Year end")),)),
 )
-_LOCATIONS: Final = {page.endpoint: (tab, page) for tab in TABS for page in (tab, *tab.subpages)}
+PAGES: Final = {
+    page.endpoint: page for tab in (*TABS, CHANGES, SUMMARY, PUBLIC_PROGRESS) for page in (tab, *tab.subpages)
+}
 
 
 @dataclass(slots=True)
@@ -85,14 +82,43 @@ class YearFrame:
         """Whether the user may read the whole year, not only their office's projects."""
         return self.access.may_read(self.year.unit)
 
-    def visible(self, pages: tuple[YearPage, ...] = TABS) -> list[YearPage]:
-        """Return the tabs, or the given pages, that the user may open."""
-        return [page for page in pages if page.for_agencies or self.reads_all]
+    def tabs(self, endpoint: str) -> list[Link]:
+        """Return the tabs of the page with this endpoint, including the folded ones that More lists.
+
+        The header links to the summary and the public progress, so each has a tab only while it is open.
+        """
+        pages = [(SUMMARY, False)] if endpoint == SUMMARY.endpoint else []
+        for tab in TABS:
+            pages.append((tab, False))
+            if any(page.endpoint == endpoint for page in (tab, *tab.subpages)):
+                pages += [(page, True) for page in tab.subpages]
+        has_changes = self._has_changes()
+        if has_changes or endpoint in {CHANGES.endpoint, "budget.projects", "budget.overview"}:
+            pages.append((CHANGES, not has_changes))
+        if endpoint == PUBLIC_PROGRESS.endpoint:
+            pages.append((PUBLIC_PROGRESS, False))
+        return [self._link(page, endpoint, is_folded=is_folded) for page, is_folded in pages if self._may_open(page)]
+
+    def header_links(self, endpoint: str) -> list[Link]:
+        """Return the links to the year's outputs, without the one that is open."""
+        pages = (page for page in (SUMMARY, PUBLIC_PROGRESS) if page.endpoint != endpoint)
+        return [self._link(page, endpoint) for page in pages if self._may_open(page)]
 
     @staticmethod
-    def locate(endpoint: str) -> tuple[YearPage, YearPage]:
-        """Return the tab under which an endpoint belongs, and its own page."""
-        return _LOCATIONS.get(endpoint, _LOCATIONS["budget.projects"])
+    def page_label(endpoint: str) -> LazyString:
+        """Return the name of one of the year's pages."""
+        return PAGES[endpoint].label
+
+    def _may_open(self, page: YearPage) -> bool:
+        return page.for_agencies or self.reads_all
+
+    def _link(self, page: YearPage, open_endpoint: str, *, is_folded: bool = False) -> Link:
+        url = url_for(page.endpoint, year_id=self.year.id)
+        return Link(page.label, url, is_current=page.endpoint == open_endpoint, is_folded=is_folded)
+
+    def _has_changes(self) -> bool:
+        with current_or_new_reading() as read:
+            return bool(read.session.scalar(readable_changes(self.year, self.access).exists().select()))
 
     def load_project_years(self, read: Reading, project: YearProject, spans: Spans) -> dict[LinkedYear, YearPosition]:
         """Return the ledgers of a project's readable years. The same queries fill this year's cached figures."""
@@ -120,10 +146,6 @@ class YearFrame:
         return self._progress
 
 
-Loader = Callable[[Reading, YearFrame, YearProject], object]
-_SECTIONS: Final[dict[str, Loader]] = {}
-
-
 def load_readable_year(read: Reading, year_id: int, *, require_full_access: bool = True) -> YearFrame:
     """Return a year with the user's permissions, or respond with 404 if the user may not read it.
 
@@ -138,13 +160,3 @@ def load_writable_year(read: Reading, year_id: int) -> YearFrame:
     frame = load_readable_year(read, year_id)
     frame.access.require_write(frame.year.unit)
     return frame
-
-
-def add_project_section(template: str, load: Loader) -> None:
-    """Add a template to the project page. It receives the loaded value as `section`, and None hides it."""
-    _SECTIONS[template] = load
-
-
-def project_sections(read: Reading, frame: YearFrame, project: YearProject) -> list[tuple[str, object]]:
-    """Return the added templates with their values."""
-    return [(name, value) for name, load in _SECTIONS.items() if (value := load(read, frame, project)) is not None]

@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
-from web.budget.layout import TABS
+from web.budget.layout import PAGES
 from web.budget.ledger.project_actions import PROJECT_ACTIONS
 from web.core.composition import current_access
 from web.core.search.sources import SearchRequest
@@ -169,7 +169,7 @@ SUBPAGES: Final = (
             "transfer cancel move money funds between projects ย้ายเงิน โอนเงินระหว่างโครงการ โอนเปลี่ยนแปลง",
             template="project_changes/form.html",
         ),
-        Subpage("plan_indicators.index", "KPI targets missed behind", template="monitoring/indicators/index.html"),
+        view("evaluation.year", _l("Indicators"), "KPI targets missed behind", _anchor="indicators"),
         Subpage("monitoring.promises", "commitments คำมั่น", template="monitoring/overview/promises.html"),
         Subpage("delivery_releases.show", "publish", template="monitoring/releases/show.html"),
         Subpage("year_end.show", "carry-over กันเงินเหลื่อมปี", template="monitoring/year_end/show.html"),
@@ -191,7 +191,12 @@ SUBPAGES: Final = (
         Subpage(
             "monitoring.index",
             "standby record move money between projects โอนเงินระหว่างโครงการ โครงการสำรอง",
-            names=(*(page.label for tab in TABS for page in (tab, *tab.subpages)), _l("Site visits")),
+            names=(
+                *(page.label for page in PAGES.values()),
+                _l("Requests and budget"),
+                _l("Indicators"),
+                _l("Site visits"),
+            ),
         ),
         Subpage(
             "plans.index",

@@ -13,7 +13,9 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.budget.contracts.forms import AmendContractForm, CancelContractForm, NewContractForm
-from web.budget.layout import YearFrame, add_project_section, load_readable_year
+from web.budget.contracts.project_section import load_project_section
+from web.budget.layout import load_readable_year
+from web.budget.project_sections import add_project_section
 from web.core.composition import Reading, reading
 from web.core.http.downloads import download_sheet
 from web.core.inputs import Query, RecordId, SearchText
@@ -157,17 +159,4 @@ def _submit_or_render(
     )
 
 
-def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
-    ledger = frame.ledger(read)
-    contracts = ledger.contracts.by_project.get(project.id)
-    if not contracts:
-        return None
-    linked = (year.contracts for year in frame.project_ledgers)
-    return {
-        "contracts": contracts,
-        "due_later": ledger.contracts.due_later(project.id, frame.year.fiscal_year, linked),
-        "uncovered": [share for share in ledger.contracts.uncovered if share.contract in contracts],
-    }
-
-
-add_project_section("budget/contracts/_section.html", _load_project_section)
+add_project_section("contracts", load_project_section)

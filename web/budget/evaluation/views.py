@@ -19,6 +19,7 @@ from web.budget.evaluation.note_form import NoteForm
 from web.budget.evaluation.page import load_evaluation, readable_scope, scope_url
 from web.budget.evaluation.report import evaluation_report
 from web.budget.layout import YearFrame, load_readable_year
+from web.budget.monitoring.indicators.listing import load_indicator_list
 from web.core.composition import Reading, current_access, directory, reading, unit_of_work
 from web.core.inputs import Action, Button, Code, Parameter, Query
 from web.core.pagination import offset_page
@@ -29,8 +30,12 @@ from web.plans.documents.reports import download_report
 from workflows.budget.evaluation import commands
 from workflows.budget.evaluation.figures import OVERALL, DeliveryResult, ProjectResult
 from workflows.budget.evaluation.scopes import EvaluationScope, evaluation_scopes
+from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.years import find_year
+from workflows.budget.monitoring.signals.queries import open_signals
+from workflows.budget.monitoring.signals.states import WarningRule
+from workflows.budget.monitoring.year_end.review import has_last_quarter_begun
 from workflows.core.calendar import day_of
 
 blueprint = Blueprint("evaluation", __name__)
@@ -163,8 +168,19 @@ def _render_evaluation(read: Reading, scope: EvaluationScope, form: NoteForm | N
             other_scope for other_scope in others if other_scope.first <= scope.last and scope.first <= other_scope.last
         ],
         names=directory().names_of(read.session, {note.recorded_by for note in view.notes}),
+        **(_year_results(read, budget_year) if budget_year else {}),
         new_lesson_key=secrets.token_hex(8),
     )
+
+
+def _year_results(read: Reading, budget_year: BudgetYear) -> dict[str, object]:
+    """Return what a year's results show besides the evaluation. Warnings about projects are in the project table."""
+    signals = open_signals(read.session, [budget_year.id])[budget_year.id]
+    return {
+        "indicators": load_indicator_list(read, budget_year),
+        "signals": [signal for signal in signals if signal.rule in {WarningRule.OFF_PACE, WarningRule.NEEDS}],
+        "links_year_end": has_last_quarter_begun(budget_year, day_of(read.now)),
+    }
 
 
 def _matches(project: ProjectResult, filter_name: str) -> bool:

@@ -12,6 +12,8 @@ from web.budget.labels import EXCESSES, PARTS, STATUSES
 from web.budget.labels import amount as amount  # noqa: PLC0414
 from workflows.budget.ledger.models import YearEvent
 from workflows.budget.ledger.states import LedgerAction, ProjectState, ScreeningOutcome, StatementKind
+from workflows.budget.monitoring.project_groups import ProjectGroup
+from workflows.budget.monitoring.project_status import ProjectStatus
 
 KINDS: Final[Mapping[str, LazyString]] = {
     StatementKind.BILL: _l("Budget bill"),
@@ -43,6 +45,13 @@ AMOUNTS: Final = {
 }
 STAGES: Final = ("requested", "supported", "bill", "act", "allotted")
 STATES: Final = {state: STATUSES[state] for state in (ProjectState.CANCELLED, ProjectState.DROPPED)}
+GROUPS: Final = {
+    ProjectGroup.ATTENTION: _l("Needs attention"),
+    ProjectGroup.UNDER_WAY: STATUSES[ProjectStatus.IN_PROGRESS],
+    ProjectGroup.AWAITING_BUDGET: STATUSES[ProjectStatus.AWAITING_BUDGET],
+    ProjectGroup.ENDED: _l("Finished or stopped"),
+    ProjectGroup.UNFUNDED: _l("Unfunded projects and other money"),
+}
 OUTCOMES: Final = {
     ScreeningOutcome.Y1: "Y1",
     ScreeningOutcome.Y2: "Y2",

@@ -1,7 +1,7 @@
 """The page that follows a project from its origin to its results.
 
 A `YearFrame` holds the budget year and the user's permissions. A promise is a published answer to citizens that names
-the project. Other features add their cards with `add_project_section`.
+the project. Other features add to its history and menu with `add_project_section`.
 """
 
 from __future__ import annotations
@@ -14,15 +14,16 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from web.budget.layout import YearFrame, load_readable_year, load_writable_year, project_sections
+from web.budget.layout import YearFrame, load_readable_year, load_writable_year
 from web.budget.ledger.project_form import ProjectForm
-from web.budget.ledger.project_timeline import build_project_timeline
+from web.budget.ledger.project_history import ledger_history
+from web.budget.project_sections import project_sections
 from web.core.composition import Reading, reading
 from web.core.inputs import Flag, Query
+from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import sight
 from web.core.text.plan_content import SCHEMES
 from workflows.budget.ledger.balances import YearPosition
 from workflows.budget.ledger.breakdown import budget_breakdown, project_breakdown, sum_breakdowns
@@ -37,9 +38,10 @@ from workflows.budget.monitoring.public_commitments import promises_of_year
 from workflows.budget.monitoring.reports.recording import may_report
 from workflows.budget.monitoring.reports.status import accepts_reports
 from workflows.budget.monitoring.schedule import suggested_predecessor
+from workflows.budget.monitoring.signals.models import Signal
+from workflows.budget.monitoring.signals.queries import open_signals, project_warnings
+from workflows.core.calendar import day_of
 from workflows.imports.readers.values.areas import thai_area_name
-from workflows.plans.access.visibility import sees_document
-from workflows.plans.models import Document
 
 
 class ProjectQuery(Query):
@@ -92,6 +94,12 @@ def _render_project(read: Reading, frame: YearFrame, year_project: YearProject, 
         promise for promise in promises_of_year(read.session, year_project.year_id) if promise.project is year_project
     ]
     origin = _readable_origin(read, frame, year_project)
+    sections = project_sections(read, frame, year_project)
+    entries = list(ledger_history(read, frame, row, origin, promises))
+    entries += [entry for section in sections.values() for entry in section.history]
+    newest_first = sorted(entries, key=lambda entry: entry.day)[::-1]
+    history = [entry for entry in newest_first if not entry.is_withdrawn]
+    page = offset_page("page", len(history))
     return render_template(
         "budget/project.html",
         frame=frame,
@@ -107,25 +115,28 @@ def _render_project(read: Reading, frame: YearFrame, year_project: YearProject, 
         ],
         lines=_budget_lines(ledger, activity_ids),
         origin=origin,
-        links_screening=_links_screening(read, frame, row),
+        warning=_warning(read, frame, year_project),
         may_report=accepts_reports(year_project, row.position) and may_report(frame.access, frame.year, year_project),
         promises=promises,
         span=span,
         years=years,
         all_years=sum_breakdowns(years.values()),
         predecessor=suggested_predecessor(spans, year_project.id) if frame.may_write else None,
-        timeline=build_project_timeline(read, row, ledger, origin, promises, span=span),
-        sections=project_sections(read, frame, year_project),
+        sections=sections,
+        history=page.slice(history),
+        withdrawn=[entry for entry in newest_first if entry.is_withdrawn],
+        page=page,
         form=form,
         query=ProjectQuery(),
     )
 
 
-def _links_screening(read: Reading, frame: YearFrame, row: ProjectSummary) -> bool:
-    """Return whether screening has cut the project's request, and the user may read the reasons."""
-    if frame.year.document_id is None or row.position.supported in (None, row.position.requested):
-        return False
-    return sees_document(read.session, sight(), read.session.get_one(Document, frame.year.document_id))
+def _warning(read: Reading, frame: YearFrame, year_project: YearProject) -> Signal | None:
+    """Return the early warning about a project, if the user may follow it up."""
+    if not frame.reads_all:
+        return None
+    signals = open_signals(read.session, [frame.year.id], with_decisions=True)[frame.year.id]
+    return project_warnings(signals, day_of(read.now)).get(year_project.id)
 
 
 def _readable_origin(read: Reading, frame: YearFrame, year_project: YearProject) -> ProjectOrigin:

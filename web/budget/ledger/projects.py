@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from typing import Final
-
 from flask import Blueprint, render_template
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -16,33 +13,33 @@ from web.budget.ledger.copy_sheet import copy_fields, copy_sheet
 from web.budget.ledger.labels import AMOUNTS
 from web.budget.ledger.project_actions import PROJECT_ACTIONS
 from web.budget.ledger.project_page import correct, project
+from web.budget.ledger.project_table import ProjectFilters, ProjectTable
 from web.budget.ledger.schedule_page import schedule
 from web.core.composition import Reading, reading
 from web.core.http.downloads import download_sheet
-from web.core.inputs import OneOf, Query, SearchText
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import SCHEMES
 from workflows.budget.ledger.balances import BudgetPosition, YearPosition
-from workflows.budget.ledger.breakdown import budget_breakdown, sum_breakdowns
+from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.spans import load_spans
-from workflows.budget.monitoring.project_rows import ProjectSummary, project_rows
+from workflows.budget.monitoring.national.figures import latest_report
+from workflows.budget.monitoring.national.targets import SpendingTarget, load_spending_targets
+from workflows.budget.monitoring.overview import (
+    MonitoringOverview,
+    UnitMoney,
+    money_from_ledger,
+    money_from_national_report,
+)
+from workflows.budget.monitoring.project_rows import ProjectSummary
+from workflows.budget.monitoring.signals.queries import open_signals, project_warnings
+from workflows.budget.project_changes.proposals import requesting_position
+from workflows.core.calendar import day_of
 from workflows.core.money import to_baht
-from workflows.core.short_names import short_names
 from workflows.core.spreadsheets import ExportSheet, Value
 from workflows.imports.readers.values.areas import thai_area_name
-
-_NAME_LENGTH: Final = 56
-
-
-class ProjectFilters(Query):
-    """The filters of the project table, and the action for which the user chooses a project."""
-
-    search = SearchText(limit=100, name="q")
-    status = OneOf(STATUSES)
-    action_key = OneOf(PROJECT_ACTIONS, name="for")
 
 
 def add_routes(blueprint: Blueprint) -> None:
@@ -56,29 +53,6 @@ def add_routes(blueprint: Blueprint) -> None:
     blueprint.get("/<int:year_id>/copy.xlsx")(copy_sheet)
 
 
-class ProjectTable:
-    """The projects that the user may read, narrowed by the search and the status in the request."""
-
-    def __init__(self, read: Reading, frame: YearFrame) -> None:
-        self.ledger = frame.ledger(read)
-        filters = ProjectFilters()
-        self.query = filters.search
-        self.status = filters.status
-        self.readable = project_rows(read.session, frame.access.projects(frame.year), self.ledger, frame.progress(read))
-        matching_rows = [row for row in self.readable if not self.query or row.matches(self.query)]
-        self.counts = Counter(row.status for row in matching_rows)
-        self.rows = [row for row in matching_rows if self.status in (None, row.status)]
-        self.is_whole_year = frame.reads_all and not self.query and not self.status
-
-    @property
-    def outside_projects(self) -> list[tuple[str, BudgetPosition]]:
-        """The money that belongs to no project, which completes the year's total."""
-        if not self.is_whole_year or not self.ledger.statements:
-            return []
-        pool = [(_("Leftover money not yet reused"), self.ledger.pool)] if self.ledger.pool.budget else []
-        return [*pool, (_("Not assigned to a project"), self.ledger.unassigned)]
-
-
 @signed_in
 @describe_route(_l("Projects"), expect.UNIT_READERS)
 def projects(year_id: int) -> str:
@@ -88,22 +62,19 @@ def projects(year_id: int) -> str:
         table = ProjectTable(read, frame)
         if action_key := ProjectFilters().action_key:
             return _render_choice(frame, table, action_key)
-        ledger = table.ledger
         page = offset_page("page", len(table.rows))
-        others = [(name, budget_breakdown(ledger, position)) for name, position in table.outside_projects]
-        overall_total = (
-            budget_breakdown(ledger) if frame.reads_all else sum_breakdowns(row.money for row in table.readable)
-        )
+        signals = open_signals(read.session, [year_id], with_decisions=True)[year_id] if frame.reads_all else []
+        warnings = project_warnings(signals, day_of(read.now))
+        own = money_from_ledger(table.ledger) if table.is_whole_year else None
         return render_template(
             "budget/projects.html",
             frame=frame,
             table=table,
-            rows=page.slice(sorted(table.rows, key=lambda row: row.urgency)),
-            names=short_names((row.project.name for row in table.readable), _NAME_LENGTH),
-            others=[(name, money) for name, money in others if money.bar_percentages],
-            disputed=ledger.disputed_projects,
-            overall_total=overall_total,
-            total=overall_total if table.is_whole_year else sum_breakdowns(row.money for row in table.rows),
+            groups=table.groups(page, warnings),
+            budget_warnings=[signal for signal in signals if not signal.count and not signal.is_opportunity],
+            target=_national_target(read, frame, table.ledger, own) if own else None,
+            differing_control=_differing_control(read, frame, own) if own else None,
+            may_use_leftover=bool(table.ledger.pool.available and requesting_position(frame.year, frame.access)),
             page=page,
         )
 
@@ -124,6 +95,20 @@ def export(year_id: int, kind: str) -> Response:
         headings += [f"{label} ({_('baht')})" for label in AMOUNTS.values()]
         headings.append(_("Planned end"))
         return download_sheet(ExportSheet(f"budget-{frame.year.fiscal_year}-{frame.year.unit}", headings, rows), kind)
+
+
+def _national_target(read: Reading, frame: YearFrame, ledger: YearPosition, own: UnitMoney) -> SpendingTarget | None:
+    if own.used is None or ledger.settled:
+        return None
+    return load_spending_targets(read.session, frame.year.unit, frame.year.fiscal_year).at(own.as_of)
+
+
+def _differing_control(read: Reading, frame: YearFrame, own: UnitMoney) -> UnitMoney | None:
+    """Return the Comptroller General's figures if they differ from the unit's own."""
+    year = frame.year
+    control = money_from_national_report(latest_report(read.session, year.unit, year.fiscal_year), year.unit)
+    overview = MonitoringOverview(year.unit, year.fiscal_year, control, indicators=None, own=own)
+    return control if overview.comparable_differences else None
 
 
 def _render_choice(frame: YearFrame, table: ProjectTable, action_key: str) -> str:

@@ -59,24 +59,26 @@ def index() -> Response | str:
         selected_year = min(fiscal_years, key=lambda number: abs(number - requested_year), default=None)
         has_single_unit = len({year.unit for year in visible_years}) == 1
         years = [year for year in visible_years if year.fiscal_year == selected_year]
-        urls = {
-            year.id: url_for(".overview" if access.may_read(year.unit) else ".projects", year_id=year.id)
-            for year in visible_years
-        }
         if has_single_unit and not YearsQuery().has_year:
-            return redirect(urls[years[0].id], 303)
+            endpoint = ".overview" if access.may_read(years[0].unit) else ".projects"
+            return redirect(url_for(endpoint, year_id=years[0].id), 303)
         if has_single_unit:
             years = sorted(visible_years, key=lambda year: -year.fiscal_year)
             fiscal_years = []
         readable_ids = [year.id for year in years if access.may_read(year.unit)]
         positions = load_year_positions(read.session, readable_ids, all_sheets=False)
+        known_stages = [
+            stage
+            for stage in labels.STAGES
+            if any(getattr(position.total, stage) is not None for position in positions.values())
+        ]
         return render_template(
             "budget/index.html",
             years=years,
             fiscal_years=fiscal_years,
             selected_year=selected_year,
             positions=positions,
-            urls=urls,
+            names=[*known_stages, "budget"],
         )
 
 

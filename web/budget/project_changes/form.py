@@ -1,6 +1,7 @@
 """The form for every kind of project change, which turns its answers into a change request.
 
-A request can edit or cancel one project and give money to one target. The target is a reserve project that waits for
+A request can edit or cancel one project, take money from one source, and give money to one target.
+The source is another project's activity. The target is a reserve project that waits for
 funds ("y2:"), an earlier year's contract whose budget expired ("lapse:"), another project's activity ("activity:") or a
 new project. A brief is a project's description. `earlier` is an unsuccessful request that is being corrected.
 """
@@ -17,7 +18,7 @@ from typing_extensions import override
 
 from web.budget.project_changes.labels import FIELDS
 from web.core.composition import Reading
-from web.core.inputs import Code, Parameter, Query
+from web.core.inputs import Code, Flag, Parameter, Query
 from web.core.record_forms import Checkbox, Choice, Form, FormField, Group, LongText, Money, Text
 from web.core.text.formatting import short_date
 from web.core.text.years import format_fiscal_year
@@ -28,6 +29,7 @@ from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.states import ProjectState
 from workflows.budget.ledger.years import activities_of
+from workflows.budget.monitoring.year_end.commands import missing_money
 from workflows.budget.project_changes.compensation import lapsed_contracts
 from workflows.budget.project_changes.projects import BRIEF_TEXT_FIELDS, take_project_snapshot
 from workflows.budget.project_changes.proposals import (
@@ -50,8 +52,9 @@ NEW_PROJECT = "new"
 
 
 class TargetQuery(Query):
-    """The reserve project or lapsed contract that a link preselects."""
+    """The reserve project or lapsed contract that a link preselects. `cover` asks for the project's missing money."""
 
+    cover = Flag()
     fund = Code()
     compensate = Code()
 
@@ -89,6 +92,7 @@ class ChangeForm(Form):
             f"y2:{standby.project.uid}": standby for standby in waiting if standby.project.id in self.others
         }
         self.lapsed = {f"lapse:{key}": contract for key, contract in lapsed_contracts(session, year, access).items()}
+        self.sources = dict(self._sources()) if self.project else {}
         self.may_skip = len(waiting) > 1
         values: dict[str, object] = {"new_owner": min(access.offices, default=None)}
         values |= _values_of(self.project) if self.project else {}
@@ -102,6 +106,7 @@ class ChangeForm(Form):
         """Return the request of a valid form. `seen_digest` identifies the project as the form showed it."""
         values = self.values
         edits = [replace(_edit_of(self.project, values), seen=seen_digest)] if self.project else []
+        edits += self._giving_edits(values)
         edits += self._receiving_edits(values)
         contract = self.lapsed.get(text(values, "target"))
         reasons = text(values, "reason"), text(values, "skip_reason")
@@ -127,6 +132,9 @@ class ChangeForm(Form):
                 "and request this change from its page or release its leftover money first.",
                 **facts,
             )
+        elif self.sources and self._added_money(self.values) > 0:
+            key = "source"
+            message = _("%(missing)s baht are missing. Choose a project that can give them, or ask for less.", **facts)
         else:
             budgets = {budget_fields[activity.uid]: activity.budget for activity in self.project.activities}
             raised_fields = (
@@ -157,6 +165,13 @@ class ChangeForm(Form):
     def _project_fields(self, project: ProjectSnapshot) -> Iterator[KeyedField]:
         group = Group(_("Budget after the change"))
         yield from self._budget_fields(project, group)
+        if self.sources:
+            hint = _(
+                "Without one, the year's leftover money of %(amount)s baht pays for a higher budget.",
+                amount=format_baht(self.position.pool.available or 0),
+            )
+            label = _("Project that gives the added money")
+            yield "source", Choice(label, self.sources, required=False, hint=hint, group=group)
         hint = _("Money that is neither committed nor paid is freed. The project's other edits are ignored.")
         yield "cancel", Checkbox(_("Cancel this project"), hint=hint, group=group)
         group = Group(_("Edit the brief, place or owner"))
@@ -227,6 +242,39 @@ class ChangeForm(Form):
                 if standby is None or list(standby.needs) != [uid]:
                     yield f"activity:{uid}", " › ".join(dict.fromkeys((project.name, activity.name)))
 
+    def _sources(self) -> Iterator[tuple[str, str]]:
+        """Yield the uid and label of each activity of another project that has money to give."""
+        for uid, activity in self.activities.items():
+            free = self.position.activity_or_pool(activity.id).available or 0
+            if free > 0 and activity.state == ProjectState.ACTIVE and (project := self.others.get(activity.project_id)):
+                name = " › ".join(dict.fromkeys((project.name, activity.name)))
+                yield uid, _("%(name)s (%(amount)s baht can be moved)", name=name, amount=format_baht(free))
+
+    def _added_money(self, values: Mapping[str, Any]) -> int:
+        """Return the satang by which the request raises the project's budget."""
+        if self.project is None or values.get("cancel"):
+            return 0
+        gains = (
+            budget - (activity.budget or 0)
+            for index, activity in enumerate(self.project.activities)
+            if (budget := values.get(f"budget_{index}")) is not None
+        )
+        return int(sum(gains) + (values.get("added_budget") or 0))
+
+    def _giving_edits(self, values: Mapping[str, Any]) -> list[ProjectEdit]:
+        """Return the edit that takes the added money from the source. Leftover money pays what the source cannot."""
+        uid = text(values, "source")
+        if not uid:
+            return []
+        added = self._added_money(values)
+        activity = self.activities[uid]
+        receiver = self.activities.get(text(values, "target").removeprefix("activity:"))
+        if added <= 0 or (receiver and receiver.project_id == activity.project_id):
+            raise InvalidEntry(field="source")
+        money = self.position.activity_or_pool(activity.id)
+        budget = (money.budget or 0) - min(added, money.available or 0)
+        return [ProjectEdit(self.others[activity.project_id].uid, budgets={uid: budget})]
+
     def _receiving_edits(self, values: Mapping[str, Any]) -> list[ProjectEdit]:
         """Return the edit for the project that receives money, or an empty list if there is none."""
         texts = _brief_texts("new_", values)
@@ -253,8 +301,14 @@ class ChangeForm(Form):
         return [ProjectEdit(self.others[self.activities[next(iter(gains))].project_id].uid, budgets=budgets)]
 
     def _linked_values(self) -> dict[str, object]:
-        """Preselect the Y2 project or the lapsed contract that a link names."""
+        """Preselect the Y2 project or the lapsed contract that a link names, or raise the budgets that fall short."""
         query = TargetQuery()
+        if query.cover and self.project:
+            return {
+                f"budget_{index}": (activity.budget or 0) + missing
+                for index, activity in enumerate(self.project.activities)
+                if (missing := missing_money(self.position.activity_or_pool(self.activities[activity.uid].id)))
+            }
         if (target := f"y2:{query.fund}") in self.standby:
             return {"target": target}
         target = f"lapse:{query.compensate}"
@@ -271,6 +325,9 @@ class ChangeForm(Form):
                 for _old, new in difference.activities if difference.after.active else ():
                     key = f"%s_{indexes[new.uid]}" if new.uid in indexes else "added_%s"
                     values |= {key % "name": new.name, key % "budget": new.budget}
+                continue
+            if sum(difference.amounts.values()) < 0:
+                values["source"] = next(iter(difference.amounts))
                 continue
             if compensation := earlier.compensation:
                 values |= {"target": f"lapse:{compensation.activity_id}", "amount": compensation.amount}

@@ -13,10 +13,11 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from engine import TaskFilter
-from web.budget.layout import YearFrame, add_project_section, load_readable_year
+from web.budget.layout import YearFrame, load_readable_year
 from web.budget.project_changes import labels, paper_form
 from web.budget.project_changes.page import ChangePage
 from web.budget.project_changes.reports import print_changes, print_request
+from web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection, add_project_section
 from web.core.composition import Reading, reading, transact
 from web.core.forms.confirm_effects import sent_again
 from web.core.http.request_limits import takes_files, takes_long_form
@@ -37,6 +38,7 @@ from workflows.budget.project_changes.fund_sources import readable_sources
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.budget.project_changes.proposals import build_change_proposal, requesting_position
 from workflows.budget.project_changes.values import BODIES, ChangeState, digest
+from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.imports.readers.values.areas import thai_area_name
 from workflows.plans.paper_records.recording import task_request_subject
@@ -183,14 +185,28 @@ def _load_change_page(read: Reading, change_id: int) -> ChangePage:
     return ChangePage(read, *queries.readable_change(read.session, change_id, access), access)
 
 
-def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
-    changes = read.session.scalars(
-        queries.readable_changes(frame.year, frame.access, project.uid).limit(PAGE_SIZE)
-    ).all()
+def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> ProjectSection:
+    changes = read.session.scalars(queries.readable_changes(frame.year, frame.access, project.uid)).all()
+    history = [_history_entry(change, frame.year.fiscal_year) for change in reversed(changes)]
     is_pending = any(change.state == ChangeState.PENDING for change in changes)
-    may_request = requesting_position(frame.year, frame.access) and not is_pending
-    url = url_for("project_changes.new", year_id=project.year_id, project=project.id) if may_request else ""
-    return {"changes": changes, "url": url} if changes or url else None
+    if is_pending or not requesting_position(frame.year, frame.access):
+        return ProjectSection(history)
+    url = url_for("project_changes.new", year_id=project.year_id, project=project.id)
+    cover_url = url_for("project_changes.new", year_id=project.year_id, project=project.id, cover=1)
+    return ProjectSection(history, [ProjectLink(_("Request a project change"), url)], {"cover_url": cover_url})
 
 
-add_project_section("project_changes/_section.html", _load_project_section)
+def _history_entry(change: ProjectChange, fiscal_year: int) -> HistoryEntry:
+    label, tone = labels.STATES[ChangeState(change.state)]
+    return HistoryEntry(
+        "change",
+        day_of(change.recorded_at),
+        _("Change request") + f" {change.number}/{fiscal_year}",
+        str(labels.CASES[change.proposal.case]),
+        url_for("project_changes.show", change_id=change.id),
+        status=(str(label), tone),
+        is_withdrawn=change.state == ChangeState.WITHDRAWN,
+    )
+
+
+add_project_section("changes", _load_project_section)

@@ -99,7 +99,7 @@ def _leftover(read: Reading, project_id: int) -> Entry:
     return Entry(
         action=_("Undo the release of leftover money"),
         name=readable_project(read.session, frame.year, project_id, frame.access).name,
-        url=url_for("budget.project", year_id=year_id, project_id=project_id, _anchor="leftover"),
+        url=url_for("budget.project", year_id=year_id, project_id=project_id),
         done=_("The record is saved."),
         withdraw=lambda uow, reason: withdraw_leftover(uow, year_id, project_id, reason),
         consequences=release_reminder(read.session, year_id),

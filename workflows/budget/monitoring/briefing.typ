@@ -80,7 +80,9 @@
   money
   entry-list(briefing.decisions)
   projects(count)
-  block(above: 11pt, grid(columns: briefing.results.map(_ => 1fr), gutter: 16pt, ..briefing.results.map(entry-list)))
+  if briefing.results.len() > 0 {
+    block(above: 11pt, grid(columns: briefing.results.map(_ => 1fr), gutter: 16pt, ..briefing.results.map(entry-list)))
+  }
   block(small(briefing.partners))
 }
 

@@ -82,6 +82,11 @@ class MonitoringOverview:
         return self.control or self.own
 
     @property
+    def has_figures(self) -> bool:
+        """Whether any money, progress or indicator of the unit is known."""
+        return bool(self.money or self.reported or self.indicator_counts[1])
+
+    @property
     def differences(self) -> dict[str, int]:
         """The unit's own amounts less the Comptroller General's, where both are known and differ."""
         if self.own is None or self.control is None or self.control.report is None:

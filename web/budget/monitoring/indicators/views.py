@@ -1,4 +1,4 @@
-"""The list of a plan's indicators, and the page on which a planner records an actual value."""
+"""The page on which a planner reads an indicator and records its actual value."""
 
 from __future__ import annotations
 
@@ -12,52 +12,29 @@ from werkzeug.wrappers import Response
 from web.budget.layout import YearFrame, load_readable_year, load_writable_year
 from web.budget.monitoring.indicators import labels
 from web.budget.monitoring.indicators.forms import ActualForm
+from web.budget.monitoring.indicators.listing import IndicatorQuery, indicators_url
 from web.core.composition import Reading, reading
-from web.core.inputs import Code, Query
-from web.core.pagination import offset_page
+from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.monitoring.actuals import find_indicator, record_actual, recordable_years, year_summaries
-from workflows.budget.monitoring.indicators import IndicatorStatus, indicators_for
+from workflows.budget.monitoring.indicators import IndicatorStatus
 
 blueprint: Final = Blueprint("plan_indicators", __name__, url_prefix="/budget/<int:year_id>/indicators")
 set_access_heading(blueprint, "budget")
-
-
-class IndicatorQuery(Query):
-    """The filter of the list, and the indicator to show."""
-
-    show = Code()
-    uid = Code()
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(indicator_words=labels))
 
 
 @blueprint.get("")
 @signed_in
 @describe_route(_l("Indicators"), expect.UNIT_READERS)
-def index(year_id: int) -> str:
-    """List the indicators of the plan in force by development issue."""
+def index(year_id: int) -> Response:
+    """Redirect to the year's results, which list the indicators."""
     with reading() as read:
-        frame = load_readable_year(read, year_id)
-        plan = indicators_for(read.session, [frame.year.unit], frame.year.fiscal_year).get(frame.year.unit)
-        all_rows = plan.rows if plan else []
-        show = IndicatorQuery().show
-        groups = {
-            name: [row for row in all_rows if row.state in states] for name, (_label, states) in labels.FILTERS.items()
-        }
-        rows = groups.get(show, all_rows)
-        page = offset_page("page", len(rows))
-        return render_template(
-            "monitoring/indicators/index.html",
-            frame=frame,
-            plan=plan,
-            rows=page.slice(rows),
-            page=page,
-            words=labels,
-            groups=groups,
-            selected_filter=show,
-        )
+        load_readable_year(read, year_id)
+    return redirect(indicators_url(year_id, IndicatorQuery().show, int_cursor("page")))
 
 
 @blueprint.get("/values")
@@ -68,7 +45,7 @@ def show(year_id: int) -> Response | str:
     with reading() as read:
         frame = load_readable_year(read, year_id)
         if (row := _indicator(read, frame)) is None:
-            return redirect(url_for(".index", year_id=year_id), 303)
+            return redirect(indicators_url(year_id), 303)
         is_open = frame.may_write and recordable_years(read, row)
         return _render_indicator(read, frame, row, ActualForm(read, frame.year, row) if is_open else None)
 
@@ -100,7 +77,6 @@ def _render_indicator(read: Reading, frame: YearFrame, row: IndicatorStatus, for
     return render_template(
         "monitoring/indicators/show.html",
         frame=frame,
-        tab="plan_indicators.index",
         row=row,
         form=form,
         words=labels,

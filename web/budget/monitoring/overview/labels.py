@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 from web.budget.labels import EXCESSES, PARTS
 from web.core.text.formatting import number, short_date
 from workflows.budget.monitoring.overview import UnitMoney
-from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
+from workflows.core.money import to_million_baht
 
 AMOUNTS: Final = {"budget": _l("Budget"), **PARTS, **EXCESSES}
 
@@ -19,14 +19,6 @@ AMOUNTS: Final = {"budget": _l("Budget"), **PARTS, **EXCESSES}
 def millions(satang: int | None) -> str:
     """Return an amount in millions of baht, or a dash if it is unknown."""
     return "–" if satang is None else number(to_million_baht(satang), 2)
-
-
-def difference(satang: int) -> str:
-    """Return a signed amount with its unit, in baht if it would round to zero million."""
-    sign = "+" if satang > 0 else ""
-    if abs(satang) < MILLION_BAHT // 100:
-        return str(_("%(amount)s baht", amount=sign + format_baht(satang)))
-    return f"{sign}{millions(satang)} {_('million baht')}"
 
 
 def percent(value: Decimal | None) -> str:

@@ -14,9 +14,8 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.budget.labels import REMEDIES
-from web.budget.monitoring.overview.labels import AMOUNTS, dated_source, difference, millions, percent
-from web.budget.monitoring.overview.sections import SummaryLine, next_step_line, register_step
+from web.budget.monitoring.overview.labels import AMOUNTS, dated_source, millions, percent
+from web.budget.monitoring.overview.sections import SummaryLine, next_steps, register_steps
 from web.core.composition import Reading
 from web.core.text.formatting import short_date
 from workflows.budget.monitoring.national.targets import SpendingTarget, load_spending_targets
@@ -45,12 +44,13 @@ def rows_url(overview: MonitoringOverview, money: UnitMoney, scope: str = "") ->
 
 
 def money_section(read: Reading, overview: MonitoringOverview) -> MoneySection:
-    """Describe the primary source of spending data, and how the other source differs.
+    """Describe the primary source of spending data.
 
     The two sources are the unit's own records and the Comptroller General's report. They are never added together.
+    The rank comes from that report, so beside the unit's own figures it is only a note that names its source.
     """
     money = overview.money
-    notes = [*_excesses(overview), *_disagreements(overview), *_differences(overview), *_missing_sources(overview)]
+    notes = [*_excesses(overview), *_disagreements(overview), *_missing_sources(overview)]
     if money is None:
         return MoneySection(SummaryLine(_("Budget")), notes)
     targets = load_spending_targets(read.session, overview.unit, overview.fiscal_year)
@@ -69,10 +69,13 @@ def money_section(read: Reading, overview: MonitoringOverview) -> MoneySection:
         if money.without_source > 0:
             heading = _("%(figure)s, as far as recorded", figure=heading)
         if not overview.is_settled:
-            notes.insert(0, _target_line(overview, money, measure, target))
+            notes = [*_target_lines(overview, money, measure, target), *notes]
     notes += _year_end_lines(overview, day_of(read.now))
     line = SummaryLine(heading, rows_url(overview, money), dated_source(money))
-    return MoneySection(line, notes, money, target.percent if target else None, _rank_line(overview))
+    rank = _rank_line(overview, is_primary=money.report is not None)
+    if rank and money.report is None:
+        notes.append(rank)
+    return MoneySection(line, notes, money, target.percent if target else None, rank if money.report else None)
 
 
 def _year_end_lines(overview: MonitoringOverview, today: dt.date) -> list[SummaryLine]:
@@ -100,24 +103,23 @@ def _year_end_lines(overview: MonitoringOverview, today: dt.date) -> list[Summar
     return lines
 
 
-def _target_line(
+def _target_lines(
     overview: MonitoringOverview, money: UnitMoney, measure: str, target: SpendingTarget | None
-) -> SummaryLine:
+) -> list[SummaryLine]:
     url = url_for("spending.targets", scope=overview.unit, fiscal_year=overview.fiscal_year)
     if target is None:
-        return next_step_line(overview, _("Enter the national target"), url)
+        return next_steps(overview, _("Enter the national target"), url)
     text = _("National target %(share)s by %(date)s", share=percent(target.percent), date=short_date(target.due_on))
     missing = int(target.percent * (money.budget or 0) / 100) - getattr(money, measure)
     if missing <= 0:
-        return SummaryLine(text, url, value=_("Target reached"), tone="done")
+        return [SummaryLine(text, url, value=_("Target reached"), tone="done")]
+    gap = _("%(amount)s million baht to go", amount=millions(missing))
     if money.without_source > 0:
-        return SummaryLine(
-            text, url, value=_("At most %(amount)s million baht to go", amount=millions(missing)), tone="due"
-        )
-    return SummaryLine(text, url, value=_("%(amount)s million baht to go", amount=millions(missing)), tone="due")
+        gap = _("At most %(amount)s million baht to go", amount=millions(missing))
+    return [SummaryLine(text, url, value=gap, tone="due")]
 
 
-def _rank_line(overview: MonitoringOverview) -> SummaryLine | None:
+def _rank_line(overview: MonitoringOverview, *, is_primary: bool) -> SummaryLine | None:
     control = overview.control
     if (
         control is None
@@ -130,20 +132,20 @@ def _rank_line(overview: MonitoringOverview) -> SummaryLine | None:
     if overview.unit in clusters():
         text = _("Rank %(rank)s of %(count)s clusters in budget used", **values)
     median = _("median %(share)s", share=percent(peer_rank.median))
+    url = rows_url(overview, control)
+    if is_primary:
+        return SummaryLine(text, url, value=median, tone="late" if peer_rank.percent < peer_rank.median else "done")
     basis = _("%(share)s by the Comptroller General", share=percent(peer_rank.percent))
-    tone = "late" if peer_rank.percent < peer_rank.median else "done"
-    return SummaryLine(
-        text, rows_url(overview, control), value=f"{basis} {short_date(control.as_of)} · {median}", tone=tone
-    )
+    return SummaryLine(f"{basis} {short_date(control.as_of)}", url, value=f"{text} · {median}")
 
 
 def _excesses(overview: MonitoringOverview) -> list[SummaryLine]:
-    """Return a line for each kind of spending that has no budget, with what to do."""
+    """Return a line for each kind of spending that has no budget."""
     if overview.own is None:
         return []
     url = rows_url(overview, overview.own)
     return [
-        SummaryLine(f"{AMOUNTS[name]}: {REMEDIES[name]}", url, value=f"{format_baht(satang)} " + _("baht"), tone="late")
+        SummaryLine(str(AMOUNTS[name]), url, value=f"{format_baht(satang)} " + _("baht"), tone="late")
         for name, satang in overview.own.excesses.items()
     ]
 
@@ -160,25 +162,14 @@ def _disagreements(overview: MonitoringOverview) -> list[SummaryLine]:
     ]
 
 
-def _differences(overview: MonitoringOverview) -> list[SummaryLine]:
-    if overview.control is None or not (differences := overview.comparable_differences):
-        return []
-    text = _("Difference from %(source)s", source=dated_source(overview.control))
-    amounts = " · ".join(f"{AMOUNTS[name]} {difference(satang)}" for name, satang in differences.items())
-    return [SummaryLine(text, rows_url(overview, overview.control), value=amounts)]
-
-
 def _missing_sources(overview: MonitoringOverview) -> list[SummaryLine]:
     lines = []
-    if overview.year is None or overview.own is None:
-        lines.append(register_step(overview))
+    if overview.year is None or overview.own is None or not overview.funded:
+        lines += register_steps(overview)
     elif overview.own.used is None:
         url = url_for("progress_sheet.upload", year_id=overview.year.id)
-        lines.append(next_step_line(overview, _("Import the projects' payments and commitments"), url))
+        lines += next_steps(overview, _("Import the projects' payments and commitments"), url)
     if overview.control is None:
-        lines.append(
-            next_step_line(
-                overview, _("Import the Comptroller General's workbook to compare"), url_for("spending.upload")
-            )
-        )
+        text = _("Import the Comptroller General's workbook to compare")
+        lines += next_steps(overview, text, url_for("spending.upload"))
     return lines

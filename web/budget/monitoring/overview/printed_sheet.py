@@ -68,11 +68,13 @@ def build_briefing(
         parts=_parts(money) if money else [],
         facts=[_entry(line) for line in _without_next_steps(spending.notes)],
         decisions=_entry_list(sections["decisions"], _LINE_LENGTH),
-        counts=BriefingEntry(sections["late"].heading.text, note=counts or sections["late"].empty_message),
+        counts=BriefingEntry(sections["late"].heading.text if funded else "", note=counts),
         columns=[_("Project"), _("Status"), _("Budget (million baht)"), str(PARTS["paid"])],
         projects=[_project_line(row, names[row.project.name]) for row in funded[:_MAX_PROJECTS]],
         project_count=len(funded),
-        results=[_entry_list(sections[name], _HALF_LINE_LENGTH) for name in ("indicators", "promises")],
+        results=[
+            _entry_list(sections[name], _HALF_LINE_LENGTH) for name in ("indicators", "promises") if name in sections
+        ],
         partners=" · ".join(line.text for line in partners),
     )
 

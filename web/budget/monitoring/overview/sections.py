@@ -60,7 +60,7 @@ class SummaryLine(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class MonitoringSection:
-    """A heading with its first rows. Without data, `empty_message` says what is missing and `notes` how to add it."""
+    """A heading with its first rows. `empty_message` says what it means that there are none."""
 
     heading: SummaryLine
     rows: Sequence[SummaryLine] = ()
@@ -68,25 +68,19 @@ class MonitoringSection:
     empty_message: str = ""
 
 
-def next_step_line(overview: MonitoringOverview, text: str, url: str) -> SummaryLine:
-    """Return a line that suggests how to supply missing data.
-
-    Planners get a link. Other readers see that the step is up to the planning office.
-    """
-    if current_access(BudgetAccess).may_write(overview.unit):
-        return SummaryLine(text, url, tone="step")
-    return SummaryLine(_("Planning office: %(step)s", step=text), tone="step")
+def next_steps(overview: MonitoringOverview, text: str, url: str) -> list[SummaryLine]:
+    """Return a line that tells planners how to supply missing data. Other readers get none."""
+    return [SummaryLine(text, url, tone="step")] if current_access(BudgetAccess).may_write(overview.unit) else []
 
 
-def register_step(overview: MonitoringOverview) -> SummaryLine:
+def register_steps(overview: MonitoringOverview) -> list[SummaryLine]:
     """Return the step that gives a year its funded projects."""
     if (year := overview.year) and year.document_id:
         endpoint = "budget_statements.matching" if overview.own else "budget_statements.upload"
         text = _("Match lines") if overview.own else _("Import a statement")
-        return next_step_line(overview, text, url_for(endpoint, year_id=year.id))
-    return next_step_line(
-        overview, _("Register a running year"), url_for("progress_sheet.register", year=overview.fiscal_year)
-    )
+        return next_steps(overview, text, url_for(endpoint, year_id=year.id))
+    url = url_for("progress_sheet.register", year=overview.fiscal_year)
+    return next_steps(overview, _("Register a running year"), url)
 
 
 def decisions_section(read: Reading, overview: MonitoringOverview, *, printed: bool = False) -> MonitoringSection:
@@ -119,7 +113,8 @@ def decisions_section(read: Reading, overview: MonitoringOverview, *, printed: b
     if year:
         pending = read.session.scalars(readable_changes(year, access).filter_by(state=ChangeState.PENDING)).all()
         url = url_for("project_changes.index", year_id=year.id, state="pending")
-        notes.append(SummaryLine(_("Pending changes: %(count)s", count=len(pending)), url))
+        if pending:
+            notes.append(SummaryLine(_("Pending changes: %(count)s", count=len(pending)), url))
         for change in reversed(pending):
             names = ", ".join(difference.after.brief.name for difference in change.proposal.projects)
             # A change that is already listed as one of the user's tasks is not listed again.
@@ -163,13 +158,11 @@ def _warning_note(signal: Signal) -> str:
     return f"“{reply.comment}” · {dated}" if reply and reply.comment else dated
 
 
-def late_projects_section(overview: MonitoringOverview) -> MonitoringSection:
+def late_projects_section(overview: MonitoringOverview) -> MonitoringSection | None:
     """List the longest delays, followed by the other projects that need attention."""
     funded = overview.funded
     if overview.year is None or not funded:
-        return MonitoringSection(
-            SummaryLine(_("Late projects")), (), [register_step(overview)], _("No funded project is listed yet.")
-        )
+        return None
     year_id = overview.year.id
     notes = [
         SummaryLine(f"{STATUSES[status]} {count}", url_for("budget.projects", year_id=year_id, status=status))
@@ -184,7 +177,7 @@ def late_projects_section(overview: MonitoringOverview) -> MonitoringSection:
     ]
     if not overview.knows_delays:
         notes.append(SummaryLine(_("No project has reported an expected end yet.")))
-        notes.append(next_step_line(overview, _("Record progress"), url_for("progress.form", year_id=year_id)))
+        notes += next_steps(overview, _("Record progress"), url_for("progress.form", year_id=year_id))
         return MonitoringSection(SummaryLine(_("Late projects")), rows, notes)
     heading = _("Late projects: %(count)s of %(total)s", count=len(overview.late), total=len(funded))
     url = url_for("budget.projects", year_id=year_id, status=ProjectStatus.LATE)
@@ -213,19 +206,14 @@ def _project_line(row: ProjectSummary, name: str) -> SummaryLine:
     return SummaryLine(name, url, note, delay(row), "late", row.status)
 
 
-def indicators_section(overview: MonitoringOverview) -> MonitoringSection:
+def indicators_section(overview: MonitoringOverview) -> MonitoringSection | None:
     """List the indicators of the plan in force, those that are behind first."""
     plan = overview.indicators
     year = overview.year
-    if plan is None:
-        todo = next_step_line(overview, _("Register the development plan"), url_for("registration.new"))
-        return MonitoringSection(SummaryLine(_("Indicators")), (), [todo], _("No development plan covers this year."))
+    if plan is None or not plan.rows:
+        return None
     cycle, unit = plan.document.plan_key.split("/")
-    url = url_for("plan_indicators.index", year_id=year.id) if year else url_for("plans.plan", cycle=cycle, unit=unit)
-    if not plan.rows:
-        return MonitoringSection(
-            SummaryLine(_("Indicators"), url), empty_message=_("The plan in force has no indicators in the system.")
-        )
+    url = url_for("evaluation.year", year_id=year.id) if year else url_for("plans.plan", cycle=cycle, unit=unit)
     first_indicators = sorted(
         plan.rows,
         key=lambda indicator: (indicator.state != IndicatorState.BEHIND, indicator.state != IndicatorState.ON_TRACK),
@@ -239,7 +227,7 @@ def indicators_section(overview: MonitoringOverview) -> MonitoringSection:
     notes = []
     if not judged:
         heading = _("Indicators")
-        notes.append(next_step_line(overview, _("Enter the actual values"), url) if year else register_step(overview))
+        notes += next_steps(overview, _("Enter the actual values"), url) if year else []
     elif missing := len(plan.rows) - judged:
         notes.append(SummaryLine(_("Lacking data: %(count)s", count=missing), f"{url}?show=gaps" if year else url))
     return MonitoringSection(SummaryLine(heading, f"{url}?show=on_track" if year and on_track else url), rows, notes)
@@ -266,14 +254,10 @@ def promises_with_status(read: Reading, overview: MonitoringOverview) -> list[tu
     return sorted(rows, key=lambda row: order.index(row[1]))
 
 
-def promises_section(read: Reading, overview: MonitoringOverview) -> MonitoringSection:
+def promises_section(read: Reading, overview: MonitoringOverview) -> MonitoringSection | None:
     """List the accepted opinions that name a project."""
-    heading = SummaryLine(_("Promises to citizens"))
-    if overview.year is None or not overview.funded:
-        return MonitoringSection(heading, (), [register_step(overview)], _("No funded project is listed yet."))
-    if not (promise_statuses := promises_with_status(read, overview)):
-        todo = next_step_line(overview, _("Name the project when you accept an opinion"), url_for("opinions.index"))
-        return MonitoringSection(heading, (), [todo], _("No published answer names a project of this year."))
+    if overview.year is None or not overview.funded or not (promise_statuses := promises_with_status(read, overview)):
+        return None
     year_id = overview.year.id
     rows = []
     promises_url = url_for("monitoring.promises", year_id=year_id)

@@ -61,11 +61,15 @@ class ComparisonQuery(Query):
 @requires_role(*READER_ROLES)
 @describe_route(_l("Fiscal year"), expect.STAFF_AND_PROJECT_OWNERS)
 def index() -> Response | str:
-    """Compare the reader's units. With one unit, show its summary, and give an agency its own projects."""
+    """Compare the reader's units. With one unit, planners and agencies get its projects, and others its summary."""
     with reading() as read:
         units = readable_units(read.session, current_access(BudgetAccess))
         year = _chosen_year(read, units)
         if len(units) == 1:
+            access = current_access(BudgetAccess)
+            own_year = select(BudgetYear.id).filter_by(unit=units[0], fiscal_year=year).where(access.years())
+            if access.may_write(units[0]) and (year_id := read.session.scalar(own_year)):
+                return redirect(url_for("budget.projects", year_id=year_id), 303)
             return _render_summary(read, units[0], year)
         if not units:
             nearest = select(BudgetYear.id).where(current_access(BudgetAccess).years())
@@ -75,7 +79,8 @@ def index() -> Response | str:
         day = max((money.as_of for row in rows if (money := row.money)), default=None)
         return render_template(
             "monitoring/overview/units.html",
-            rows=[(row, row.money) for row in rows],
+            rows=[(row, row.money) for row in rows if row.has_figures],
+            units_without_figures=[row.unit for row in rows if not row.has_figures],
             year=year,
             years=_year_choices(read, units, year),
             order=ComparisonQuery().sort,
@@ -141,7 +146,7 @@ def promises(year_id: int) -> str:
         rows = sections.promises_with_status(read, overview)
         page = offset_page("page", len(rows))
         values = {"rows": page.slice(rows), "page": page, "projects": overview.projects}
-        return render_template("monitoring/overview/promises.html", frame=frame, tab="monitoring.summary", **values)
+        return render_template("monitoring/overview/promises.html", frame=frame, **values)
 
 
 def _load_overview(read: Reading, code: str, year: int) -> MonitoringOverview:
@@ -155,12 +160,14 @@ def _load_overview(read: Reading, code: str, year: int) -> MonitoringOverview:
 def _sections(
     read: Reading, overview: MonitoringOverview, *, printed: bool = False
 ) -> dict[str, sections.MonitoringSection]:
-    return {
+    """Return the sections of the summary, without those that have nothing to say."""
+    candidates = {
         "decisions": sections.decisions_section(read, overview, printed=printed),
         "late": sections.late_projects_section(overview),
         "indicators": sections.indicators_section(overview),
         "promises": sections.promises_section(read, overview),
     }
+    return {name: section for name, section in candidates.items() if section}
 
 
 def _render_summary(read: Reading, code: str, year: int) -> str:

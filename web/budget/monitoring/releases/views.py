@@ -15,7 +15,7 @@ from werkzeug.wrappers import Response
 from web.budget.layout import load_readable_year, load_writable_year
 from web.budget.monitoring.releases import labels
 from web.core.composition import reading, transact
-from web.core.inputs import Action, Code
+from web.core.inputs import Action, Code, Flag, Query
 from web.core.pagination import offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -33,6 +33,12 @@ set_access_heading(blueprint, "monitoring")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(delivery_words=labels))
 
 
+class PreviewQuery(Query):
+    """Whether the preview also shows what has not changed since the last release."""
+
+    shows_all = Flag(name="all")
+
+
 class ReleaseAction(Action):
     """The digest of the figures that the preview showed."""
 
@@ -43,7 +49,7 @@ class ReleaseAction(Action):
 @signed_in
 @describe_route(_l("Public progress"), expect.UNIT_READERS)
 def show(year_id: int) -> str:
-    """Show what a release would publish now, and whether that is public already."""
+    """Show what a release would change on the public site."""
     return _render_preview(year_id)
 
 
@@ -78,16 +84,23 @@ def _render_preview(year_id: int, *, outdated: bool = False) -> str:
         snapshot = build_snapshot(read.session, frame.year, day_of(read.now))
         disputed_ids = frame.ledger(read).disputed_projects
         current = current_release(read.session, year_id)
+        released = load_release_snapshot(read.session, current) if current else None
+        baseline = None if PreviewQuery().shows_all else released
+        listed = snapshot.changed_projects(baseline)
+        page = offset_page("page", len(listed))
         return render_template(
             "monitoring/releases/show.html",
             frame=frame,
             tab="delivery_releases.show",
             snapshot=snapshot,
-            photos=approved_photos(read.session, [project.id for project in snapshot.projects]),
+            photos=approved_photos(read.session, [project.id for project in listed]),
             disputed=[project for project in snapshot.projects if project.id in disputed_ids],
             current=current,
-            is_public=current is not None and load_release_snapshot(read.session, current) == snapshot,
-            page=offset_page("page", len(snapshot.projects)),
+            is_public=released == snapshot,
+            baseline=baseline,
+            projects=page.slice(listed),
+            removed=snapshot.removed_projects(released),
+            page=page,
             outdated=outdated,
             outdated_lapses=frame.ledger(read).outdated_lapses,
         )

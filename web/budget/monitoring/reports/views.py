@@ -18,11 +18,12 @@ from werkzeug.wrappers import Response
 
 from engine import Task
 from web.budget.labels import STATUSES
-from web.budget.layout import YearFrame, add_project_section, load_readable_year, load_writable_year
+from web.budget.layout import YearFrame, load_readable_year, load_writable_year
 from web.budget.ledger.labels import AMOUNTS
 from web.budget.monitoring.reports import labels
-from web.budget.monitoring.reports.project_cards import load_cards
+from web.budget.monitoring.reports.project_section import load_project_section
 from web.budget.monitoring.reports.widget import ReportWidget, build_report_widget, report_widget_for_task
+from web.budget.project_sections import add_project_section
 from web.core.composition import Reading, current_access, reading, unit_of_work
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import describe_form_refusal
@@ -238,7 +239,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
     flash(_("The progress is recorded."), "done")
     if project_id := int_cursor("project"):
         return redirect(url_for("budget.project", year_id=year_id, project_id=project_id), 303)
-    return redirect(url_for(".index", year_id=year_id), 303)
+    return redirect(url_for("budget.projects", year_id=year_id), 303)
 
 
 @blueprint.post("/progress/frequency")
@@ -332,4 +333,4 @@ def _load_report_form(read: Reading, year_id: int, *, is_submitted: bool = True)
     return frame, build_report_widget(read, ReportScope(rows, owned), require_all=False)
 
 
-add_project_section("monitoring/reports/_section.html", load_cards)
+add_project_section("reports", load_project_section)

@@ -1,4 +1,4 @@
-"""The pages that record a site visit, upload its photographs and list both on the project's page.
+"""The pages that record a site visit and upload its photographs.
 
 A `Site` is a project together with the user's permissions for its visits. Checks are the visits that are due one and
 three years after a project is finished.
@@ -12,19 +12,18 @@ from typing import Final
 from flask import Blueprint, flash, jsonify, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from sqlalchemy import select
-from sqlalchemy.orm import joinedload
 from werkzeug.wrappers import Response
 
 from engine import TaskFilter, UnitOfWork
-from web.budget.layout import YearFrame, add_project_section
+from web.budget.layout import YearFrame
 from web.budget.monitoring.visits import labels, task_page
 from web.budget.monitoring.visits.forms import CorrectVisitForm, FollowUpForm, NewVisitForm, PhotoForm
+from web.budget.monitoring.visits.project_section import load_project_section
+from web.budget.project_sections import add_project_section
 from web.core.composition import Reading, composition, current_access, directory, reading, transact, unit_of_work
 from web.core.http.request_limits import takes_files
 from web.core.http.uploads import describe_file_refusal
 from web.core.inputs import Button, Query
-from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
@@ -32,12 +31,9 @@ from web.core.runtime.cpu_slots import heavy_computation
 from web.core.task_panels.registry import Panels
 from web.core.withdrawals.views import take_back
 from web.plans.attachments.images import send_image
-from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.monitoring.visits import commands, photos
-from workflows.budget.monitoring.visits.checks import checks_from_visits
 from workflows.budget.monitoring.visits.models import Visit
-from workflows.core.calendar import day_of
 from workflows.core.files.errors import FileRefused, ImageRefused
 from workflows.core.files.photographs import Photograph, read_photograph
 from workflows.core.files.reencoding import MAX_BYTES
@@ -45,7 +41,6 @@ from workflows.core.files.reencoding import MAX_BYTES
 blueprint = Blueprint("visits", __name__, url_prefix="/budget/<int:year_id>")
 set_access_heading(blueprint, "monitoring")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(visit_words=labels))
-_PAGE_SIZE: Final = 5
 _MAX_EXIF: Final = 2**16
 
 
@@ -279,19 +274,4 @@ def _render_visit(
         )
 
 
-def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
-    query = select(Visit).filter_by(project_id=project.id).options(joinedload(Visit.photos))
-    visits = read.session.scalars(query.order_by(Visit.id.desc())).unique().all()
-    before = int_cursor("visits_before")
-    older = [visit for visit in visits if not before or visit.id < before]
-    page_visits, page = cursor_page("visits_before", older[: _PAGE_SIZE + 1], _PAGE_SIZE, lambda visit: visit.id)
-    today = day_of(read.now)
-    may_record = commands.Site(frame.year, project, frame.access).may_edit()
-    in_force = [visit for visit in visits if not visit.withdrawn]
-    checks = checks_from_visits(project, frame.progress(read).get(project.id), in_force)
-    if not (visits or checks or may_record):
-        return None
-    return {"visits": page_visits, "page": page, "checks": checks, "may_record": may_record, "today": today}
-
-
-add_project_section("monitoring/visits/_section.html", _load_project_section)
+add_project_section("visits", load_project_section)

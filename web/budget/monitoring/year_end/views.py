@@ -16,8 +16,9 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from engine import Task, UnitOfWork
-from web.budget.layout import YearFrame, add_project_section, load_readable_year, load_writable_year
+from web.budget.layout import YearFrame, load_readable_year, load_writable_year
 from web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm
+from web.budget.project_sections import ProjectLink, ProjectSection, add_project_section
 from web.core.composition import Reading, current_access, reading, transact
 from web.core.error_pages.user_messages import user_message
 from web.core.http.request_limits import takes_long_form
@@ -31,7 +32,7 @@ from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.core.text.value_messages import INVALID_AMOUNT
 from web.core.withdrawals.views import take_back
-from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
+from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.command_support import checked_text
 from workflows.budget.ledger.follow_up import RECORD_YEAR_END, REVIEW_AMOUNTS, REVIEW_YEAR_END, requested_step
@@ -197,7 +198,7 @@ def release(year_id: int, project_id: int) -> ResponseReturnValue:
     return _submit_or_render(
         form,
         lambda uow: commands.release_leftover(uow, year_id, form.totals(), form.values["reason"]),
-        url_for("budget.project", year_id=year_id, project_id=project_id, _anchor="leftover"),
+        url_for("budget.project", year_id=year_id, project_id=project_id),
         _("Recover leftover money") if recoverable else _("Release leftover money"),
         project.name,
     )
@@ -248,28 +249,22 @@ def _releasable(activities: Sequence[YearActivity], position: YearPosition) -> l
     return [activity for activity in activities if commands.is_releasable(position.activity_or_pool(activity.id))]
 
 
-def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> ProjectSection:
     position = frame.ledger(read)
-    money = position.projects.get(project.id, BudgetPosition())
-    activities = _activities(read, project)
     may_release = commands.may_release_leftover(frame.access, frame.year, project) and not position.settled
     recoverable = sum(commands.recoverable_leftover(position, project.id).values()) if may_release else 0
-    is_offered = may_release and commands.has_leftover(position, project.id)
+    actions = []
+    if may_release and commands.has_leftover(position, project.id):
+        url = url_for("year_end.release", year_id=frame.year.id, project_id=project.id)
+        actions.append(ProjectLink(_("Release leftover money"), url))
     lapsed = {
-        activity.id: satang
-        for activity in activities
-        if (satang := position.activity_or_pool(activity.id).lapsed_contract)
+        activity_id: satang
+        for activity_id in position.project_activities.get(project.id, ())
+        if (satang := position.activity_or_pool(activity_id).lapsed_contract)
     }
-    if not (is_offered or money.released or money.carried or lapsed):
-        return None
     options = compensation_options(read.session, frame.year, frame.access, day_of(read.now)) if lapsed else None
-    return {
-        "money": money,
-        "is_offered": is_offered,
-        "recoverable": recoverable,
-        "lapsed_contracts": lapsed,
-        "compensation": options,
-    }
+    facts = {"recoverable": recoverable, "lapsed_contracts": lapsed, "compensation": options}
+    return ProjectSection(actions=actions, facts=facts)
 
 
 def _year_end_panel(read: Reading, task: Task) -> Contribution | None:
@@ -284,4 +279,4 @@ def _year_end_panel(read: Reading, task: Task) -> Contribution | None:
     return Contribution("monitoring/year_end/slots/list.html", {"year_id": year.id})
 
 
-add_project_section("monitoring/year_end/_section.html", _load_project_section)
+add_project_section("leftover", _load_project_section)

@@ -149,6 +149,16 @@ class ReleaseSnapshot:
         """The hash by which a release is compared with its preview."""
         return hashlib.sha256(orjson.dumps(self)).hexdigest()
 
+    def changed_projects(self, earlier: ReleaseSnapshot | None) -> list[ReleasedProject]:
+        """Return the projects that an earlier release lacks or shows differently."""
+        unchanged = set(earlier.projects) if earlier else set()
+        return [project for project in self.projects if project not in unchanged]
+
+    def removed_projects(self, earlier: ReleaseSnapshot | None) -> list[ReleasedProject]:
+        """Return the projects of an earlier release that this one leaves out."""
+        kept_ids = {project.id for project in self.projects}
+        return [project for project in earlier.projects if project.id not in kept_ids] if earlier else []
+
     def project(self, project_id: int) -> ReleasedProject | None:
         """Return a project by the id that it has in the ledger."""
         return next((project for project in self.projects if project.id == project_id), None)

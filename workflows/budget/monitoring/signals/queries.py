@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+import datetime as dt
+from collections.abc import Collection, Sequence
 from typing import NamedTuple
 
 from sqlalchemy import func, select
@@ -12,6 +13,7 @@ from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.signals.models import Signal, SignalCheck, SignalItem
 from workflows.budget.monitoring.signals.states import ACTIVE, SignalState, WarningRule
+from workflows.budget.monitoring.signals.summary import item_states
 from workflows.core.database.ids import is_valid_id
 
 
@@ -43,6 +45,19 @@ def open_signals(
     for signal in sorted(rows, key=lambda signal: (order.index(signal.state), order.index(signal.rule))):
         signals[signal.year_id].append(signal)
     return signals
+
+
+def project_warnings(signals: Sequence[Signal], today: dt.date) -> dict[int, Signal]:
+    """Return the first of the signals that warns about each project, by project id.
+
+    Opportunities are no warnings, and neither are items that were postponed or dismissed.
+    """
+    warnings: dict[int, Signal] = {}
+    for signal in signals:
+        for item, state in item_states(signal, today).items():
+            if item.project_id and state in ACTIVE and not signal.is_opportunity:
+                warnings.setdefault(item.project_id, signal)
+    return warnings
 
 
 def last_signal_checks(session: Session, year_ids: Collection[int]) -> dict[int, SignalCheck]:

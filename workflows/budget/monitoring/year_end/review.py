@@ -1,6 +1,8 @@
-"""Asks the planners to review a year end that later figures contradict."""
+"""Says when the planners prepare a year end, and asks them to review one that later figures contradict."""
 
 from __future__ import annotations
+
+import datetime as dt
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -11,6 +13,11 @@ from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.models import BudgetYear, YearActivity
 from workflows.budget.project_changes.compensation import compensations
 from workflows.budget.project_changes.values import ChangeState
+
+
+def has_last_quarter_begun(year: BudgetYear, today: dt.date) -> bool:
+    """Return whether it is 1 July of the fiscal year or later, when the planners prepare the year end."""
+    return today >= follow_up.last_day(year).replace(month=7, day=1)
 
 
 def excess_compensations(session: Session, year: BudgetYear, position: YearPosition) -> dict[int, int]:

@@ -1,0 +1,105 @@
+"""Adds a project's contracts to its page: the live ones to its money, and their changes to its history."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from web.budget.layout import YearFrame
+from web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection
+from web.core.composition import Reading
+from web.core.withdrawals.kinds import take_back_url
+from workflows.budget.ledger.balances import BudgetPosition
+from workflows.budget.ledger.contracts.values import Contract, Version
+from workflows.budget.ledger.models import YearProject
+from workflows.budget.monitoring.reports.recording import may_report
+from workflows.budget.monitoring.reports.status import accepts_reports
+from workflows.core.money import format_baht
+
+
+def load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> ProjectSection:
+    """Return the contracts that concern a project, including those of its linked years."""
+    ledger = frame.ledger(read)
+    contracts = ledger.contracts.by_project.get(project.id, [])
+    live = [contract for contract in ledger.contracts.in_force(project.id) if not contract.cancelled_on]
+    actions = []
+    position = ledger.projects.get(project.id, BudgetPosition())
+    if accepts_reports(project, position) and may_report(frame.access, frame.year, project):
+        url = url_for("contracts.record", year_id=frame.year.id, project_id=project.id)
+        actions.append(ProjectLink(_("Record a contract"), url))
+    linked = (year.contracts for year in frame.project_ledgers)
+    return ProjectSection(
+        history=[entry for contract in contracts for entry in _history(frame, contract)],
+        actions=actions,
+        facts={
+            "live": [(contract, _live_actions(frame, project, contract)) for contract in live],
+            "due_later": ledger.contracts.due_later(project.id, frame.year.fiscal_year, linked),
+            "uncovered": [share for share in ledger.contracts.uncovered if share.contract in contracts],
+        },
+    )
+
+
+def _may_edit(frame: YearFrame, contract: Contract) -> bool:
+    return frame.may_write or contract.owner in frame.access.offices
+
+
+def _live_actions(frame: YearFrame, project: YearProject, contract: Contract) -> list[ProjectLink]:
+    if not _may_edit(frame, contract):
+        return []
+
+    def form_url(endpoint: str) -> str:
+        came_from = project.id if project.id != contract.project_id else None
+        return url_for(
+            endpoint,
+            year_id=contract.year_id,
+            project_id=contract.project_id,
+            contract_id=contract.id,
+            came_from=came_from,
+        )
+
+    return [
+        ProjectLink(_("Amend the contract"), form_url("contracts.amend")),
+        ProjectLink(_("Cancel the contract"), form_url("contracts.cancel")),
+        _withdrawal(contract),
+    ]
+
+
+def _withdrawal(contract: Contract) -> ProjectLink:
+    return ProjectLink(_("Withdraw this contract"), take_back_url("contract", contract.id), is_dangerous=True)
+
+
+def _history(frame: YearFrame, contract: Contract) -> Iterator[HistoryEntry]:
+    for version in () if contract.is_withdrawn else contract.versions:
+        actions = _version_actions(contract, version) if _may_edit(frame, contract) else []
+        yield _entry(contract, version, version.reason, actions)
+    for version_id, reason in contract.withdrawals.items():
+        yield _entry(contract, contract.entries[version_id], reason, [], is_withdrawn=True)
+
+
+def _version_actions(contract: Contract, version: Version) -> list[ProjectLink]:
+    """Return the withdrawals of an entry. Of a contract's changes, only the last can be withdrawn."""
+    actions = []
+    if version.id == contract.versions[-1].id != contract.id:
+        label = _("Withdraw the cancellation") if version.is_cancelled else _("Withdraw the amendment")
+        actions.append(ProjectLink(label, take_back_url("contract", version.id), is_dangerous=True))
+    return actions if version.changed_on else [*actions, _withdrawal(contract)]
+
+
+def _entry(
+    contract: Contract, version: Version, reason: str, actions: list[ProjectLink], *, is_withdrawn: bool = False
+) -> HistoryEntry:
+    change = _("Contract cancelled; paid or still owed") if version.is_cancelled else _("Contract amended")
+    amount = _("%(baht)s baht", baht=format_baht(sum(version.terms.shares.values())))
+    # The money card names the contractor of a live contract.
+    contractor = version.terms.contractor if contract.is_withdrawn or contract.cancelled_on else ""
+    return HistoryEntry(
+        "contract",
+        version.changed_on or contract.terms.signed_on,
+        change if version.changed_on else _("Contract signed"),
+        " · ".join(filter(None, (amount, contract.terms.number, contractor))),
+        lines=[(_("Reason"), reason)] if reason else [],
+        actions=actions,
+        is_withdrawn=is_withdrawn,
+    )

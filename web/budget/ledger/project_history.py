@@ -1,0 +1,140 @@
+"""Builds the entries of a project's history that come from its plans and the ledger."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter
+from collections.abc import Iterator, Sequence
+
+from flask import url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from web.budget.layout import YearFrame
+from web.budget.ledger.labels import ACTIONS, AMOUNTS, KINDS, STAGES
+from web.budget.project_sections import HistoryEntry, ProjectLink
+from web.core.composition import Reading
+from web.core.permissions.visibility import sight
+from web.core.withdrawals.kinds import take_back_url
+from workflows.budget.ledger.balances import BudgetPosition, YearPosition
+from workflows.budget.ledger.balances.allotments import allotment_changes
+from workflows.budget.ledger.models import LedgerStatement, Movement, YearProject
+from workflows.budget.ledger.origins import ProjectOrigin
+from workflows.budget.ledger.states import MovementKind, StatementKind
+from workflows.budget.monitoring.project_rows import ProjectSummary
+from workflows.budget.monitoring.public_commitments import Promise
+from workflows.budget.monitoring.year_end.commands import has_leftover, may_release_leftover
+from workflows.core.calendar import day_of
+from workflows.core.money import format_baht
+from workflows.plans.access.visibility import sees_document
+from workflows.plans.models import Document
+
+
+def ledger_history(
+    read: Reading, frame: YearFrame, row: ProjectSummary, origin: ProjectOrigin, promises: Sequence[Promise]
+) -> Iterator[HistoryEntry]:
+    """Yield how a project came into the plan, and how it received and gave up money."""
+    ledger = frame.ledger(read)
+    for day in {day_of(moment) for promise in promises if (moment := promise.consultation.published_at)}:
+        yield HistoryEntry("origin", day, _("Published answer"))
+    if origin.plan and origin.plan.announced_on:
+        yield HistoryEntry("origin", origin.plan.announced_on, _("Included in the development plan"))
+    yield from _stage_entries(read, frame, row)
+    yield from _registration_entries(frame, ledger, row.project.id)
+    if ledger.has_several_allotments:
+        yield from _allotment_entries(read, row.project.year_id, ledger, row.project.id)
+    yield from _movement_entries(read, frame, row.project)
+    yield from _year_end_entries(ledger, row.position)
+
+
+def _money_entry(day: dt.date, title: object, satang: int, actions: Sequence[ProjectLink] = ()) -> HistoryEntry:
+    return HistoryEntry("budget", day, str(title), _("%(baht)s baht", baht=format_baht(satang)), actions=actions)
+
+
+def _stage_entries(read: Reading, frame: YearFrame, row: ProjectSummary) -> Iterator[HistoryEntry]:
+    """Yield the amount of each stage. A zero is news only after screening."""
+    ledger = frame.ledger(read)
+    for stage in STAGES:
+        satang = getattr(row.position, stage)
+        if satang is None or stage not in ledger.dates or (stage == "allotted" and ledger.has_several_allotments):
+            continue
+        if stage == "supported":
+            yield _money_entry(ledger.dates[stage], AMOUNTS[stage], satang, _screening_links(read, frame, row))
+        elif satang:
+            statement = ledger.statements.get(StatementKind.ALLOTMENT if stage == "allotted" else stage)
+            yield _money_entry(ledger.dates[stage], AMOUNTS[stage], satang, _statement_links(frame, statement))
+
+
+def _registration_entries(frame: YearFrame, ledger: YearPosition, project_id: int) -> Iterator[HistoryEntry]:
+    activity_ids = ledger.project_activities.get(project_id, ())
+    lines = ledger.lines.get(StatementKind.REGISTERED, ())
+    if satang := sum(line.portions[key].amount for line in lines for key in activity_ids if key in line.portions):
+        statement = ledger.statements[StatementKind.REGISTERED]
+        yield _money_entry(statement.as_of, KINDS[statement.kind], satang, _statement_links(frame, statement))
+
+
+def _statement_links(frame: YearFrame, statement: LedgerStatement | None) -> list[ProjectLink]:
+    if statement is None or not frame.reads_all:
+        return []
+    url = url_for("budget.statement", year_id=frame.year.id, statement_id=statement.id)
+    return [ProjectLink(_("Open the statement"), url)]
+
+
+def _screening_links(read: Reading, frame: YearFrame, row: ProjectSummary) -> list[ProjectLink]:
+    """Return a link if screening has cut the project's request, and the user may read the reasons."""
+    document_id = frame.year.document_id
+    if document_id is None or row.position.supported == row.position.requested:
+        return []
+    if not sees_document(read.session, sight(), read.session.get_one(Document, document_id)):
+        return []
+    return [ProjectLink(_("Screening results"), url_for("screening.page", document_id=document_id))]
+
+
+def _allotment_entries(read: Reading, year_id: int, ledger: YearPosition, project_id: int) -> Iterator[HistoryEntry]:
+    """Yield what the letters of each day allotted, recalled or otherwise took away."""
+    amounts: Counter[tuple[dt.date, str]] = Counter()
+    for change in allotment_changes(read.session, year_id, ledger):
+        if ledger.activity_projects[change.activity_id] == project_id:
+            amounts[change.day, str(AMOUNTS["allotted"])] += change.amount + change.recalled
+            amounts[change.day, _("Allotment recalled")] += change.recalled
+    yield from (_money_entry(day, text, satang) for (day, text), satang in amounts.items() if satang)
+
+
+def _year_end_entries(ledger: YearPosition, money: BudgetPosition) -> Iterator[HistoryEntry]:
+    """Yield the derived carry-over and lapses. The lapses are totals up to the latest decision."""
+    if decision := ledger.year_end:
+        for day, name, satang in (
+            (decision.first_day, "carried", money.carried),
+            (decision.day, "lapsed_contract", money.lapsed_contract),
+            (decision.day, "lapsed", money.lapsed - money.lapsed_contract),
+        ):
+            if satang:
+                yield _money_entry(day, AMOUNTS[name], satang)
+
+
+def _movement_entries(read: Reading, frame: YearFrame, project: YearProject) -> Iterator[HistoryEntry]:
+    """Add up each day's movements by kind, so that transfers within the project cancel out."""
+    ledger = frame.ledger(read)
+    activity_ids = ledger.project_activities.get(project.id, ())
+    concerns_project = Movement.source_id.in_(activity_ids) | Movement.target_id.in_(activity_ids)
+    query = select(Movement).where(Movement.year_id == project.year_id, concerns_project).order_by(Movement.id)
+    outflows: Counter[tuple[dt.date, str]] = Counter()
+    for movement in read.session.scalars(query):
+        if movement.source_id in activity_ids:
+            outflows[movement.effective_on, movement.kind] += movement.amount
+        if movement.target_id in activity_ids:
+            outflows[movement.effective_on, movement.kind] -= movement.amount
+    for (day, kind), satang in outflows.items():
+        if satang and kind == MovementKind.TRANSFER:
+            yield _money_entry(day, _("Budget reduced") if satang > 0 else _("Budget increased"), abs(satang))
+        elif satang:
+            actions = _release_links(frame, ledger, project) if kind == MovementKind.RELEASE else []
+            yield _money_entry(day, ACTIONS[kind], satang, actions)
+
+
+def _release_links(frame: YearFrame, ledger: YearPosition, project: YearProject) -> list[ProjectLink]:
+    may_correct = may_release_leftover(frame.access, frame.year, project) and has_leftover(ledger, project.id)
+    if not (may_correct and ledger.projects[project.id].released):
+        return []
+    url = take_back_url("leftover", project.id)
+    return [ProjectLink(_("Undo the release of leftover money"), url, is_dangerous=True)]

@@ -1,0 +1,144 @@
+"""Adds progress reports and spending figures to a project's history. What arrived together is one entry."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from flask import url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+from sqlalchemy.orm import joinedload
+
+from web.budget.labels import MILESTONES, amount
+from web.budget.layout import YearFrame
+from web.budget.monitoring.reports.labels import AMOUNTS, TEXTS
+from web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection
+from web.core.composition import Reading, directory
+from web.core.text.formatting import short_date
+from web.core.text.years import format_fiscal_year
+from web.core.withdrawals.kinds import take_back_url
+from web.core.withdrawals.notes import shown_notes
+from workflows.budget.ledger.models import YearProject
+from workflows.budget.monitoring.reports.models import ProgressReport
+from workflows.budget.monitoring.reports.states import Milestone, ReportSource
+from workflows.budget.monitoring.reports.status import REPORT_ORDER, reports_in_force
+from workflows.budget.monitoring.spending_history import SpendingEvent, spending_history
+from workflows.budget.report_withdrawal import may_withdraw_report
+
+
+def load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> ProjectSection:
+    """Return a project's reports, including those of its other years, and the figures that disagree."""
+    position = frame.ledger(read)
+    activity_ids = position.project_activities.get(project.id, [])
+    disagreements = [
+        (position.activity_names[key] if activity_ids[1:] else "", disagreement, key in position.undecided)
+        for key in activity_ids
+        if (disagreement := position.disagreements.get(key))
+    ]
+    return ProjectSection(list(_history(read, frame, project)), facts={"disagreements": disagreements})
+
+
+def _history(read: Reading, frame: YearFrame, project: YearProject) -> Iterator[HistoryEntry]:
+    status = frame.progress(read).get(project.id)
+    years = status.span.years if status and status.span else ()
+    other_years = {year.id: year for year in years if year.id != project.id and frame.may_read_project(year)}
+    year_ids = {frame.year.id, *(year.year_id for year in other_years.values())}
+    query = select(ProgressReport, reports_in_force(year_ids)).options(joinedload(ProgressReport.spending))
+    query = query.where(
+        ProgressReport.project_id.in_([project.id, *other_years]), ProgressReport.withdraws_id.is_(None)
+    )
+    rows = read.session.execute(query.order_by(*REPORT_ORDER)).unique().all()
+    events = [event for event in spending_history(read.session, frame.ledger(read), project) if not event.is_contract]
+    own_reports = [report for report, is_in_force in rows if is_in_force and report.project_id == project.id]
+    figures = _figures_by_report(own_reports, events)
+    for event in events:
+        if event not in figures.values():
+            source = _("Imported sheet") if event.statement_id else _("Office's report")
+            yield _with_figures(HistoryEntry("spending", event.as_of, "", source), event, frame)
+    names = directory().names_of(read.session, {report.recorded_by for report, _is_in_force in rows})
+    notes = shown_notes("report", [report.id for report, is_in_force in rows if not is_in_force])
+    for report, is_in_force in rows:
+        other_year = other_years.get(report.project_id)
+        sources = (
+            _source(report),
+            names.get(report.recorded_by),
+            other_year and format_fiscal_year(other_year.fiscal_year),
+        )
+        entry = HistoryEntry("report", report.as_of, _stage(report), " · ".join(filter(None, sources)))
+        if not is_in_force:
+            title = entry.title or _("Progress report")
+            yield replace(entry, title=title, is_withdrawn=True, withdrawal_notes=notes.get(report.id, ()))
+            continue
+        withdrawal = ProjectLink(_("Withdraw this report"), take_back_url("report", report.id), is_dangerous=True)
+        entry = replace(
+            entry,
+            lines=list(_lines(report)),
+            status=(_("Reported after the deadline"), "due") if report.after_due else None,
+            actions=[withdrawal] if may_withdraw_report(frame.access, frame.year, project, report) else [],
+        )
+        yield _with_figures(entry, figures.get(report.id) or _stated_figures(report), frame)
+
+
+def _figures_by_report(reports: Sequence[ProgressReport], events: Sequence[SpendingEvent]) -> dict[int, SpendingEvent]:
+    """Give the figures of each day and source to its last report that has any, by report id."""
+    last_reports = {
+        (report.as_of, report.source == ReportSource.SHEET): report.id
+        for report in reports
+        if report.spending or report.source == ReportSource.SHEET
+    }
+    return {
+        report_id: event
+        for event in events
+        if (report_id := last_reports.get((event.as_of, event.statement_id is not None)))
+    }
+
+
+def _stated_figures(report: ProgressReport) -> SpendingEvent:
+    """Return the amounts that a report states for all its activities."""
+    rows = [] if report.source == ReportSource.UNCHANGED else report.spending
+    totals = [None if row.omitted_contracts else row.total for row in rows]
+    return SpendingEvent(report.as_of, _complete_sum(totals), _complete_sum([row.paid for row in rows]), None)
+
+
+def _complete_sum(amounts: Sequence[int | None]) -> int | None:
+    return sum(filter(None, amounts)) if amounts and None not in amounts else None
+
+
+def _with_figures(entry: HistoryEntry, event: SpendingEvent, frame: YearFrame) -> HistoryEntry:
+    paid = "" if event.paid is None else _("%(baht)s baht paid", baht=amount(event.paid))
+    lines = list(entry.lines)
+    if event.total not in {None, event.paid}:
+        lines.append((str(AMOUNTS["total"]), amount(event.total)))
+    actions = list(entry.actions)
+    if event.statement_id and frame.reads_all:
+        url = url_for("budget.statement", year_id=frame.year.id, statement_id=event.statement_id)
+        actions.insert(0, ProjectLink(_("Open the imported sheet"), url))
+    title = " · ".join(filter(None, (entry.title, paid))) or _("Progress report")
+    return replace(entry, title=title, lines=lines, actions=actions)
+
+
+def _source(report: ProgressReport) -> str:
+    if report.source == ReportSource.SHEET:
+        return str(_("Imported sheet"))
+    return str(_("Sent by another system") if report.source == ReportSource.API else _("Office's report"))
+
+
+def _stage(report: ProgressReport) -> str:
+    if report.source == ReportSource.UNCHANGED:
+        return str(_("Same as before"))
+    milestone = str(MILESTONES.get(report.milestone or "", ""))
+    if report.percent is None or report.milestone == Milestone.FINISHED:
+        return milestone
+    share_done = str(_("%(share)s done", share=f"{report.percent}%"))
+    repeats_share = report.milestone in {None, Milestone.STARTED, Milestone.HALF}
+    return share_done if repeats_share else f"{milestone} · {share_done}"
+
+
+def _lines(report: ProgressReport) -> Iterator[tuple[str, str]]:
+    if report.listed_percent is not None:
+        yield _("Only the activities in the sheet"), f"{report.listed_percent}%"
+    yield from ((str(label), text) for name, label in TEXTS.items() if (text := getattr(report, name)))
+    if report.expected_end and report.milestone != Milestone.STOPPED:
+        label = _("Finished as of") if report.milestone == Milestone.FINISHED else _("Expected end")
+        yield label, short_date(report.expected_end)
