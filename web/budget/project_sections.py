@@ -56,7 +56,7 @@ class ProjectSection:
 
 Loader = Callable[[Reading, YearFrame, YearProject], ProjectSection]
 # The order of the actions, and of the history entries of one day.
-_ORDER: Final = ("contracts", "visits", "changes", "leftover", "reports")
+_ORDER: Final = ("contracts", "visits", "changes", "leftover", "reports", "partners")
 _LOADERS: Final[dict[str, Loader]] = {}
 
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 from sqlalchemy import select
 
 from engine import Task
-from web.budget.layout import YearFrame, add_project_section
+from web.budget.layout import YearFrame
+from web.budget.project_sections import ProjectSection, add_project_section
 from web.core.composition import Reading, current_access, present_user
 from web.core.pagination import PAGE_SIZE
 from web.core.task_panels.registry import Panels
@@ -23,7 +24,7 @@ from workflows.participation.partnerships.tasks import COMMITMENT
 def install_panels(panels: Panels) -> None:
     """Register the partnership panel for task pages, and the section for budget projects."""
     panels.contribute(_slots, order=0, details=["about", "documents"])
-    add_project_section("partnerships/_section.html", _project_section)
+    add_project_section("partners", _project_section)
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
@@ -60,9 +61,9 @@ def _offer_slots(read: Reading, task: Task, offer: Offer) -> Contribution | None
     return Contribution("partnerships/slots/offer.html", context)
 
 
-def _project_section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+def _project_section(read: Reading, frame: YearFrame, project: YearProject) -> ProjectSection:
     condition = queries.in_signed_agreement(frame.year.unit, [project.uid])
     if not (totals := queries.totals_of(read.session, condition)):
-        return None
+        return ProjectSection()
     rows = read.session.scalars(queries.commitments_query(condition).limit(PAGE_SIZE)).all()
-    return {"totals": totals, "rows": rows, "today": day_of(read.now), "about": project.uid}
+    return ProjectSection(facts={"totals": totals, "rows": rows, "today": day_of(read.now), "about": project.uid})

@@ -60,11 +60,8 @@ def _history(read: Reading, frame: YearFrame, project: YearProject) -> Iterator[
     notes = shown_notes("report", [report.id for report, is_in_force in rows if not is_in_force])
     for report, is_in_force in rows:
         other_year = other_years.get(report.project_id)
-        sources = (
-            _source(report),
-            names.get(report.recorded_by),
-            other_year and format_fiscal_year(other_year.fiscal_year),
-        )
+        year_name = format_fiscal_year(other_year.fiscal_year) if other_year else ""
+        sources = (_source(report, names.get(report.recorded_by, "")), year_name)
         entry = HistoryEntry("report", report.as_of, _stage(report), " · ".join(filter(None, sources)))
         if not is_in_force:
             title = entry.title or _("Progress report")
@@ -118,10 +115,12 @@ def _with_figures(entry: HistoryEntry, event: SpendingEvent, frame: YearFrame) -
     return replace(entry, title=title, lines=lines, actions=actions)
 
 
-def _source(report: ProgressReport) -> str:
+def _source(report: ProgressReport, author: str) -> str:
     if report.source == ReportSource.SHEET:
-        return str(_("Imported sheet"))
-    return str(_("Sent by another system") if report.source == ReportSource.API else _("Office's report"))
+        return " · ".join(filter(None, (_("Imported sheet"), author)))
+    if report.source == ReportSource.API:
+        return " · ".join(filter(None, (_("Sent by another system"), author)))
+    return author or str(_("Office's report"))
 
 
 def _stage(report: ProgressReport) -> str:
