@@ -54,7 +54,7 @@ CHANNELS: Final[Mapping[str, object]] = {
     Channel.API: _l("Sent by another system"),
     Channel.MANUAL: _l("Entered by hand"),
     Channel.CHOICE: _l("Chosen between sources"),
-    Channel.UNDO: _l("Import undone"),
+    Channel.UNDO: _l("Import withdrawn"),
     Channel.WITHDRAWAL: _l("Series withdrawn"),
 }
 AGGREGATIONS: Final[Mapping[str, LazyString]] = {

@@ -90,10 +90,10 @@ def confirmation_page(importer: Importer, import_id: int, form: UndoForm | None 
         except DomainError as error:
             preview = Preview(refusal=specific_error_message(error) or user_message(UndoUnavailable))
     entry = Entry(
-        action=_("Request approval to undo") if requires_approval else _("Undo this import"),
+        action=_("Request approval to withdraw the import") if requires_approval else _("Withdraw this import"),
         name=command.file_name,
         url=importer.url(import_id),
-        done=_("The import has been undone."),
+        done=_("The import is withdrawn."),
         withdraw=lambda uow, _reason: command.apply(uow),
         figures=lambda session: importer.undo_figures(session, session.get_one(StoredImport, import_id)),
         consequences=[
@@ -138,7 +138,7 @@ def undo_status(read: Reading, stored: StoredImport) -> str:
             if undo_record["operator"]
             else directory().names_of(read.session, [undo_record["by"]]).get(undo_record["by"], undo_record["by"])
         )
-        status = _("Undone on %(time)s by: %(name)s", time=date_time(stored.changed_at), name=name)
+        status = _("Withdrawn on %(time)s by: %(name)s", time=date_time(stored.changed_at), name=name)
         notes = notes_of(read.session, "import", [stored.id]).get(stored.id, [])
         # The ID of a deleted import can be used again, so older notes do not count.
         return " · ".join([status, *(note.reason for note in notes if note.at == stored.changed_at)])
@@ -147,7 +147,7 @@ def undo_status(read: Reading, stored: StoredImport) -> str:
     # `covers` is empty for commands that never need two-person approval.
     requested = [command_of(request) for request in read.session.scalars(waiting)] if command.covers else []
     is_waiting = any(isinstance(undo, UndoImport) and undo.import_id == stored.id for undo in requested)
-    return str(_("A request to undo this import is waiting for approval.")) if is_waiting else ""
+    return str(_("A request to withdraw this import is waiting for approval.")) if is_waiting else ""
 
 
 def present_undo(command: type[UndoImport], after: Callable[[], None] = lambda: None) -> None:
@@ -155,13 +155,13 @@ def present_undo(command: type[UndoImport], after: Callable[[], None] = lambda: 
 
     def done(_command: UndoImport, _result: None) -> None:
         after()
-        flash(_("The import has been undone."), "done")
+        flash(_("The import is withdrawn."), "done")
 
     register_change_command(
         command,
-        title=lambda _read, undo: _("Undo the import of “%(name)s”", name=undo.file_name),
+        title=lambda _read, undo: _("Withdraw the import of “%(name)s”", name=undo.file_name),
         done=done,
-        action=_l("Undo this import"),
+        action=_l("Withdraw this import"),
     )
 
 

@@ -88,7 +88,7 @@ def correct(import_id: int) -> Response | tuple[str, int]:
 
 @blueprint.get("/<int:import_id>/undo")
 @signed_in
-@describe_route(_l("Preview the undo of an import"), expect.NO_SAMPLE_RECORD)
+@describe_route(_l("Preview the withdrawal of an import"), expect.NO_SAMPLE_RECORD)
 def confirm_undo(import_id: int) -> str:
     """Show what undoing an import would change."""
     with reading() as read:
@@ -98,7 +98,7 @@ def confirm_undo(import_id: int) -> str:
 
 @blueprint.post("/<int:import_id>/undo")
 @signed_in
-@describe_route(_l("Undo this import"), expect.NO_SAMPLE_RECORD)
+@describe_route(_l("Withdraw this import"), expect.NO_SAMPLE_RECORD)
 def undo(import_id: int) -> Response | tuple[str, int]:
     """Undo an import, or ask for the approval to do so."""
     with reading() as read:

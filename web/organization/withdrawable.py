@@ -49,7 +49,7 @@ def _appointment(read: Reading, appointment_id: int) -> Entry:
     predecessor = displaced_predecessor(read.session, appointment)
 
     return Entry(
-        action=_("Undo the appointment"),
+        action=_("Withdraw the appointment"),
         name=f"{name_of(read, appointment.person_id)} · {title_of(read, appointment.position)}",
         url=url,
         done="",
@@ -65,7 +65,9 @@ def _appointment(read: Reading, appointment_id: int) -> Entry:
         ],
         advice=""
         if all(map(rules.may_change, transfer_origins(read.session, appointment)))
-        else _("This transferred the person to another office. Only someone in charge of both offices can undo it."),
+        else _(
+            "This transferred the person to another office. Only someone in charge of both offices can withdraw it."
+        ),
         reason_limit=MAX_REASON_LENGTH,
     )
 
@@ -74,7 +76,7 @@ def _term_end(read: Reading, appointment_id: int) -> Entry:
     appointment = _changeable_appointment(read, appointment_id)
     url = url_for("staffing.person", person_id=appointment.person_id)
     return Entry(
-        action=_("Undo the end of term"),
+        action=_("Withdraw the end of term"),
         name=f"{name_of(read, appointment.person_id)} · {title_of(read, appointment.position)}",
         url=url,
         done="",
@@ -83,7 +85,7 @@ def _term_end(read: Reading, appointment_id: int) -> Entry:
         approval_actions=rules_for_current_user(read).undo_end_actions(appointment),
         consequences=[
             _(
-                "The position continues as if nobody had ended it; a move that started with it is undone, too. "
+                "The position continues as if nobody had ended it; a move that started with it is withdrawn, too. "
                 "Work that others have claimed stays with them."
             )
         ],

@@ -25,13 +25,13 @@ def _agreement(read: Reading, partnership_id: int) -> Entry:
     partnership = readable_partnership(read.session, partnership_id, access)
     access.require_write(partnership.unit)
     return Entry(
-        action=_("Withdraw the agreement"),
+        action=_("Cancel the agreement"),
         name=partnership.title,
         url=url_for("partnerships.show", partnership_id=partnership_id),
         done=_("The record is saved."),
         withdraw=lambda uow, reason: commands.withdraw(uow, partnership_id, reason),
         consequences=[
-            _("Use this for an abandoned proposal or a wrong entry. It leaves all totals, and cannot be restored.")
+            _("Use this for an abandoned proposal or a wrong entry. It leaves all totals, and this is final.")
         ],
     )
 

@@ -33,7 +33,7 @@ def _assignment(read: Reading, instance_id: int) -> Entry:
     item = working_copy(read, plan_key).items.get(uid) or abort(404)
     office = directory().group_titles(read.session, [position]).get(position, "")
     return Entry(
-        action=_("Recall from the office"),
+        action=_("Withdraw the assignment"),
         name=f"{item.body.name} · {office}",
         url=url_for("writing.part", uid=uid, **place),
         done=_("The office no longer has this part. What it wrote stays."),

@@ -122,7 +122,7 @@ class ImportInUse(DomainError):
     """Expected an import on which no later work depends. `dependencies` names the first of `count` pieces."""
 
     code = "import_in_use"
-    user_message = N_("This import cannot be undone, because later work depends on it.")
+    user_message = N_("This import cannot be withdrawn, because later work depends on it.")
     dependencies: Sequence[Dependency] = ()
     count = 0
 
@@ -131,14 +131,14 @@ class AlreadyUndone(DomainError):
     """Expected an import that is in effect, but it has been undone."""
 
     code = "import_already_undone"
-    user_message = N_("This import has already been undone. You can import the file again.")
+    user_message = N_("This import has already been withdrawn. You can import the file again.")
 
 
 class NothingToUndo(DomainError):
     """Expected an import with changes that are in effect, but it has none."""
 
     code = "import_nothing_to_undo"
-    user_message = N_("This import has no changes to undo.")
+    user_message = N_("This import has no changes to withdraw.")
 
 
 class UndoUnavailable(DomainError):
@@ -146,7 +146,7 @@ class UndoUnavailable(DomainError):
 
     code = "import_undo_unavailable"
     user_message = N_(
-        "This import cannot be undone here. It was made with an earlier release, or the record of its changes has "
+        "This import cannot be withdrawn here. It was made with an earlier release, or the record of its changes has "
         "been deleted. Correct the items individually."
     )
 

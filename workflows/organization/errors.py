@@ -106,4 +106,4 @@ class CaseNotRunning(DomainError):
     """Expected a running case, but it is paused or has ended."""
 
     code = "case_not_running"
-    user_message = N_("This case is paused or has ended, so it cannot be withdrawn.")
+    user_message = N_("This case is paused or has ended, so it cannot be cancelled.")

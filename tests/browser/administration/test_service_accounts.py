@@ -40,6 +40,6 @@ def test_from_the_request_to_the_revocation(sqlite_url, tmp_path, phone, desk, r
         desk.goto(f"{address}/service-accounts")
         desk.click("main summary")
         assert_accessible(desk, "service-accounts")
-        desk.get_by_role("button", name="เพิกถอนทันที").click()
-        expect(desk.get_by_text("เพิกถอนแล้ว")).to_be_visible()
+        desk.get_by_role("button", name="ยกเลิกบัญชีทันที").click()
+        expect(desk.get_by_text("ยกเลิกบัญชีแล้ว")).to_be_visible()
         assert phone.request.get(f"{address}/api/v1/plans", headers=headers).status == 401

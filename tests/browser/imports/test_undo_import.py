@@ -20,10 +20,10 @@ def test_an_import_is_undone_on_a_phone(site, phone):
     phone.locator("#file").set_input_files({"name": "list.xlsx", "mimeType": "application/zip", "buffer": case.file()})
     phone.locator("main .btn-primary").click()
     phone.locator("button[value=all]").first.click()
-    phone.get_by_role("link", name="ยกเลิกการนำเข้าครั้งนี้").click()
+    phone.get_by_role("link", name="ถอนการนำเข้าครั้งนี้").click()
     expect(phone.locator("tbody th")).to_have_text([row[0] for row in case.rows])
     assert flaws(phone) == []
 
     phone.get_by_label("เหตุผล").fill("ผิดไฟล์")
-    phone.get_by_role("button", name="ยกเลิกการนำเข้าครั้งนี้").click()
-    expect(phone.locator("main")).to_contain_text("ยกเลิกเมื่อ")
+    phone.get_by_role("button", name="ถอนการนำเข้าครั้งนี้").click()
+    expect(phone.locator("main")).to_contain_text("ถอนเมื่อ")

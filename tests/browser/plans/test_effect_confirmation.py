@@ -43,7 +43,7 @@ def test_whose_work_ends_is_told_afterwards_and_listed_before_reopening(product:
         page.locator("textarea[name=reason]").fill("ปิดเร็วไป")
         assert product.open(key) == ["analysis"]
         assert flaws(page) == []
-        page.get_by_role("button", name="ดึงงานกลับ").click()
+        page.get_by_role("button", name="ถอนงานที่ส่งแล้ว").click()
         expect(page.get_by_label("บันทึกการปิดรับ")).to_have_value("ปิดก่อนกำหนด")
         assert product.open(key) == before
         assert complaints.serious() == []

@@ -137,7 +137,7 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     assert {office.engine.instance(run).version for run in runs} == {3}
     assert_accessible(other_desk, "moved")
 
-    other_desk.get_by_role("button", name="ย้ายทั้งหมดกลับไปใช้รุ่นเดิม").click()
+    other_desk.get_by_role("button", name="ถอนการย้ายทั้งหมด").click()
     office.engine.run_due()
     expect(other_desk.get_by_text("ดำเนินการแล้ว 3 จาก 3 เรื่อง")).to_be_visible()
     assert {office.engine.instance(run).version for run in runs} == {2}

@@ -59,7 +59,7 @@ def test_the_operators_account_is_audited_and_revoked(api, database_url, tmp_pat
     assert (listed["state"], "token" in listed) == ("revoked", False)
     audit = api.product.browser(api.product.holder("auditor@TH").actor.id).get("/audit/authority").text
     assert "เพิ่มบัญชีเชื่อมต่อระบบ" in audit
-    assert "เพิกถอนบัญชีเชื่อมต่อระบบ" in audit
+    assert "ยกเลิกบัญชีเชื่อมต่อระบบ" in audit
     for option, remedy in (("--unit", "TH-52"), ("--scopes", "plans, submit"), ("--job-types", "not built in")):
         refused = command(*ADD, option, "plan.submit")
         assert refused.exit_code

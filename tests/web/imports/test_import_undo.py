@@ -50,12 +50,12 @@ def test_the_result_page_leads_to_the_undo(product, case):
         assert name in second.get(answer.location).text
         for url in (answer.location, "/approvals"):
             assert html.fromstring(second.get(url).text).xpath(
-                "//*[contains(@class, 'muted') or @class='page-meta'][starts-with(., 'ยกเลิกการนำเข้า')]"
+                "//*[contains(@class, 'muted') or @class='page-meta'][starts-with(., 'ถอนการนำเข้า')]"
             )
         second.post(f"{answer.location}/approved", {})
 
     assert states(product) == ["undone"]
-    assert "ยกเลิกเมื่อ" in browser.get("/imports/1").text
+    assert "ถอนเมื่อ" in browser.get("/imports/1").text
 
 
 def test_the_history_of_a_plan_shows_its_undone_import(product):

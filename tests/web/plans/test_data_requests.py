@@ -290,7 +290,7 @@ def test_the_planner_learns_which_office_has_reopened_the_last_reply(province, t
     assert agency.post(f"/take-back/task/{task.id}", {"reason": "พิมพ์ผิด"}).status_code == 303
 
     page = province.browser(PLANNER).get(f"/tasks/{analysis.id}").text
-    assert f"{product.holder(province.agency).name} ดึงงาน" in page
+    assert f"{product.holder(province.agency).name} ถอนงาน" in page
 
 
 def test_an_office_corrects_its_reply_until_the_collection_closes(province, task):

@@ -93,7 +93,7 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     assert ("ส่งความเห็นเดียวกันนี้ผ่านระบบแล้ว" in online, "ซ้ำกับแถวที่ 2" in digits) == (True, True)
     said["sure"] = twice.xpath("//input[@name='sure']/@value")[0]
     assert before.count("give_opinion") == len(names_in(question.text)) > 0
-    assert "ท่านดึงงานกลับได้" in question.text
+    assert "ท่านถอนงานที่ส่งแล้วได้" in question.text
     planner.post(f"/tasks/{task}/complete", said | {"effects": effects_mark(question.text)})
     assert product.open(key) == ["answer"]
     assert "สรุปการประชุม" in planner.get(f"/plans/{key}?tab=consultations").text
@@ -131,7 +131,7 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     lines = [" ".join(one.text_content().split()) for one in history.xpath("//ol/li[time]")]
     second, undone, first = (line for line in lines if step in line)
     assert (second.startswith(step), first) == (True, second)
-    assert undone.startswith(f"ดึงงานกลับ: {step} “ชื่อผิด”")
+    assert undone.startswith(f"ถอนงาน: {step} “ชื่อผิด”")
     assert product.holder(PLANNER).name in undone
 
     product.act(
@@ -238,7 +238,7 @@ def test_a_consultation_that_was_ended_without_opinions_is_taken_back(product: P
     secretary = product.browser(product.holder(seat).actor.id, seat)
     told = html.fromstring(secretary.get(f"/tasks/{following.id}").text).xpath("normalize-space(//*[@data-withdrawn])")
     step = product.engine.task(task).name
-    assert told.endswith(f" {product.holder(PLANNER).name} ดึงงาน “{step}” กลับ เหตุผล: “ปิดเร็วไป”")
+    assert told.endswith(f" {product.holder(PLANNER).name} ถอนงาน “{step}” ที่ส่งแล้ว เหตุผล: “ปิดเร็วไป”")
     assert (
         html.fromstring(planner.get(f"/tasks/{following.id}").text).xpath("normalize-space(//*[@data-withdrawn])")
         == told

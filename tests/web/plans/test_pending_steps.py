@@ -65,7 +65,7 @@ def test_the_desk_reads_whose_turn_and_line_it_is_and_that_the_intake_has_closed
     bodies.engine.run_due()
     told = text_of(bodies.browser(NESDC).get("/notifications").text, "//main")
     assert "งาน “ปิดรับแผนชุดนี้” ปิดเองแล้ว เพราะได้รับแผนครบ" in told
-    assert "เรียกคืน" not in told
+    assert "ยกเลิกแล้ว" not in told
     assert [line for line in history(screening) if "ลำปาง" not in line] == []
 
 

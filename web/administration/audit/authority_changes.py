@@ -68,7 +68,7 @@ from workflows.plans.seals.register import format_fingerprint
 _Column = QueryableAttribute[Any]
 _SERVICE_ACCOUNT_EVENTS: Final[Sequence[tuple[LazyString, _Column, _Column, _Column | None]]] = (
     (_l("Add a service account"), ServiceAccount.created_at, ServiceAccount.created_by, ChangeRequest.answered_by),
-    (_l("Revoke a service account"), ServiceAccount.revoked_at, ServiceAccount.revoked_by, None),
+    (_l("Cancel a service account"), ServiceAccount.revoked_at, ServiceAccount.revoked_by, None),
 )
 
 AuthorityRecord = TypeVar(
@@ -96,7 +96,7 @@ _CHANGE_LABELS: Final[Mapping[TermChangeKind, LazyString]] = {
     TermChangeKind.DAYS: _l("Term dates changed"),
     TermChangeKind.ENDED: _l("Ended early"),
     TermChangeKind.LEFT: _l("Leaves the service"),
-    TermChangeKind.TAKEN_BACK: _l("End date cancelled"),
+    TermChangeKind.TAKEN_BACK: _l("End date withdrawn"),
     TermChangeKind.CALLED_OFF: _l("Cancelled entirely"),
     TermChangeKind.SUBSTITUTE: _l("Substitute changed"),
 }

@@ -36,7 +36,7 @@ STATES: Final = {
     "active": _l("Token in use"),
     "no_token": _l("Token not yet created"),
     "expired": _l("Expired"),
-    "revoked": _l("Revoked"),
+    "revoked": _l("Account cancelled"),
 }
 
 

@@ -165,18 +165,18 @@ def token(service_id: int) -> ResponseReturnValue:
         issued = transact(lambda uow: commands.issue_token(uow, service_id))
     except StateConflict:
         return _redirect_to_list(
-            _("A token is shown only once. If it is lost, revoke the account and add a new one."), "due"
+            _("A token is shown only once. If it is lost, cancel the account and add a new one."), "due"
         )
     return render_template("service_accounts/token.html", token=issued), {"Cache-Control": "no-store"}
 
 
 @blueprint.post("/<int:service_id>/revoke")
 @requires_role(ADMINISTRATOR)
-@describe_route(_l("Revoke a service account"), expect.RECORD_ADMINS)
+@describe_route(_l("Cancel a service account"), expect.RECORD_ADMINS)
 def revoke(service_id: int) -> ResponseReturnValue:
     """Revoke an account immediately."""
     transact(lambda uow: commands.revoke(uow, service_id))
-    return _redirect_to_list(_("The service account is revoked. Its token no longer works."), "done")
+    return _redirect_to_list(_("The service account is cancelled. Its token no longer works."), "done")
 
 
 def _redirect_to_list(message: str, tone: str) -> ResponseReturnValue:

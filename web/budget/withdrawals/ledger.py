@@ -79,13 +79,13 @@ def _contract(read: Reading, version_id: int) -> Entry:
 def _year_end(read: Reading, year_id: int) -> Entry:
     frame = load_writable_year(read, year_id)
     return Entry(
-        action=_("Reverse the year end"),
+        action=_("Withdraw the year end"),
         name=_("Budget for fiscal year %(year)s", year=format_year(frame.year.fiscal_year)),
         url=url_for("year_end.show", year_id=year_id),
         done=_("The record is saved."),
         withdraw=lambda uow, reason: reverse_year_end(uow, year_id, reason),
         consequences=[
-            _("This reverses every carry-over and lapse, so that you can start again. The history keeps them."),
+            _("This withdraws every carry-over and lapse, so that you can start again. The history keeps them."),
             *release_reminder(read.session, year_id),
         ],
         figures=partial(year_figures, year_id),
@@ -97,7 +97,7 @@ def _leftover(read: Reading, project_id: int) -> Entry:
     year_id = (read.session.get(YearProject, project_id) or abort(404)).year_id
     frame = load_readable_year(read, year_id, require_full_access=False)
     return Entry(
-        action=_("Undo the release of leftover money"),
+        action=_("Withdraw the release of leftover money"),
         name=readable_project(read.session, frame.year, project_id, frame.access).name,
         url=url_for("budget.project", year_id=year_id, project_id=project_id, _anchor="leftover"),
         done=_("The record is saved."),

@@ -61,7 +61,7 @@ def _visit(read: Reading, visit_id: int) -> Entry:
         done=_("The visit is withdrawn."),
         done_url=url_for("budget.project", year_id=year_id, project_id=visit.project_id),
         withdraw=lambda uow, reason: withdraw_visit(uow, year_id, visit_id, reason),
-        consequences=[_("Withdrawing deletes the photographs and cancels the follow-up task. It cannot be undone.")],
+        consequences=[_("Withdrawing deletes the photographs and cancels the follow-up task. This is final.")],
     )
 
 
@@ -70,7 +70,7 @@ def _warning_decision(read: Reading, decision_id: int) -> Entry:
     signal = read.session.get_one(Signal, decision.signal_id)
     load_readable_year(read, signal.year_id)
     return Entry(
-        action=_("Withdraw this assignment") if decision.position else _("Reopen the warning"),
+        action=_("Withdraw this assignment") if decision.position else _("Withdraw the decision"),
         name=headline(signal),
         url=url_for("signals.show", year_id=signal.year_id, signal_id=signal.id),
         done=_("The decision was recorded."),
@@ -83,13 +83,16 @@ def _evaluation(read: Reading, evaluation_id: int) -> Entry:
     evaluation = read.session.get(Evaluation, evaluation_id) or abort(404)
     scope = readable_scope(read, EvaluationScope(evaluation.unit, evaluation.first_year, evaluation.last_year).key)
     return Entry(
-        action=_("Reopen the evaluation"),
+        action=_("Withdraw the conclusion"),
         name=title(scope),
         url=scope_url(scope),
         done=_("The evaluation is saved."),
         withdraw=lambda uow, reason: reopen_evaluation(uow, scope, reason),
         consequences=[
-            _("Reopening replaces the frozen figures with current ones. Download the report first if you need them.")
+            _(
+                "Withdrawing the conclusion replaces the frozen figures with current ones. "
+                "Download the report first if you need them."
+            )
         ],
         is_in_effect=evaluation.concluded_on is not None,
     )

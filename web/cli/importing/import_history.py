@@ -41,7 +41,7 @@ def list_(*, limit: int, as_json: bool, language: str | None) -> None:
         print_as_json([entry._asdict() | {"at": entry.at.isoformat()} for entry in imports])
         return
     with use_language(language):
-        states = {"applied": _("imported"), "undone": _("import undone")}
+        states = {"applied": _("imported"), "undone": _("import withdrawn")}
         rows = [
             (entry.id, entry.kind, entry.target, entry.name, date_time(entry.at), states[entry.state])
             for entry in imports
@@ -82,8 +82,8 @@ def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) 
         if as_json:
             print_as_json({"id": import_id, "done": not dry_run, "changes": count})
         else:
-            print_line(_("Changes to undo: %(count)s", count=f"{count:,}"))
-            print_line(_("Nothing has been changed.") if dry_run else _("The import has been undone."))
+            print_line(_("Changes to withdraw: %(count)s", count=f"{count:,}"))
+            print_line(_("Nothing has been changed.") if dry_run else _("The import is withdrawn."))
 
 
 def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> int:

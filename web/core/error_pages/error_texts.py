@@ -121,7 +121,7 @@ CSRF_TEXT = ErrorText(
 PART_SUBMITTED = _l("Your office has handed this part in. It can only be read now.")
 PART_SUBMITTED_REMEDY = _l("To change it, ask the plan's writers to give it to you again.")
 PART_RECALLED_TEXT = ErrorText(
-    _l("The plan's writers have recalled this part from your office."),
+    _l("The plan's writers have withdrawn the assignment of this part to your office."),
     _NOTHING_CHANGED,
     _l("What you saved earlier is kept. Copy any unsaved text and send it to the plan's writers."),
 )

@@ -15,9 +15,10 @@ from engine import EngineError
 from workflows.core.errors import N_, DomainError
 
 ENGINE_MESSAGES: Final[Mapping[str, str]] = {
-    "task_not_active": N_("This task is finished or withdrawn already. Check the current status."),
+    "task_not_active": N_("This task is finished or cancelled already. Check the current status."),
     "task_followed": N_(
-        "A task can only be reopened before anyone acts on its result. Ask the owner of the next step to send it back."
+        "A completed task can only be withdrawn before anyone acts on its result. Ask the owner of the next step to "
+        "send it back."
     ),
     "task_already_claimed": N_("Someone else has claimed this task. Ask them to release or reassign it."),
     "instance_not_active": N_("This work has ended or is paused, so it cannot continue. Check the current status."),

@@ -89,7 +89,7 @@ HISTORY_KINDS: dict[str, LazyString] = {
     "task_due_changed": _l("Due date moved"),
     "task_completed": _l("Done"),
     "task_repeated": _l("Submission withdrawn"),
-    "task_reopened": _l("Reopened because the action that closed it was undone"),
+    "task_reopened": _l("Open again, because the action that closed it was withdrawn"),
     "task_cancelled": _l("No longer needed"),
     "incident_created": _l("Incidents"),
     "incident_resolved": _l("Repaired"),

@@ -27,7 +27,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.PLAN_RESULT: _l("A decision on a plan"),
     MessageKind.OPINION_ANSWERED: _l("Your opinion was answered"),
     MessageKind.PLAN_OFFER: _l("A project is proposed, or has its answer"),
-    MessageKind.PLAN_PART: _l("A part of a plan is handed in, or recalled"),
+    MessageKind.PLAN_PART: _l("A part of a plan is handed in, or its assignment is withdrawn"),
     MessageKind.OPINIONS_WAIT: _l("Opinions need your attention"),
     MessageKind.DATA_SUBSCRIPTION: _l("A subscribed dataset has changed or cannot be read"),
     MessageKind.PLAN_CUT: _l("The budget of a project of your office is cut"),
@@ -37,7 +37,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.RELEASE_OUTDATED: _l("Published budget figures or progress are withdrawn"),
     MessageKind.PROCESS_NOTICE: _l("A process sends a notice to your position"),
     MessageKind.OWN_MATTER: _l("A case that you have started is sent back, or is over"),
-    MessageKind.TAKEN_BACK: _l("A task of yours is no longer needed, or was withdrawn"),
+    MessageKind.TAKEN_BACK: _l("A task of yours is no longer needed, or was cancelled"),
     MessageKind.ACTED_FOR: _l("An order to act for another that concerns you"),
     MessageKind.WAY_IN: _l("Somebody else has changed your name or your account"),
     MessageKind.INVITATION: _l("An invitation to sign in for the first time"),
@@ -101,7 +101,7 @@ DELIVERY_TROUBLES: dict[str, LazyString] = {
     "elsewhere": _l("The task went to someone else before the message was sent."),
     "told_anew": _l("A newer message about the task has taken its place."),
     "read": _l("The person saw it in the system before the message was sent."),
-    "withdrawn": _l("The action was undone before the message was sent."),
+    "withdrawn": _l("The action was withdrawn before the message was sent."),
     "settled": _l("Someone made the decision before the message was sent."),
 }
 """Explanations of why a message was not sent or delivered, by the code stored with its delivery."""

@@ -187,7 +187,10 @@ def undo_warnings_for(read: Reading, stored: StoredImport) -> Iterator[tuple[str
     for use in CITING_USES.get()(read, stored.scope, measure_ids, values):
         facts = {"plan": use.plan_title, "number": labels.number_text(use.baseline), "name": use.indicator}
         yield (
-            _("%(plan)s cites %(number)s as the baseline of “%(name)s”. The undo does not change it.", **facts),
+            _(
+                "%(plan)s cites %(number)s as the baseline of “%(name)s”. Withdrawing the import does not change it.",
+                **facts,
+            ),
             use.url,
         )
 

@@ -26,7 +26,9 @@ EVENT_MESSAGES: Final[dict[str, LazyString]] = {
     DeadlineEventKind.PAUSED: _l("Paused; it was due on %(old)s."),
     DeadlineEventKind.RESUMED: _l("Resumed; due on %(due)s instead of %(old)s."),
     DeadlineEventKind.BEGUN_AGAIN: _l("The step starts again after a repair; still due on %(due)s."),
-    DeadlineEventKind.REOPENED: _l("Reopened because the action that closed it was undone; still due on %(due)s."),
+    DeadlineEventKind.REOPENED: _l(
+        "Open again, because the action that closed it was withdrawn; still due on %(due)s."
+    ),
     DeadlineEventKind.REMARKED: _l("A remark on the delay."),
     DeadlineEventKind.MET: _l("Done in time."),
     DeadlineEventKind.MISSED: _l("Done after the due date."),

@@ -108,7 +108,7 @@ def give_back(task_id: int) -> ResponseReturnValue:
         with reading() as read:
             flash(describe_obstacle(read, thread.task, error), "due")
     except NotAuthorized:
-        flash(_("The person who asked can no longer reopen their task."), "due")
+        flash(_("The person who asked can no longer withdraw their task."), "due")
     else:
         flash(_("You have given the work back."), "done")
     return redirect(url, code=303)

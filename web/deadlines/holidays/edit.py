@@ -77,7 +77,7 @@ def correct_submit(holiday_id: int) -> str | tuple[str, int] | Response:
 
 @blueprint.get("/<int:holiday_id>/withdraw")
 @requires_role(ADMINISTRATOR)
-@describe_route(_l("Preview removing a holiday"), expect.RECORD_ADMINS)
+@describe_route(_l("Preview cancelling a holiday"), expect.RECORD_ADMINS)
 def withdraw(holiday_id: int) -> str:
     """Preview the due dates that withdrawing a holiday would move, and ask for a reason."""
     with reading() as read:
@@ -89,7 +89,7 @@ def withdraw(holiday_id: int) -> str:
 
 @blueprint.post("/<int:holiday_id>/withdraw")
 @requires_role(ADMINISTRATOR)
-@describe_route(_l("Remove a holiday"), expect.RECORD_ADMINS.checked)
+@describe_route(_l("Cancel a holiday"), expect.RECORD_ADMINS.checked)
 def withdraw_submit(holiday_id: int) -> str | tuple[str, int] | Response:
     """Withdraw a holiday."""
     change = CalendarChange(withdraw=[holiday_id])

@@ -122,7 +122,7 @@ class HolidayForm(PreviewedForm):
 class WithdrawalForm(PreviewedForm):
     """Makes a holiday a working day."""
 
-    note = _note(_l("Reason for removing the holiday"))
+    note = _note(_l("Reason for cancelling the holiday"))
 
 
 class HoursForm(PreviewedForm):

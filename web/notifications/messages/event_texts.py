@@ -25,7 +25,7 @@ from workflows.plans.content.storage.removed_offers import OfferFate
 from workflows.plans.review.agendas import MERGE_REASON
 
 _REMOVAL_TEXTS: Final[Mapping[str, LazyString]] = {
-    TaskRemoval.WITHDRAWN: _l("%(task)s was withdrawn. No further action is needed."),
+    TaskRemoval.WITHDRAWN: _l("%(task)s was cancelled. No further action is needed."),
     TaskRemoval.HANDED_ON: _l("%(task)s was reassigned. No further action is needed."),
     TaskRemoval.RELEASED: _l("%(task)s was released to its group. Claim it again if you want to continue."),
 }
@@ -105,7 +105,7 @@ def describe_plan_part(facts: Mapping[str, object], _unit: str) -> str:
     if facts.get("withdrawn"):
         return str(
             _(
-                "%(office)s has taken “%(part)s” back to continue working on it.",
+                "%(office)s has withdrawn “%(part)s” to continue working on it.",
                 office=office,
                 part=text(facts, "name"),
             )

@@ -28,7 +28,7 @@ _HEADLINES: Final[Mapping[str, LazyString]] = {
     NewTaskCause.REJECTED: _l("The plan was not approved: %(task)s"),
     NewTaskCause.HANDED_OVER: _l("Reassigned to you: %(task)s"),
     NewTaskCause.GIVEN_BACK: _l("Released, available to claim: %(task)s"),
-    NewTaskCause.REOPENED: _l("Reopened: %(task)s"),
+    NewTaskCause.REOPENED: _l("Open again: %(task)s"),
     NewTaskCause.WAITING: _l("Waiting for you: %(task)s"),
 }
 

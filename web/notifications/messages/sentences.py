@@ -389,7 +389,7 @@ def _case_update(facts: Mapping[str, object], _unit: str) -> str:
     elif how == "cancelled":
         sentence = _("The case you started was cancelled.")
     elif how == "reopened":
-        sentence = _("The last step of the case you started was undone, so its result no longer stands.")
+        sentence = _("The last step of the case you started was withdrawn, so its result no longer stands.")
     elif facts.get("withdrawn"):
         sentence = _("This result has since been withdrawn.")
     elif how == "applied":

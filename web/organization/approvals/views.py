@@ -135,7 +135,7 @@ def confirm(number: int) -> Response | tuple[str, int]:
         return _page(number, conflict=user_message(error)), 409
     except NotAuthorized:
         if queries.is_from_system(approval_request):
-            return _page(number, problem=_("The sender's service account has expired or was revoked.")), 409
+            return _page(number, problem=_("The sender's service account has expired or was cancelled.")), 409
         return _page(number, problem=_("The person who entered it no longer has the permission to do so.")), 409
     except DomainError as error:
         return _page(number, problem=" ".join(MARK_REFUSAL.get()(error, None))), 409

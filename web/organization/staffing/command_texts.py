@@ -197,7 +197,7 @@ def _term_title(action: LazyString) -> Callable[[Reading, EndTerm | AppointmentC
 
 
 def _departure_title(read: Reading, command: RecordDeparture | UndoDeparture) -> str:
-    action = _("Leaves the service") if isinstance(command, RecordDeparture) else _("Undo departure")
+    action = _("Leaves the service") if isinstance(command, RecordDeparture) else _("Withdraw the departure")
     return f"{action}: {with_positions(read, command.person)}"
 
 
@@ -242,8 +242,8 @@ _present(TransferPerson, _appointment_title, confirmations.appointed)
 _present(IssueActingOrder, _order_title, confirmations.order_issued)
 _present(EndTerm, _term_title(_l("Ends immediately")), confirmations.term_ended)
 _present(CorrectTerm, _term_title(_l("Term dates changed")), confirmations.term_corrected)
-_present(UndoEnd, _term_title(_l("Undo the end of term")), confirmations.end_undone)
-_present(UndoAppointment, _term_title(_l("Undo the appointment")), confirmations.appointment_undone)
+_present(UndoEnd, _term_title(_l("Withdraw the end of term")), confirmations.end_undone)
+_present(UndoAppointment, _term_title(_l("Withdraw the appointment")), confirmations.appointment_undone)
 _present(CorrectPerson, _correction_title, confirmations.person_corrected)
 _present(RecordDeparture, _departure_title, confirmations.departure_recorded)
 _present(UndoDeparture, _departure_title, confirmations.departure_undone)

@@ -115,7 +115,7 @@ def end_undone(command: UndoEnd, _result: None) -> None:
         appointment = command.row(read.session)
         name = name_of(read, appointment.person_id)
         title = title_of(read, appointment.position)
-    flash(_("The end is undone. %(who)s continues as %(position)s.", who=name, position=title), "done")
+    flash(_("The end of term is withdrawn. %(who)s continues as %(position)s.", who=name, position=title), "done")
 
 
 def describe_return(read: Reading, person_id: str, position: str) -> str:
@@ -128,7 +128,7 @@ def appointment_undone(command: UndoAppointment, result: EarlierPositions) -> No
     with reading() as read:
         appointment = command.row(read.session)
         name = name_of(read, appointment.person_id)
-        sentences = [_("The appointment as %(position)s is undone.", position=title_of(read, appointment.position))]
+        sentences = [_("The appointment as %(position)s is withdrawn.", position=title_of(read, appointment.position))]
         for positions, template in (
             (result.restored, _("%(who)s continues as %(position)s.")),
             (result.occupied, _("%(who)s was %(position)s before; somebody else is there by now.")),

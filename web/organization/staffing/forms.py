@@ -190,7 +190,7 @@ def staffing_field_error(error: DomainError) -> tuple[str, str]:
         )
     messages = {
         StaffingRefused: _(
-            "This transferred the person to another office. Only someone in charge of both offices can undo it."
+            "This transferred the person to another office. Only someone in charge of both offices can withdraw it."
         ),
         OfficeRefused: _("The office is closed. Open it again first."),
     }

@@ -25,7 +25,7 @@ RESULTS: Final = {
     "arrived": ("done", _l("Checked in")),
     "repeated": ("due", _l("Already checked in")),
     "undone": ("due", _l("Check-in undone")),
-    "revoked": ("late", _l("This code was revoked. Ask who the person is before you check them in.")),
+    "revoked": ("late", _l("This code was cancelled. Ask who the person is before you check them in.")),
     "unknown": ("late", _l("This code is not valid for this meeting. Search by name instead.")),
 }
 FIGURES: Final = (  # in the order of the fields of `SectorCounts`

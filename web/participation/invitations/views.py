@@ -114,7 +114,7 @@ def invitee(unit: str, round_id: int, invitation_id: int) -> str:
 
 @blueprint.post(f"{MEETING_PATH}/<int:invitation_id>/<any(reply, email, revoke, reissue):action>")
 @signed_in
-@describe_route(_l("Revoke or replace the link"), expect.UNIT_PLANNERS_AND_SECRETARY)
+@describe_route(_l("Cancel or replace the link"), expect.UNIT_PLANNERS_AND_SECRETARY)
 def change(unit: str, round_id: int, invitation_id: int, action: str) -> ResponseReturnValue:
     """Record an invitee's reply, or email, revoke or replace their link."""
     with reading() as read:

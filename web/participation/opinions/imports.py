@@ -155,7 +155,7 @@ def bring(cycle: str, unit: str, number: int) -> str:
 
 @blueprint.post(f"{ROUND}/import/undo")
 @signed_in
-@describe_route(_l("Undo this import"), expect.DRAFT_EDITORS)
+@describe_route(_l("Withdraw this import"), expect.DRAFT_EDITORS)
 def list_undo(cycle: str, unit: str, number: int) -> tuple[str, int] | Response:
     """Undo an import, whether it was made on a page or on the command line."""
     with reading() as read:

@@ -21,7 +21,7 @@ TOPIC_ACTIONS: Final = {
     "renamed": _l("renamed it"),
     "merged": _l("merged a topic into it"),
     "given": _l("assigned it to an office"),
-    "taken_back": _l("recalled it from an office"),
+    "taken_back": _l("withdrew its assignment to an office"),
     "effect_named": _l("Record the effects"),
     "effect_dropped": _l("Remove this effect"),
     "loss_explained": _l("explained why a promised change was not kept"),

@@ -120,7 +120,7 @@ def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
         error_message = _("Some of these opinions have changed in the meantime, so nothing was done. Look again.")
         status = 409
     except RoundNotOpen:
-        error_message = _("The answers are closed: nothing can be admitted, and withholding cannot be undone.")
+        error_message = _("The answers are closed: nothing can be admitted, and withholding is final.")
         status = 409
     else:
         with reading() as read:

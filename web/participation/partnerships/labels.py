@@ -21,7 +21,7 @@ STATES: Final = {
     State.RETURNED: (_l("Returned for revision"), "due"),
     State.APPROVED: (_l("Awaiting the signatures"), "due"),
     State.REJECTED: (_l("Rejected by the committee"), ""),
-    State.WITHDRAWN: (_l("Agreement withdrawn"), ""),
+    State.WITHDRAWN: (_l("Agreement cancelled"), ""),
     State.ACTIVE: (_l("Agreement in force"), "active"),
     State.CLOSED: (_l("Agreement closed"), "done"),
 }
@@ -47,11 +47,11 @@ ACTIONS: Final = {
     "step_returned": _l("Returned at an added step"),
     "step_rejected": _l("Rejected at an added step"),
     "step_undone": _l("An added step was undone"),
-    "undone": _l("Resolution undone"),
+    "undone": _l("Resolution withdrawn"),
     "recorded": _l("Signed agreement recorded"),
     "signed": _l("Signed agreement recorded"),
     "corrected": _l("Agreement corrected"),
-    "reopened": _l("Agreement reopened"),
+    "reopened": _l("Closure withdrawn"),
     "delivered": _l("Delivery recorded"),
     "delivery_withdrawn": _l("Delivery withdrawn"),
 }

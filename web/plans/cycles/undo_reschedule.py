@@ -47,7 +47,7 @@ class SelectedRescheduling(QueryOrAction):
 
 @blueprint.get("/<code>/calendar/withdraw")
 @signed_in
-@describe_route(_l("Form for undoing a schedule change"), expect.CYCLE_MANAGERS)
+@describe_route(_l("Form for withdrawing a schedule change"), expect.CYCLE_MANAGERS)
 def withdraw(code: str) -> str | tuple[str, int]:
     """Show what undoing a rescheduling will change, or the calendar if none is selected."""
     rescheduling_id = _find_latest_id(code, SelectedRescheduling().linked)
@@ -56,7 +56,7 @@ def withdraw(code: str) -> str | tuple[str, int]:
 
 @blueprint.post("/<code>/calendar/withdraw")
 @signed_in
-@describe_route(_l("Undo a date change"), expect.CYCLE_MANAGERS.checked)
+@describe_route(_l("Withdraw a schedule change"), expect.CYCLE_MANAGERS.checked)
 def withdraw_submit(code: str) -> tuple[str, int] | Response:
     """Preview the effects of undoing a rescheduling, or undo it once that is confirmed. Any refusal has status 422."""
     rescheduling_id = _find_latest_id(code, SelectedRescheduling().posted)
@@ -91,15 +91,15 @@ def _load(read: Reading, rescheduling_id: int) -> Entry:
         transact_with_what_follows(
             partial(undo, reason=reason),
             further=partial(rescheduling_effects, code),
-            question=Question(_("Undo a schedule change"), _("Undo the schedule change"), back=url),
+            question=Question(_("Withdraw a schedule change"), _("Withdraw the schedule change"), back=url),
             always=True,
         )
 
     return Entry(
-        action=_("Undo the schedule change"),
+        action=_("Withdraw the schedule change"),
         name=_describe_change(rescheduling, date, titles.get(date.unit, "")),
         url=url,
-        done=_("The change has been undone and the previous date restored."),
+        done=_("The schedule change is withdrawn, and the previous date applies again."),
         withdraw=undo,
         submit=submit,
         consequences=[
@@ -128,10 +128,14 @@ def _describe_error(error: DomainError) -> str:
         actor_name = directory().names_of(read.session, [consequence.by or ""]).get(consequence.by or "", "")
     facts = {"name": translated(consequence.name), "who": actor_name, "when": date_time(consequence.at)}
     if consequence.event_kind is ConsequenceKind.ANOTHER_DATE:
-        return str(_("This can no longer be undone: the date was rescheduled on %(when)s. %(who)s", **facts).strip())
+        return str(
+            _("The change can no longer be withdrawn: the date was rescheduled on %(when)s. %(who)s", **facts).strip()
+        )
     if consequence.event_kind is ConsequenceKind.DONE:
-        return str(_("This can no longer be undone: “%(name)s” was finished on %(when)s. %(who)s", **facts).strip())
-    return str(_("This can no longer be undone: the inputs of “%(name)s” were closed on %(when)s.", **facts))
+        return str(
+            _("The change can no longer be withdrawn: “%(name)s” was finished on %(when)s. %(who)s", **facts).strip()
+        )
+    return str(_("The change can no longer be withdrawn: the inputs of “%(name)s” were closed on %(when)s.", **facts))
 
 
 RESCHEDULING: Final = Withdrawable("rescheduling", _load)

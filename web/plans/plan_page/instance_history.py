@@ -182,7 +182,7 @@ def _reopenings_oldest_first(entries: Iterable[HistoryEntry], step_names: Mappin
             yield PlanEvent(
                 at=entry.at,
                 icon="arrow-return-left",
-                text=str(_("Reopened or withdrawn: %(step)s", step=step_names[task_id])),
+                text=str(_("Task withdrawn: %(step)s", step=step_names[task_id])),
                 actor=entry.actor,
                 capacity=entry.capacity,
                 comment=shown_reason(text(entry.details, "reason")),

@@ -42,11 +42,13 @@ def content_withdrawal_events(session: Session, document: Document) -> Iterator[
         item = items.get(note.entry_key.partition(":")[2])
         part = item.body.name if item else "–"
         if file_name is not None:
-            yield _event(note, _("Import undone: %(name)s", name=file_name))
+            yield _event(note, _("Import withdrawn: %(name)s", name=file_name))
         elif note.kind == ASSIGNMENT_ENTRY:
-            yield _event(note, _("Recalled from %(office)s: %(part)s", office=translated(note.value), part=part))
+            yield _event(
+                note, _("Assignment to %(office)s withdrawn: %(part)s", office=translated(note.value), part=part)
+            )
         else:
-            yield _event(note, _("Reopened or withdrawn: %(step)s", step=part))
+            yield _event(note, _("Task withdrawn: %(step)s", step=part))
 
 
 def _event(note: EntryNote, text: str, icon: str = "arrow-return-left") -> PlanEvent:

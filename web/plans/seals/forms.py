@@ -67,7 +67,7 @@ class WithdrawForm(Form):
 
     registration = Choice[str](
         _l("Certificate to withdraw"),
-        hint=_l("Every document with its seal becomes invalid here, including old ones. This cannot be undone."),
+        hint=_l("Every document with its seal becomes invalid here, including old ones. This is final."),
     )
     reason = Text(_l("Reason"), limit=500)
 

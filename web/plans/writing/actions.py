@@ -152,7 +152,7 @@ def assign(cycle: str, unit: str) -> Response:
 
 @blueprint.post("/take-back")
 @signed_in
-@describe_route(_l("Recall a part of a plan from an office"), expect.DRAFT_EDITORS)
+@describe_route(_l("Withdraw the assignment of a part of a plan"), expect.DRAFT_EDITORS)
 def take_back(cycle: str, unit: str) -> Response:
     """Withdraw the assignment of a part from an office."""
     key = visible_plan_key(cycle, unit)

@@ -18,10 +18,10 @@ def _load_case(read: Reading, instance_id: int) -> Entry:
     if case is None or not is_own_case(read, case, current_user.person_id):
         abort(404)
     return Entry(
-        action=_("Withdraw the case"),
+        action=_("Cancel the case"),
         name=case.business_key or "",
         url=url_for("processes.new_matter"),
-        done=_("The case is withdrawn."),
+        done=_("The case is cancelled."),
         withdraw=lambda uow, reason: withdraw_case(uow, str(instance_id), reason),
         consequences=[_("The case ends permanently. Its completed steps stay on record.")],
     )

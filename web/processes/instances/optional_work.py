@@ -56,7 +56,7 @@ def choose(instance_id: str) -> Response:
         else:
             uow.optional_work.conclude(instance_id, choice.ad_hoc, idempotency_key=key)
 
-    question = Question(str(_("End this part, and withdraw its open tasks?")), str(_("End this part")), back_url)
+    question = Question(str(_("End this part, and cancel its open tasks?")), str(_("End this part")), back_url)
     try:
         transact_with_what_follows(apply_choice, further=own_cancelled_tasks, question=question)
     except (InstanceNotActive, InvalidArgument, StateConflict):

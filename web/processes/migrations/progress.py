@@ -127,7 +127,7 @@ def moved(definition_id: int) -> str:
 
 @blueprint.post("/processes/<int:definition_id>/moved/back")
 @requires_role(ADMINISTRATOR)
-@describe_route(_l("Undo a bulk migration"), expect.RECORD_ADMINS)
+@describe_route(_l("Withdraw a bulk migration"), expect.RECORD_ADMINS)
 def move_back(definition_id: int) -> Response:
     """Undo the migrations of a batch, except for plans that have advanced since."""
     batch = UndoBatchAction().batch

@@ -189,7 +189,7 @@ def migrate(definition_id: int) -> Response | tuple[str, int]:
 
 @blueprint.post("/processes/runs/<instance_id>/undo-migration")
 @requires_role(ADMINISTRATOR)
-@describe_route(_l("Undo a case's migration"), expect.RECORD_ADMINS)
+@describe_route(_l("Withdraw a case's migration"), expect.RECORD_ADMINS)
 def undo_migration(instance_id: str) -> Response:
     """Return a plan to its previous version, unless it has advanced since the migration."""
     try:

@@ -16,7 +16,7 @@ class EvaluationConcluded(DomainError):
     """The evaluation must be reopened before it can change."""
 
     code = "evaluation_concluded"
-    user_message = N_("The evaluation is concluded. Reopen it to change it.")
+    user_message = N_("The evaluation is concluded. Withdraw the conclusion to change it.")
 
 
 class InvalidText(DomainError):

@@ -43,7 +43,7 @@ class FundsInUse(DomainError):
     """The command would take away money that is already reserved or moved."""
 
     code = "budget_funds_in_use"
-    user_message = N_("This money is reserved, moved, returned or lapsed. Withdraw or reverse that first.")
+    user_message = N_("This money is reserved, moved, returned or lapsed. Withdraw that entry first.")
 
 
 class BudgetChanged(DomainError):

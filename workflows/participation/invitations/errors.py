@@ -10,7 +10,7 @@ class MeetingClosed(DomainError):
 
     code = "invitation_meeting_closed"
     user_message = N_(
-        "This meeting is recorded or has ended. To correct its attendance, reopen the task for the minutes."
+        "This meeting is recorded or has ended. To correct its attendance, withdraw the completed task for the minutes."
     )
 
 

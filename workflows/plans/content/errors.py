@@ -17,7 +17,7 @@ class PartRecalled(NotAuthorized):
     """Expected a part that is assigned to the office, but the plan's writers have recalled it."""
 
     code = "part_recalled"
-    user_message = N_("The plan's writers have recalled this part from your office.")
+    user_message = N_("The plan's writers have withdrawn the assignment of this part to your office.")
 
 
 class ContentRefused(DomainError):

@@ -49,7 +49,7 @@ class DateFollowed(DomainError):
     """Expected a date change that has had no effect yet, but it has had one; re-issue the date instead."""
 
     code = "date_followed"
-    user_message = N_("This date change has already been acted on and cannot be undone. Reschedule it instead.")
+    user_message = N_("This date change has already been acted on and cannot be withdrawn. Reschedule it instead.")
 
     def __init__(self, followed: ReschedulingConsequence) -> None:
         super().__init__(what=str(followed.event_kind), name=followed.name)

@@ -185,7 +185,7 @@ def test_a_successor_by_mistake_is_taken_back_and_the_governor_goes_on(drafting:
     assert "นายใหม่ มาดี ดำรงตำแหน่งนี้" in refused
     assert holders(drafting, "governor@TH-52")[0] == name
     called_off = browser.get(f"/people/{new.person_id}").text
-    assert "ยกเลิกแล้ว" in called_off
+    assert "ยกเลิก" in called_off
     assert "ในอนาคต" not in called_off
 
 

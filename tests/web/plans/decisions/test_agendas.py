@@ -206,7 +206,7 @@ def test_offices_that_work_side_by_side_do_not_follow_each_other_and_end_the_col
         bodies.engine.complete(task.id, {"summary": "ข้อมูล"}, bodies.product.holder(task.candidate_groups[0]).actor)
 
     assert others
-    assert told.endswith(f"เลขอ้างอิง {first.id} ดึงงานกลับ")
+    assert told.endswith(f"เลขอ้างอิง {first.id} ถอนงานที่ส่งแล้ว")
     assert text_of(bodies.page(closing).text, "//*[@data-withdrawn]").endswith("ที่รออยู่แล้ว: “ครบทุกหน่วยงาน”")
 
 

@@ -53,7 +53,7 @@ def test_the_signer_reads_of_other_minutes_and_every_answer_and_the_centre_keeps
 
 
 def test_writers_are_told_what_sending_seals_and_which_opinions_to_work_in(story: ReviewStory) -> None:
-    sealed = "เมื่อส่งแล้ว ฉบับที่เลือกจะแก้ไขไฟล์ไม่ได้อีกและดึงกลับไม่ได้"
+    sealed = "เมื่อส่งแล้ว ฉบับที่เลือกจะแก้ไขไฟล์ไม่ได้อีกและถอนไม่ได้"
     add(story, "แผน.pdf")
     assert words_at(story.page(opened(story, "draft")[0]), "//*[@data-seals]").startswith(sealed)
     assert (
@@ -88,4 +88,4 @@ def test_an_agency_that_sends_after_the_closing_is_told_just_that(sqlite_url: st
     product.close()
 
     assert words_at(late, "//*[@data-error-summary]//strong") == "งานนี้ปิดไปก่อนที่ท่านจะส่ง"
-    assert "ดึงกลับ" not in words_at(late, "//main")
+    assert "ถอนไม่ได้" not in words_at(late, "//main")

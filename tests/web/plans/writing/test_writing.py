@@ -307,7 +307,7 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
     assert (tasks(), "มอบหมายผิดบท" in planner.get(withdrawn.location).text) == ([], True)
     assert "มอบหมายผิดบท" in office.get(f"/tasks/{recalled.id}").text
     refused = office.post(f"{DESK}/{own}", still_open, headers={"Accept": "application/json"})
-    assert (refused.status_code, "เรียกส่วนนี้คืน" in refused.json["title"]) == (403, True)
+    assert (refused.status_code, "ถอนการมอบหมายส่วนนี้" in refused.json["title"]) == (403, True)
 
     give(own)
     (submitted,) = tasks()

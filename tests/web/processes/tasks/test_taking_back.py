@@ -133,7 +133,7 @@ def test_the_holder_gives_started_work_back_only_on_request(product, sent_list):
     assert planner.post(give_back).status_code in {403, 404}
     assert "ขอให้ส่งเรื่องในงาน" in secretary.get("/notifications", follow_redirects=True).text
     assert "ขอให้ส่งเรื่องคืน" in secretary.get("/tasks").text
-    assert "ดึงงานกลับไม่ได้แล้ว" not in take_back(planner, sent_list).text
+    assert "ถอนงานไม่ได้แล้ว" not in take_back(planner, sent_list).text
     assert give_back in secretary.get(f"/tasks/{following.id}").text
 
     assert "77/2570" in secretary.post(give_back, follow_redirects=True).text

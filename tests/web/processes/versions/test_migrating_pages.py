@@ -169,7 +169,7 @@ def test_those_that_are_not_shown_go_in_the_same_act_and_all_come_back_in_one(
     assert [run for run in runs if office.engine.instance(run).version == 2] == [gone_on]
     assert "เรื่องนี้ดำเนินขั้นต่อไปแล้ว" in admin.get(f"/processes/{old}/moved").text
     nothing = admin.post(f"/processes/{old}/moved/back", {"batch": "99"}, follow_redirects=True).text
-    assert "ไม่มีสิ่งใดให้ย้อนกลับ" in nothing
+    assert "ไม่มีสิ่งใดให้เลิกทำ" in nothing
 
 
 def test_nothing_moves_without_a_reason_or_to_nowhere(office: Office, admin: Browser) -> None:

@@ -195,7 +195,7 @@ def _change_project(document_id: int, key: str, action: RankingAction) -> str | 
 
 @blueprint.post("/<int:document_id>/ranking/undo")
 @signed_in
-@describe_route(_l("Undo"), expect.ACTION_PLAN_DRAFTERS.conflict)
+@describe_route(_l("Undo this change"), expect.ACTION_PLAN_DRAFTERS.conflict)
 def undo(document_id: int) -> Response:
     """Undo a change of amounts or a drop."""
     key = _plan_key(document_id)

@@ -171,7 +171,7 @@ def extend(year_id: int) -> ResponseReturnValue:
 
 @blueprint.route("/year-end/reversal", methods=["GET", "POST"])
 @signed_in
-@describe_route(_l("Reverse the year end"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
+@describe_route(_l("Withdraw the year end"), expect.UNIT_PLANNERS, post=expect.UNIT_PLANNERS.checked)
 def reopen(year_id: int) -> ResponseReturnValue:
     """Reverse all carry-overs and lapses."""
     return take_back("year-end", year_id, input_name="v:reason")

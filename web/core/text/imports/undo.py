@@ -10,9 +10,9 @@ from flask_babel import lazy_gettext as _l
 from workflows.imports.undo import ImportInUse, Use
 
 _USES: Final = {
-    Use.EDITED: _l("Changed since the import: %(names)s. Undo that edit or later import first."),
-    Use.REMOVED: _l("Removed since the import: %(names)s. Restore the item first."),
-    Use.LISTED: _l("A later import also lists: %(names)s. Undo that import first."),
+    Use.EDITED: _l("Changed since the import: %(names)s. Undo that edit or withdraw the later import first."),
+    Use.REMOVED: _l("Removed since the import: %(names)s. Undo the deletion first."),
+    Use.LISTED: _l("A later import also lists: %(names)s. Withdraw that import first."),
     Use.LINKED: _l("Other items of a plan refer or belong to: %(names)s. Unlink or move them first."),
     Use.ASSIGNED: _l("Assigned to an office: %(names)s. The plan's drafters must withdraw the assignment first."),
     Use.COMMENTED: _l("Open comments on: %(names)s. Resolve them first."),
@@ -27,8 +27,8 @@ _USES: Final = {
     Use.GROUPED: _l("Opinions in a group: %(names)s. Remove them from the group first."),
     Use.ANSWERED: _l("Opinions with an answer: %(names)s. Withhold the wrong opinions individually."),
     Use.PUBLISHED: _l("Opinions released to the public: %(names)s. Withhold the wrong opinions individually."),
-    Use.DEADLINE_PASSED: _l("Overdue without these holidays: %(names)s. Withdraw the wrong holidays individually."),
-    Use.ESCALATED: _l("Reminders were already sent for: %(names)s. Withdraw the wrong holidays individually."),
+    Use.DEADLINE_PASSED: _l("Overdue without these holidays: %(names)s. Cancel the wrong holidays individually."),
+    Use.ESCALATED: _l("Reminders were already sent for: %(names)s. Cancel the wrong holidays individually."),
 }
 
 

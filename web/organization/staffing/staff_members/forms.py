@@ -217,8 +217,8 @@ class TransferForm(StaffingForm):
             return
         ((ended_by, _approver),) = authors_of_endings(read.session, [appointment])
         message = _(
-            "%(who)s has ended this position in the meantime. Last day: %(date)s. What you typed is still here: if the "
-            "end is a mistake, undo it on another page and save again.",
+            "%(who)s has ended this position in the meantime. Last day: %(date)s. What you typed is still here: if "
+            "the end is a mistake, withdraw it on another page and save again.",
             who=directory().names_of(read.session, [ended_by]).get(ended_by, _("Somebody else")),
             date=long_date(last_day(max(appointment.valid_to, appointment.valid_from)) or appointment.valid_to),
         )

@@ -64,4 +64,4 @@ def _describe_approval(step: NewStep, choices: StepChoices) -> Iterator[str]:
     elif target in choices.return_targets:
         yield _("Returned work goes back to “%(step)s”.", step=choices.return_targets[target])
     if step.everyone:
-        yield _("If one returns it, the others' tasks are withdrawn. After the correction, all are asked again.")
+        yield _("If one returns it, the others' tasks are cancelled. After the correction, all are asked again.")

@@ -97,7 +97,7 @@ def append_undoable_effects(read: Reading, message: str, task: Task, effects: Ef
         return message
     full_message = f"{message} {_describe_effects(read, effects)}" if effects.found else message
     undo_url = url_for("tasks.ask_take_back", task_id=task.id)
-    return Markup('{} <a href="{}" data-undo>{}</a>').format(full_message, undo_url, _("Reopen the task"))
+    return Markup('{} <a href="{}" data-undo>{}</a>').format(full_message, undo_url, _("Withdraw the completed task"))
 
 
 def _describe_effects(read: Reading, effects: Effects) -> str:
@@ -106,7 +106,7 @@ def _describe_effects(read: Reading, effects: Effects) -> str:
     names = [f"{effect.whose}: {effect.becomes}" for effect in summary.lines[:MAX_NAMED]]
     if (remaining := summary.total - len(names)) > 0:
         names.append(ngettext("and %(num)d more", "and %(num)d more", remaining))
-    undo_hint = _("You can undo this until someone acts on the result.")
+    undo_hint = _("You can withdraw the completed task until someone acts on the result.")
     return " ".join([*summary.sums, f"({' / '.join(names)})", undo_hint])
 
 

@@ -34,7 +34,7 @@ from workflows.processes.final_steps import Dependent, built_on
 
 @blueprint.get("/tasks/<task_id>/take-back")
 @signed_in
-@describe_route(_l("Check whether a completed task can be reopened"), expect.TASK_VIEWERS)
+@describe_route(_l("Check whether a completed task can be withdrawn"), expect.TASK_VIEWERS)
 def ask_take_back(task_id: str) -> tuple[str, int]:
     """Show what reopening a task will change, or why it is too late."""
     return withdrawals.take_back_page(COMPLETED_TASK.name, _visible_id(task_id))
@@ -42,7 +42,7 @@ def ask_take_back(task_id: str) -> tuple[str, int]:
 
 @blueprint.post("/tasks/<task_id>/take-back")
 @signed_in
-@describe_route(_l("Reopen a task you completed"), expect.TASK_VIEWERS.conflict)
+@describe_route(_l("Withdraw a task you completed"), expect.TASK_VIEWERS.conflict)
 def take_back(task_id: str) -> tuple[str, int] | Response:
     """Reopen a task. This route needs no reason."""
     return withdrawals.take_back(COMPLETED_TASK.name, _visible_id(task_id), needs_reason=False)
@@ -62,10 +62,12 @@ def _load(read: Reading, task_id: int) -> Entry:
         else:
             consequences.append(_("The data that you sent counts until you send other values."))
         return Entry(
-            action=_("Reopen the task"),
+            action=_("Withdraw the completed task"),
             name=translated(task.name),
             url=url_for("tasks.show", task_id=task.id),
-            done=_("“%(name)s” has been reopened with your input.", name=translated(task.name)),
+            done=_(
+                "The completed task is withdrawn. “%(name)s” is open again with your input.", name=translated(task.name)
+            ),
             done_url=url_for("tasks.inbox"),
             withdraw=partial(_correct_reply, task),
             consequences=consequences,
@@ -83,10 +85,12 @@ def _load(read: Reading, task_id: int) -> Entry:
             )
         )
     return Entry(
-        action=_("Reopen the task"),
+        action=_("Withdraw the completed task"),
         name=translated(task.name),
         url=url_for("tasks.show", task_id=task.id),
-        done=_("“%(name)s” has been reopened with your input.", name=translated(task.name)),
+        done=_(
+            "The completed task is withdrawn. “%(name)s” is open again with your input.", name=translated(task.name)
+        ),
         withdraw=partial(reopen_with_answers, task.id),
         consequences=consequences,
         explain=partial(explain_refusal, task.id),

@@ -37,7 +37,7 @@ _MAX_TASKS_READ: Final = 100
 # The obstacles that the holder of the next task can remove.
 _REMOVABLE: Final = ("task_claimed", Dependent.NEXT_TASK, Dependent.AGENDA, Dependent.PREPARED)
 REASONS: Final[Mapping[str, object]] = {
-    FinalReason.SIGNED: _l("A signature, a publication or a transfer cannot be undone."),
+    FinalReason.SIGNED: _l("A signature, a publication or a transfer cannot be withdrawn."),
     FinalReason.SEALED: _l("This step sealed an edition and sent it on. Changes go into a new edition."),
     FinalReason.DECIDED: _l("This step recorded a decision. Only a correction or a new decision can change it."),
     FinalReason.RECORDED: _l("This step saved records. Correct or withdraw them on their own page."),
@@ -46,7 +46,7 @@ REASONS: Final[Mapping[str, object]] = {
     Dependent.PREPARED: _l("The next step has pinned remarks or a waiting paper record. These must be removed first."),
     Dependent.RECORD: _l("What this step recorded has been used or changed since."),
     "other_instance": _l("This step has already sent its result to another process."),
-    "automatic_step": _l("An automatic step that cannot be undone has followed this task."),
+    "automatic_step": _l("An automatic step that cannot be withdrawn has followed this task."),
     "instance_ended": _l("The process of this task has ended."),
     "instance_suspended": _l("This case is paused. It must be resumed first."),
 }
@@ -153,10 +153,10 @@ def _submission_url(read: Reading, task: Task) -> str:
 
 def _describe_missing_permission(read: Reading, task: Task) -> str:
     if is_from_paper(read.session, task.id):
-        return str(_("A confirmed paper record cannot be undone."))
+        return str(_("A confirmed paper record cannot be withdrawn."))
     if task.completed_by == current_user.person_id:
         return str(_("In your current position you may not do this task. Switch to the one in which you finished it."))
-    return str(_("Only the position that completed a task can reopen it."))
+    return str(_("Only the position that completed a task can withdraw it."))
 
 
 def describe_obstacle(read: Reading, task: Task, followed: TaskFollowed) -> str:
@@ -167,7 +167,7 @@ def describe_obstacle(read: Reading, task: Task, followed: TaskFollowed) -> str:
         return str(REASONS[kind])
     acted_at = facts.get("at")
     if not isinstance(acted_at, dt.datetime):
-        return str(_("Only the latest step of a case can be reopened, and only if it was completed on its task page."))
+        return str(_("Only the latest step of a case can be withdrawn, and only if it was completed on its task page."))
     actor_id = str(facts.get("by") or "")
     element = read.deployments.process(task.definition_id).elements.get(str(facts.get("element_id") or ""))
     step = translated(element.name) if element is not None else ""
@@ -176,4 +176,4 @@ def describe_obstacle(read: Reading, task: Task, followed: TaskFollowed) -> str:
     description = " · ".join(filter(None, [action, actor_name, date_time(acted_at)]))
     if kind in _REMOVABLE:
         return f"{REASONS[Dependent.NEXT_TASK]} ({description})"
-    return str(_("This can no longer be undone, because it has been acted on: %(what)s.", what=description))
+    return str(_("The task can no longer be withdrawn, because it has been acted on: %(what)s.", what=description))

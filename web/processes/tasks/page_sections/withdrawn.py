@@ -94,7 +94,7 @@ def advice_after_skip(read: Reading, task: Task) -> list[str]:
 
 def _withdrawn_by(read: Reading, entry: HistoryEntry | None) -> str:
     return (
-        str(_("%(name)s has withdrawn it.", name=_actor_name(read, entry)))
+        str(_("%(name)s has cancelled the task.", name=_actor_name(read, entry)))
         if entry and entry.actor != SYSTEM.id
         else ""
     )
@@ -102,7 +102,11 @@ def _withdrawn_by(read: Reading, entry: HistoryEntry | None) -> str:
 
 def _describe_reopening(read: Reading, task: Task, entry: HistoryEntry) -> str:
     return str(
-        _("%(name)s has reopened “%(step)s”.", name=_actor_name(read, entry), step=_step_name(read, task, entry))
+        _(
+            "%(name)s has withdrawn the completed task “%(step)s”.",
+            name=_actor_name(read, entry),
+            step=_step_name(read, task, entry),
+        )
     )
 
 

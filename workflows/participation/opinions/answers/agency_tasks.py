@@ -42,7 +42,7 @@ if TYPE_CHECKING:
 
 _BATCH_SIZE: Final = 20
 _SUBJECT: Final = "ความเห็นต่อร่างแผน"
-_WITHDRAWN_REASON: Final = "เจ้าหน้าที่แผนเรียกเรื่องที่มอบหมายคืน"
+_WITHDRAWN_REASON: Final = "เจ้าหน้าที่แผนถอนการมอบหมายเรื่องนี้"
 _REASSIGNED_REASON: Final = "เจ้าหน้าที่แผนมอบหมายใหม่ โดยปรับวันครบกำหนดหรือข้อความ"
 _ROUND_ENDED_REASON: Final = "การตอบความเห็นของการรับฟังครั้งนี้สิ้นสุดแล้ว"
 _ROUND_ENDED_AT: Final = func.coalesce(OpinionAssignment.stopped_at, Consultation.answered_at, Consultation.closed_at)

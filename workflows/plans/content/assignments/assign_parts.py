@@ -32,7 +32,7 @@ from workflows.plans.errors import PlanClosed, PlanNotFound
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_WITHDRAWN_REASON: Final = "เจ้าหน้าที่แผนเรียกส่วนนี้คืน"
+_WITHDRAWN_REASON: Final = "เจ้าหน้าที่แผนถอนการมอบหมายส่วนนี้"
 _REASSIGNED_REASON: Final = "เจ้าหน้าที่แผนมอบหมายส่วนนี้ใหม่"
 _OTHER_OFFICE_REASON: Final = "เจ้าหน้าที่แผนมอบหมายส่วนนี้ให้หน่วยงานอื่น"
 
