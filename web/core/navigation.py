@@ -5,7 +5,7 @@ Templates call the main menu the "rail". A user's `capacity` is the position in 
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
@@ -56,25 +56,25 @@ INCIDENTS: Final = NavigationSection(_l("Incidents"), "exclamation-triangle")
 PEOPLE: Final = NavigationSection(_l("Staff"), "people")
 SETUP: Final = NavigationSection(_l("Setup"), "gear", has_tabs=False)
 
-_PLANNING: Final = (WORK, PLANS, FISCAL_YEAR, PARTICIPATION, DATA, DEADLINES, PEOPLE)
-_ADMINISTRATION: Final = (PROCESSES, INCIDENTS, SETUP, AUDIT)
-_HEADS: Final = ((WORK, PLANS, FISCAL_YEAR, DEADLINES, PARTICIPATION, DATA, PEOPLE), _ADMINISTRATION)
-_SECRETARIES: Final = ((WORK, PLANS, PARTICIPATION, FISCAL_YEAR, DATA, DEADLINES, PEOPLE), _ADMINISTRATION)
-_OTHER_ROLES: Final = (_PLANNING, _ADMINISTRATION)
-MENUS: Final[Mapping[str, tuple[tuple[NavigationSection, ...], ...]]] = {
-    "system_admin": (
-        (WORK, PROCESSES, INCIDENTS, PEOPLE, SETUP),
-        (PLANS, FISCAL_YEAR, PARTICIPATION, DATA, DEADLINES, AUDIT),
-    ),
-    "auditor": ((AUDIT, PLANS, FISCAL_YEAR, DEADLINES, PARTICIPATION, DATA, PEOPLE), (PROCESSES, INCIDENTS, SETUP)),
-    "governor": _HEADS,
-    "deputy_governor": _HEADS,
-    "cluster_head": _HEADS,
-    "province_office_head": _HEADS,
+_PLANNERS: Final = (WORK, PLANS, FISCAL_YEAR, PARTICIPATION, DATA, DEADLINES)
+_SECTIONS: Final = (*_PLANNERS, PEOPLE, PROCESSES, INCIDENTS, SETUP, AUDIT)
+_SECRETARIES: Final = (WORK, PLANS, PARTICIPATION, FISCAL_YEAR, DEADLINES)
+_PARTNERS: Final = (WORK, PLANS, FISCAL_YEAR)
+_OTHER_ROLES: Final = (WORK, PLANS, FISCAL_YEAR, DEADLINES)
+MENUS: Final[Mapping[str, tuple[NavigationSection, ...]]] = {
+    "system_admin": (WORK, PROCESSES, INCIDENTS, PEOPLE, SETUP),
+    "auditor": (AUDIT, PLANS, FISCAL_YEAR, DEADLINES),
+    "province_strategy": _PLANNERS,
+    "cluster_office": _PLANNERS,
     "province_committee": _SECRETARIES,
     "cluster_committee": _SECRETARIES,
+    "agency": (WORK, PLANS, FISCAL_YEAR, DATA),
+    "district_office": _PARTNERS,
+    "local_government": _PARTNERS,
+    "civil_society": _PARTNERS,
+    "business": _PARTNERS,
 }
-"""Each role's groups of sections, daily work first. A section is hidden from users who may open none of its pages."""
+"""The sections in which each role works. More lists the others, if the user may open one of their pages."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -88,9 +88,9 @@ class NavigationPage:
         keywords: Everyday English and Thai words by which the search also finds the page.
         is_setting: Whether Setup links to the page although it belongs to another section.
         tab_label: A shorter name for the tab, if `label` is too long or repeats the section's name.
-        view_of: The endpoint of the tab whose toolbar offers this page, if it has no tab of its own.
+        is_rare: Whether More lists the page instead of a tab.
+        has_records: Tells whether the page lists anything for the user. Until it does, More lists the page.
         shared_filters: The query parameters that the tab takes over from the current page.
-        national_only: Whether an installation for a single province or cluster hides the page.
         redirects_to: The other endpoints that show this page, such as the target of its redirect or of its form.
         blueprints: The other blueprints whose pages highlight the same section.
         template: The template whose headings the search reads.
@@ -106,9 +106,9 @@ class NavigationPage:
     keywords: str = field(default="", kw_only=True)
     is_setting: bool = field(default=False, kw_only=True)
     tab_label: LazyString | None = None
-    view_of: str = ""
+    is_rare: bool = False
+    has_records: Callable[[], bool] | None = None
     shared_filters: tuple[str, ...] = ()
-    national_only: bool = False
     redirects_to: tuple[str, ...] = ()
     blueprints: tuple[str, ...] = ()
     template: str = ""
@@ -126,7 +126,7 @@ class MenuEntry(NamedTuple):
     pages: tuple[NavigationPage, ...]
     url: str
     is_current: bool
-    starts_group: bool
+    is_folded: bool  # Whether More lists it.
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,7 +147,6 @@ class Location(NamedTuple):
     heading: LazyString | str = ""
     crumbs: Sequence[Link] = ()
     tabs: Sequence[Link] = ()
-    views: Sequence[Link] = ()
 
 
 def install_navigation(app: Flask, declared: Sequence[NavigationPage]) -> None:
@@ -188,25 +187,24 @@ def has_navigation() -> bool:
 
 def build_menu(user: Any) -> tuple[MenuEntry, ...]:
     """Return the main navigation for the position in which a user acts."""
-    groups = MENUS.get(user.capacity.role if user.capacity else "", _OTHER_ROLES)
+    own_sections = MENUS.get(user.capacity.role if user.capacity else "", _OTHER_ROLES)
     app = present_app()
     pages: dict[NavigationSection, list[NavigationPage]] = {}
     for page in navigation_pages():
         if may_open(app, page.endpoint, user):
             pages.setdefault(page.section, []).append(page)
     current = _current_page()
-    menu: list[MenuEntry] = []
-    for group in groups:
-        for position, section in enumerate(section for section in group if section in pages):
-            entry = MenuEntry(
-                section,
-                tuple(pages[section]),
-                cached_url_for(pages[section][0].endpoint),
-                is_current=current is not None and current.section is section,
-                starts_group=bool(menu) and position == 0,
-            )
-            menu.append(entry)
-    return tuple(menu)
+    return tuple(
+        MenuEntry(
+            section,
+            tuple(pages[section]),
+            cached_url_for(pages[section][0].endpoint),
+            is_current=current is not None and current.section is section,
+            is_folded=section not in own_sections,
+        )
+        for section in dict.fromkeys((*own_sections, *_SECTIONS))
+        if section in pages
+    )
 
 
 def _current_menu() -> tuple[MenuEntry, ...]:
@@ -231,26 +229,15 @@ def current_location() -> Location:
         return Location(heading=page.label, crumbs=crumbs)
     if not entry.section.has_tabs:
         return Location(page.label, page.label, crumbs if is_further_page else ())
-    return _tabbed_location(entry, page)
-
-
-def _tabbed_location(entry: MenuEntry, current: NavigationPage) -> Location:
-    pages_by_tab: dict[str, list[NavigationPage]] = {}
-    for page in entry.pages:
-        if page is current or not (page.national_only and own_unit()):
-            pages_by_tab.setdefault(page.view_of or page.endpoint, []).append(page)
     tabs = [
-        Link(pages[0].tab_label or pages[0].label, _tab_url(pages[0]), current in pages)
-        for pages in pages_by_tab.values()
+        Link(tab.tab_label or tab.label, _tab_url(tab), tab is page, is_folded=tab is not page and _is_folded(tab))
+        for tab in entry.pages
     ]
-    siblings = pages_by_tab.get(current.view_of or current.endpoint, [])
-    views = [Link(page.label, _tab_url(page), page is current) for page in siblings]
-    return Location(
-        title=current.label,
-        heading=entry.section.label,
-        tabs=tabs if len(tabs) > 1 else (),
-        views=views if len(views) > 1 else (),
-    )
+    return Location(title=page.label, heading=entry.section.label, tabs=tabs)
+
+
+def _is_folded(page: NavigationPage) -> bool:
+    return page.is_rare or (page.has_records is not None and not page.has_records())
 
 
 def _tab_url(page: NavigationPage) -> str:

@@ -16,6 +16,7 @@ from web.data.releases.views import blueprint as releases_blueprint
 from web.data.search import SOURCES as SEARCH_SOURCES
 from web.data.subpages import SUBPAGES
 from web.data.subscriptions.views import blueprint as subscriptions_blueprint
+from web.data.tabs import has_data_requests, has_subscriptions
 from web.data.withdrawable import WITHDRAWABLE
 
 AREA: Final = WebArea(
@@ -59,6 +60,7 @@ AREA: Final = WebArea(
             keywords="ask collect statistics ขอข้อมูล ส่งข้อมูล",
             shared_filters=("unit",),
             tab_label=_l("Requests"),
+            has_records=has_data_requests,
             template="data/requests/index.html",
         ),
         # This tab does not share `unit`, because a planner can read catalogues that they do not manage.
@@ -71,6 +73,7 @@ AREA: Final = WebArea(
             section=DATA,
             order=72,
             keywords="automatic updates feeds ดึงข้อมูลอัตโนมัติ",
+            has_records=has_subscriptions,
             template="data/subscriptions/index.html",
         ),
         NavigationPage(

@@ -28,12 +28,17 @@ class CatalogueChoice(QueryOrAction):
     unit = Code()
 
 
-def current_catalogue(read: Reading) -> str:
-    """Return the catalogue that the parameter `unit` names, or else the user's own."""
+def chosen_catalogue(read: Reading) -> str:
+    """Return the catalogue that the parameter `unit` names, or else the user's own. A hidden one is empty."""
     access = current_access(DataAccess)
     if unit := CatalogueChoice().unit:
-        return unit if access.may_read(unit) else abort(404)
-    return next(iter(readable_catalogues(read.session, access)), None) or abort(403)
+        return unit if access.may_read(unit) else ""
+    return next(iter(readable_catalogues(read.session, access)), "")
+
+
+def current_catalogue(read: Reading) -> str:
+    """Return the chosen catalogue, or respond with an error if there is none."""
+    return chosen_catalogue(read) or abort(404 if CatalogueChoice().unit else 403)
 
 
 def visible_measure(read: Reading, measure_id: int) -> Measure:

@@ -119,6 +119,12 @@ class SheetPreview:
         return SheetQuery().sheet_edit or self.is_unrecognised
 
     @property
+    def is_folded(self) -> bool:
+        """Whether the file was read without doubt or correction, and the user has not asked to see its cells."""
+        has_doubts = self.question or self.rejected or self.summary.differences
+        return not (has_doubts or self.choices or self.submitted or self.is_editing or SheetQuery().window())
+
+    @property
     def shows_rows(self) -> bool:
         """Whether the user has followed a link in the importer's own list of rows, which then stays open."""
         return bool(request.query_string) and SheetQuery().sheet is None

@@ -19,6 +19,7 @@ from web.participation.invitations import install_panels as install_invitations_
 from web.participation.next_action import meeting_action
 from web.participation.opinions import install_panels as install_opinions_panels
 from web.participation.opinions.blueprint import blueprint as opinions_blueprint
+from web.participation.opinions.views import has_consultations
 from web.participation.partnerships.panels import install_panels as install_partnerships_panels
 from web.participation.partnerships.views import blueprint as partnerships_blueprint
 from web.participation.search import SOURCES as SEARCH_SOURCES
@@ -62,6 +63,7 @@ AREA: Final = WebArea(
             section=PLANS,
             order=125,
             keywords="public hearings under way feedback ประชาพิจารณ์ เวทีรับฟัง",
+            has_records=has_consultations,
             template="opinions/index.html",
         ),
     ),

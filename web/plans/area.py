@@ -103,10 +103,12 @@ AREA: Final = WebArea(
             about=_l("Every plan that you may see, with its documents"),
             section=PLANS,
             order=30,
-            keywords="provincial provinces clusters แผนจังหวัด แผนกลุ่มจังหวัด แผนพัฒนา",
+            keywords="provincial provinces clusters planning cycles rounds submissions "
+            "แผนจังหวัด แผนกลุ่มจังหวัด แผนพัฒนา รอบการจัดทำแผน รอบแผน สถานะการส่งแผน",
             blueprints=(
                 "action_plans",
                 "action_rules",
+                "cycles",
                 "findings",
                 "ministry_answers",
                 "needs",
@@ -121,17 +123,6 @@ AREA: Final = WebArea(
                 "writing",
             ),
             template="plans/index.html",
-        ),
-        NavigationPage(
-            endpoint="cycles.index",
-            label=_l("Planning cycles"),
-            icon="kanban",
-            key="KeyB",
-            about=_l("Each cycle's progress and schedule"),
-            section=PLANS,
-            order=40,
-            keywords="rounds submissions provinces clusters รอบแผน สถานะการส่งแผน",
-            template="cycles/index.html",
         ),
         NavigationPage(
             endpoint="project_search.index",

@@ -134,20 +134,24 @@ SUBPAGES: Final = (
     ),
     subpages(
         Subpage(
-            "cycles.cycle", "all provinces status สถานะทุกจังหวัด", names=(_l("Board"),), template="cycles/board.html"
+            "cycles.cycle",
+            "all provinces status สถานะทุกจังหวัด",
+            names=(_l("Board"), _l("By cluster")),
+            template="cycles/board.html",
         ),
         Subpage(
             "cycles.calendar",
             "schedule deadlines",
-            names=(_l("Schedule and changes"),),
+            names=(_l("Schedule"), _l("Schedule and changes")),
             template="cycles/calendar.html",
         ),
         Subpage(
             "cycles.decisions",
-            "decisions resolutions policy criteria มติ นโยบาย หลักเกณฑ์",
+            "committee resolutions policy criteria observations มติ นโยบาย หลักเกณฑ์",
+            names=(_l("Open remarks"),),
             template="cycles/decisions.html",
         ),
-        Subpage("cycles.remarks", "observations", names=(_l("Open remarks"),), template="cycles/remarks.html"),
+        Subpage("cycles.steps", "grid ตาราง", title=_l("Every step")),
         locate=_newest_cycle,
     ),
 )

@@ -43,12 +43,12 @@ from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
-from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, list_plans
+from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, cycles, list_plans, next_dues
 from workflows.plans.queries.listing import SKIPPED_STATES, without_side_tasks
 from workflows.plans.rules.steps import STAGE_NAMES
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import DocumentState, FileRole
+from workflows.plans.states import CycleState, DocumentState, FileRole
 
 LATE = "late"
 ARRIVED_OVERDUE = "came_late"
@@ -227,11 +227,15 @@ def development_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
 @signed_in
 @describe_route(_l("List the plans you can access"), expect.ANY_USER)
 def index() -> str:
-    """List the plans that the user may see."""
+    """List the plans that the user may see, under headings that link to their cycles."""
     with reading() as read:
+        summaries = {cycle.code: cycle for cycle in cycles(read.session, visibility=sight())}
+        running = [code for code, cycle in summaries.items() if cycle.state == CycleState.ISSUED]
         return render_template(
             "plans/index.html",
             view=read_plan_list(read, PlanListCriteria.from_query(PlanListQuery())),
+            cycles=summaries,
+            next_dues=next_dues(read.session, running, now=read.now),
             states=STATES,
             may_open_cycle=may_open_cycle(read.session, current_user.actor.groups),
         )

@@ -41,7 +41,7 @@ def everywhere(story: ReviewStory, stage: str) -> list[str]:
 
 
 def cell(story: ReviewStory, stage: str) -> str:
-    return part(story, f"/cycles/{story.cycle}", rf'<a href="[^"]*TH-52#stage-{stage}".*?</a>')
+    return part(story, f"/cycles/{story.cycle}/steps", rf'<a href="[^"]*TH-52#stage-{stage}".*?</a>')
 
 
 def with_state(story: ReviewStory, state: str) -> set[str]:
@@ -126,13 +126,13 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Revi
     assert [one for one in shown if words not in one] == []
     assert "2 วัน พ้นกำหนดก่อนงานมาถึง 1 งาน" in part(story, "/deadlines", r"<main.*?</main>")
     assert "ในจำนวนนี้ 1 งานพ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines", r"<main.*?</main>")
-    (cycle,) = set(re.findall(r'href="(/cycles/FY[\w-]+)"', story.browser(NESDC).get("/cycles").text))
+    (cycle,) = set(re.findall(r'href="(/cycles/FY[\w-]+)"', story.browser(NESDC).get("/plans").text))
     counts = part(story, cycle, r'<p class="cluster board-counts.*?</p>')
-    assert "เกินกำหนด 2 หน่วยงาน" in counts  # Chiang Mai and the cluster, by their own committees
-    assert "พ้นกำหนดก่อนงานมาถึง 1 หน่วยงาน" in counts
+    assert "เกินกำหนด 2" in counts  # Chiang Mai and the cluster, by their own committees
+    assert "พ้นกำหนดก่อนงานมาถึง 1" in counts
     assert [with_state(story, state) for state in ("late", "came_late")] == [{"NU1", "TH-50"}, {"TH-52"}]
-    country = part(story, "/deadlines/map", r"<main.*?</main>")
-    assert all(said in country for said in ("1 จังหวัด", "จังหวัดเชียงใหม่", "ลำปาง: พ้นกำหนดก่อนงานมาถึง"))
+    country = part(story, "/deadlines", r"<main.*?</main>")
+    assert all(said in country for said in ("จังหวัดเชียงใหม่", "ลำปาง: พ้นกำหนดก่อนงานมาถึง"))
     assert re.search(r"ลำปาง,0,0,\d+,1\s", story.browser(NESDC).get("/deadlines/map.csv").text)
     month = story.browser(NESDC).get("/deadlines/calendar.csv").text.splitlines()
     assert [line.rpartition(",")[2] for line in month if task.name in line] == ["พ้นกำหนดก่อนงานมาถึง"]
@@ -140,7 +140,7 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Revi
     late = story.browser(NESDC).get("/deadlines/late.csv").text.splitlines()
     (columns,) = (line.split(",") for line in late if task.name in line)
     assert (columns[7], columns[14]) == ("0", "2")  # late by its own fault, and since it came
-    assert task.name in part(story, "/deadlines/causes?cause=came_late", r"<main.*?</main>")
+    assert task.name in part(story, "/deadlines/rates?cause=came_late", r"<main.*?</main>")
     assert "พ้นกำหนดก่อนงานมาถึง,1,1," in story.browser(NESDC).get("/deadlines/causes.csv").text
     assert re.search(r"ลำปาง,[^,]*,1,0,0", story.browser(NESDC).get("/deadlines/rates.csv").text)  # the committee's own
     (told,) = news(story, GOVERNOR)

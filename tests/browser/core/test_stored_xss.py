@@ -59,9 +59,8 @@ NAMED = {
     "nesdc@TH": (
         "/tasks",
         "/plans",
-        "/cycles",
         f"/cycles/{CYCLE}",
-        f"/cycles/{CYCLE}/clusters",
+        f"/cycles/{CYCLE}/steps",
         f"/cycles/{CYCLE}/calendar",
         "/cycles/new",
         *(f"/plans/{CYCLE}/NU1?tab={tab}" for tab in OF_A_CLUSTER),

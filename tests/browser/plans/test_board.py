@@ -51,16 +51,14 @@ def test_a_phone_lists_the_board_and_every_page_is_accessible(product: Product, 
     def look(name: str) -> None:
         findings[name] = flaws(phone)
 
-    # A phone shows a list instead of the board.
     phone.goto(f"{address}/cycles/{CYCLE}")
     look("the board")
-    expect(phone.locator(".board")).to_be_hidden()
-    row = phone.locator(".board-list li").filter(has_text="เชียงใหม่")
+    row = phone.locator(".stage-board-unit").filter(has_text="เชียงใหม่")
     expect(row).to_contain_text("วางแผนงาน")
     expect(row).to_contain_text("เกินกำหนด 2 วันทำการ")
     expect(row.get_by_role("link")).to_have_attribute("href", re.compile(rf"/plans/{CYCLE}/TH-50"))
 
-    for path in ("", f"/{CYCLE}?state=done", f"/{CYCLE}/clusters", "/new"):
+    for path in (f"/{CYCLE}?state=done", f"/{CYCLE}/steps", "/new"):
         phone.goto(f"{address}/cycles{path}")
         look(f"/cycles{path}")
     phone.get_by_label("ทั้งประเทศ").check()
@@ -88,7 +86,7 @@ def test_a_phone_lists_the_board_and_every_page_is_accessible(product: Product, 
     look("the calendar with a re-issue")
     phone.goto(f"{address}/notifications")
     look("/notifications")
-    for path in ("", "/calendar", "/map", "/rates"):
+    for path in ("", "/calendar", "/rates"):
         phone.goto(f"{address}/deadlines{path}")
         look(f"/deadlines{path}")
 
@@ -98,7 +96,7 @@ def test_a_phone_lists_the_board_and_every_page_is_accessible(product: Product, 
 
 def test_a_cluster_folds_and_the_address_keeps_it(address: str, desk: Page) -> None:
     sign_in(desk, address, person=DESK)
-    desk.goto(f"{address}/cycles/{CYCLE}")
+    desk.goto(f"{address}/cycles/{CYCLE}/steps")
     rows = desk.locator(".board-row")
     fold = desk.locator("[data-fold]")
     expect(rows.first).to_be_visible()
@@ -118,7 +116,7 @@ def test_a_cluster_folds_and_the_address_keeps_it(address: str, desk: Page) -> N
 def test_heads_stay_and_arrows_walk_from_cell_to_cell(address: str, desk: Page) -> None:
     sign_in(desk, address, person=DESK)
     desk.set_viewport_size({"width": 1000, "height": 420})
-    desk.goto(f"{address}/cycles/{CYCLE}")
+    desk.goto(f"{address}/cycles/{CYCLE}/steps")
     unit = desk.locator(".board-row .board-unit").first
     before = unit.bounding_box()
     expect(desk.locator("[data-board-more]")).to_be_visible()
@@ -206,12 +204,10 @@ def test_without_script_the_board_folds_and_filters_too(
 ) -> None:
     page = own_page("desk", java_script_enabled=False)
     sign_in(page, address, person=DESK)
-    page.goto(f"{address}/cycles/{CYCLE}")
+    page.goto(f"{address}/cycles/{CYCLE}/steps")
 
     page.locator("[data-fold]").click()
     expect(page.locator(".board-row").first).to_be_hidden()
-    page.locator("[data-filters] > summary").click()
-    page.locator("#state").select_option("late")
-    page.locator("[data-filters] button").click()
+    page.locator(".board-counts a").first.click()
 
-    expect(page).to_have_url(re.compile(r"fold=NU1.*state=late"))
+    expect(page).to_have_url(re.compile(r"state=late.*fold=NU1"))

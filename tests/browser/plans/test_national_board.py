@@ -37,7 +37,7 @@ def test_the_board_opens_at_the_present_step_and_terms_stay_whole(
     screening = bodies.task("screen")
     sign_in(desk, address, person=bodies.actor(screening).id)
 
-    desk.goto(f"{address}/cycles/{cycle}")
+    desk.goto(f"{address}/cycles/{cycle}/steps")
     expect(desk.locator("[data-now]").last).to_be_in_viewport(ratio=0.95)
     expect(desk.locator("[data-board-before]")).to_be_visible()
     expect(desk.locator(".board-cluster .chip")).to_be_in_viewport(ratio=0.95)

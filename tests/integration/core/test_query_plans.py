@@ -70,7 +70,7 @@ def test_no_page_of_the_inbox_reads_a_whole_table(country: QueryPlanInspector, t
 
 
 @pytest.mark.both_databases
-@pytest.mark.parametrize("address", ["/plans", "/plans?state=late", "/cycles", "/cycles/FY2571-NEW", "/notifications"])
+@pytest.mark.parametrize("address", ["/plans", "/plans?state=late", "/cycles/FY2571-NEW", "/notifications"])
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])
 def test_no_other_list_reads_a_whole_table(country: QueryPlanInspector, address: str, position: str) -> None:
     browser = country.browser(position)
@@ -84,7 +84,7 @@ def test_no_other_list_reads_a_whole_table(country: QueryPlanInspector, address:
 
 
 @pytest.mark.both_databases
-@pytest.mark.parametrize("part", ["", "?step=draft&show=all", "/calendar", "/map", "/rates", "/causes", "/late.csv"])
+@pytest.mark.parametrize("part", ["", "?step=draft&show=all", "/calendar", "/rates", "/rates?cause=", "/late.csv"])
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])
 def test_no_page_of_deadlines_reads_a_whole_table(country: QueryPlanInspector, part: str, position: str) -> None:
     browser = country.browser(position)

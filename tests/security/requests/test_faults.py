@@ -152,7 +152,6 @@ def _pages(browser: Browser, most: int = 30) -> list[str]:
     found: dict[str, None] = {
         "/tasks": None,
         "/plans": None,
-        "/cycles": None,
         "/notifications": None,
         "/sessions": None,
     }

@@ -65,7 +65,7 @@ def _signed_in(product: Product, office: str) -> Browser:
 
 def _pages(browser: Browser, most: int = 25) -> dict[str, str]:
     """Follow the links of the pages; return page by address."""
-    todo, found, seen = ["/tasks", "/plans", "/cycles", "/processes", "/operations", "/sessions"], {}, set()
+    todo, found, seen = ["/tasks", "/plans", "/processes", "/operations", "/sessions"], {}, set()
     while todo and len(found) < most:
         address = todo.pop(0)
         answer = browser.get(address)

@@ -24,6 +24,7 @@ def office(sqlite_url: str) -> Iterator[Office]:
 
 
 ENTRIES = "//nav[@class='rail']/ul/li/a"
+UNDER_MORE = "//li[@class='rail-more']//div[not(@class)]/a"
 
 
 def test_every_role_finds_each_of_its_pages_once_and_in_the_same_section(office):
@@ -43,11 +44,12 @@ def test_every_role_finds_each_of_its_pages_once_and_in_the_same_section(office)
 
 
 @pytest.mark.parametrize(
-    ("person", "entries"),
+    ("person", "own_count", "entries"),
     [
-        ("somchai", ["/tasks", "/plans", "/monitoring", "/participation", "/data", "/deadlines", "/offices"]),
+        ("somchai", 6, ["/tasks", "/plans", "/monitoring", "/participation", "/data", "/deadlines", "/offices"]),
         (
             "admin",
+            5,
             [
                 "/tasks",
                 "/processes",
@@ -63,18 +65,19 @@ def test_every_role_finds_each_of_its_pages_once_and_in_the_same_section(office)
         ),
     ],
 )
-def test_every_page_opens_from_its_section_and_no_shortcut_is_shared(office, person, entries):
+def test_every_page_opens_from_its_section_and_no_shortcut_is_shared(office, person, own_count, entries):
     browser = office.browser(person)
     inbox = html.fromstring(browser.get("/tasks").text)
     reached = set(entries)
+    listed = {office.app.url_map.bind("").build(place.endpoint) for place in PLACES}
 
     for url in entries:
         page = html.fromstring(browser.get(url, follow_redirects=True).text)
         reached.update(page.xpath("(//nav[@id='page-tabs'] | //ul[@class='places'])//a/@href"))
-    analysis = html.fromstring(browser.get("/deadlines/rates").text)
-    reached.update(analysis.xpath("//div[@class='toolbar']/nav/a/@href"))
+        reached.update(set(page.xpath("//div[contains(@class, 'toolbar-actions')]//a/@href")) & listed)
 
-    assert inbox.xpath(f"{ENTRIES}/@href") == entries
+    assert inbox.xpath(f"{ENTRIES}/@href") == entries[:own_count]
+    assert inbox.xpath(f"{UNDER_MORE}/@href") == entries[own_count:]
     assert set(inbox.xpath("//a[@data-goto]/@href")) <= reached
     assert len(inbox.xpath("//@data-goto")) == len(set(inbox.xpath("//@data-goto")))
     for url in reached:

@@ -70,7 +70,7 @@ def test_somebody_sees_their_own_province_and_never_the_neighbour(product: Produ
     own, foreign = clock_of(product, "TH-52"), clock_of(product, "TH-51")
     planner = browser(product, PLANNER)
 
-    for path in ("", "/calendar?month=2026-03", "/map", "/rates", "/causes", "?unit=TH-51&show=all"):
+    for path in ("", "/calendar?month=2026-03", "/rates", "/rates?cause=", "?unit=TH-51&show=all"):
         assert "ลำพูน" not in planner.get(f"/deadlines{path}").text.replace('aria-label="จังหวัด', "")
     assert planner.get(f"/deadlines/{own}").status_code == 200
     assert planner.get(f"/deadlines/{foreign}").status_code == 404
@@ -112,7 +112,7 @@ def test_only_the_late_office_is_invited_to_add_a_cause(product):
     link = f"/{clock_of(product, 'TH-51')}#cause"  # Another test gives TH-52 a cause.
     planner, above = browser(product, NEIGHBOUR), browser(product, NESDC)
 
-    for page in ("/deadlines", "/deadlines/causes?cause="):
+    for page in ("/deadlines", "/deadlines/rates?cause="):
         assert link in planner.get(page).text
         assert link not in above.get(page).text
 
@@ -128,8 +128,8 @@ def test_a_cause_is_kept_with_its_note_and_counted(product: Product) -> None:
     assert "โปรดเขียนในหมายเหตุ" in refused.text
     assert taken.status_code == 303
     assert "รอสำนักงานเกษตร" in planner.get(path).text  # what was said before stays in the history
-    said = words(planner.get("/deadlines/causes?cause=quorum").text)
-    assert "ทราบสาเหตุแล้ว 1 งาน จากงานที่เกินกำหนด 1 งาน" in said
+    said = words(planner.get("/deadlines/rates?cause=quorum").text)
+    assert re.search("องค์ประชุม\\S* 1 1", said)
     assert "ประชุม 30 มี.ค." in planner.get(path).text
     assert "ประชุม 30 มี.ค." not in said + browser(product, NESDC).get(path).text
 
@@ -187,11 +187,11 @@ def test_what_a_day_of_the_month_has_no_room_for_is_one_click_away(tmp_path: Pat
 def test_the_map_and_the_rates_say_in_a_table_what_they_draw(product: Product) -> None:
     desk = browser(product, NESDC)
 
-    country, rates = desk.get("/deadlines/map").text, words(desk.get("/deadlines/rates").text)
+    country, rates = desk.get("/deadlines/map", follow_redirects=True).text, words(desk.get("/deadlines/rates").text)
 
     assert country.count("data-area=") == 77
     assert map_classes(country)["TH-52"] == "ไม่เกินหนึ่งเดือน"
-    assert re.search("ลำปาง 1[01] 1 \\d", words(country))
+    assert re.search("ลำปาง 1[01] วัน", words(country))
     assert "ลำปาง" in rates
 
 

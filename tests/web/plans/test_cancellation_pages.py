@@ -54,7 +54,7 @@ def test_a_cancelled_five_year_plan_leaves_the_public_site_and_frees_its_year(da
         assert planner.post(cancel, {"reason": REASON}).status_code == 303
 
         assert planner.get(public).status_code == 404
-        for url in ("/plans", "/cycles", f"{plan}?tab=all", f"/cycles/{office.cycle}/clusters"):
+        for url in ("/plans", f"{plan}?tab=all", f"/cycles/{office.cycle}/steps"):
             assert planner.get(url).status_code == 200, url
         opening = planner.get(link(planner.get(plan), "@data-start-again"))
         form = dict(html.fromstring(opening.text).xpath("//main//form")[0].form_values())

@@ -36,6 +36,16 @@ def product(database_url: str, tmp_path: Path) -> Iterator[Product]:
     product.close()
 
 
+def test_closing_an_empty_batch_asks_first(product: Product) -> None:
+    cycle = product.open_cycle([LAMPHUN])
+    desk, task = begin(product, cycle, "close_intake", DESK)
+
+    asked = desk.post(f"/tasks/{task}/complete", {"v:outcome": "close"})
+
+    assert (asked.status_code, product.open(cycle)) == (200, ["close_intake"])
+    assert "ลำพูน" in asked.text
+
+
 def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(product: Product) -> None:
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})

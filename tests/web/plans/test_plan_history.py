@@ -101,7 +101,7 @@ def test_a_province_hears_that_its_cluster_has_closed_and_has_no_days_left_on_th
         True,
         False,
     ]
-    cell = read(bodies, NESDC, f"/cycles/{cycle}", "//td[contains(@class, 'cell-closed')]")
+    cell = read(bodies, NESDC, f"/cycles/{cycle}/steps", "//td[contains(@class, 'cell-closed')]")
     assert cell == "กลุ่มจังหวัดปิดรับแล้ว ส่งเป็นข้อมูลเพิ่มเติมได้"
 
 

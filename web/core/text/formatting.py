@@ -332,6 +332,7 @@ def install_formatting(app: Flask) -> None:
     install_years(app)
     app.jinja_env.filters.update(
         bangkok_date=bangkok_date,
+        near_date=near_date,
         short_date=short_date,
         long_date=long_date,
         weekday_date=weekday_date,

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from web.deadlines.overview import (  # noqa: F401  # they add their pages to the blueprint
     calendar,
-    country_map,
     due_date,
     exports,
     on_time_rates,

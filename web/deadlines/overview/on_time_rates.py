@@ -1,11 +1,13 @@
-"""Views for the heat map of on-time rates by unit and month, and for the counts of delay causes."""
+"""The page with the heat map of on-time rates by unit and month, and the counts of delay causes."""
 
 from __future__ import annotations
 
-from flask import render_template
+from flask import render_template, url_for
 from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
 
-from web.core.composition import reading
+from web.core.composition import Reading, reading
+from web.core.http.moved_pages import redirect_with_filters
 from web.core.inputs import OneOf, Query
 from web.core.pagination import UncountedPage
 from web.core.permissions import expect
@@ -20,6 +22,7 @@ from web.deadlines.overview.views import area_filter_choices, blueprint, place_n
 from workflows.deadlines.overview import (
     Lateness,
     Rate,
+    VisibleUnits,
     WorklistFilter,
     months_until,
     on_time_rates,
@@ -39,7 +42,7 @@ class CauseQuery(Query):
 @signed_in
 @describe_route(_l("On-time rates by unit and month"), expect.ANY_USER)
 def rates() -> str:
-    """Show the share of each month's due dates that each unit met."""
+    """Show the share of each month's due dates that each unit met, and why steps are late."""
     filters = DeadlineFilters.from_query()
     with reading() as read:
         full_extent = current_visible_units(read)
@@ -50,55 +53,53 @@ def rates() -> str:
             if unit_rates
             else count_arrived_overdue(read.session, filters.narrow_units(full_extent), months, now=read.now)
         )
-    sums = [sum((unit.months.get(month, Rate(0, 0)) for unit in unit_rates), Rate(0, 0)) for month in months]
-    return render_template(
-        "deadlines/rates.html",
-        filters=filters,
-        choices=area_filter_choices(full_extent, filters),
-        months=months,
-        units=unit_rates,
-        arrived_overdue=came_late,
-        monthly_totals=sums,
-        overall_rate=sum(sums, Rate(0, 0)),
-        format_cell=RateCellFormatter(),
-        place_name=place_name,
-        place_title=place_title,
-        cluster_name=cluster_name,
-        region_name=region_name,
-    )
+        sums = [sum((unit.months.get(month, Rate(0, 0)) for unit in unit_rates), Rate(0, 0)) for month in months]
+        return render_template(
+            "deadlines/rates.html",
+            filters=filters,
+            choices=area_filter_choices(full_extent, filters),
+            months=months,
+            units=unit_rates,
+            arrived_overdue=came_late,
+            monthly_totals=sums,
+            overall_rate=sum(sums, Rate(0, 0)),
+            format_cell=RateCellFormatter(),
+            place_name=place_name,
+            place_title=place_title,
+            cluster_name=cluster_name,
+            region_name=region_name,
+            **_cause_context(read, filters, filters.narrow_units(full_extent)),
+        )
 
 
 @blueprint.get("/causes")
 @signed_in
-@describe_route(_l("The causes of delay"), expect.ANY_USER)
-def causes() -> str:
-    """Count the late steps by cause, and list those with the selected cause."""
-    filters = DeadlineFilters.from_query()
+@describe_route(_l("Redirect to the causes of delay"), expect.ANY_USER)
+def causes() -> Response:
+    """Redirect the URL that earlier releases used for a page with only the causes."""
+    return redirect_with_filters(url_for("deadlines.rates"))
+
+
+def _cause_context(read: Reading, filters: DeadlineFilters, extent: VisibleUnits) -> dict[str, object]:
+    """Return the template context that counts the late steps by cause, and lists those with the selected cause."""
     selected_cause = CauseQuery().cause
-    with reading() as read:
-        full_extent = current_visible_units(read)
-        extent = filters.narrow_units(full_extent)
-        sums = sums_by_cause(read.session, extent, now=read.now)
-        work_page = worklist(
-            read.session,
-            extent,
-            WorklistFilter(lateness=Lateness.LATE, cause=selected_cause),
-            now=read.now,
-            days_off_of=unit_holidays_lookup(read.session),
-            page=filters.page,
-        )
-        return render_template(
-            "deadlines/causes.html",
-            filters=filters,
-            choices=area_filter_choices(full_extent, filters),
-            monthly_totals=sums,
-            late=sum(entry.steps for entry in sums),
-            explained=sum(entry.steps for entry in sums if entry.cause),
-            largest_count=max((entry.steps for entry in sums), default=1),
-            selected_cause=selected_cause,
-            found=work_page,
-            pagination=UncountedPage("page", work_page.page, work_page.more),
-            lines=build_deadline_rows(read, work_page.items, with_last_action=False),
-            may_explain=may_act(read, "explain"),
-            now=read.now,
-        )
+    context: dict[str, object] = {
+        "causes": sums_by_cause(read.session, extent, now=read.now),
+        "selected_cause": selected_cause,
+    }
+    if selected_cause is None:
+        return context
+    work_page = worklist(
+        read.session,
+        extent,
+        WorklistFilter(lateness=Lateness.LATE, cause=selected_cause),
+        now=read.now,
+        days_off_of=unit_holidays_lookup(read.session),
+        page=filters.page,
+    )
+    return context | {
+        "pagination": UncountedPage("page", work_page.page, work_page.more),
+        "lines": build_deadline_rows(read, work_page.items, with_last_action=False),
+        "may_explain": may_act(read, "explain"),
+        "now": read.now,
+    }

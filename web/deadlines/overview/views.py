@@ -14,14 +14,17 @@ from typing import Any
 from flask import Blueprint, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
 
 from web.core.composition import reading
+from web.core.http.moved_pages import redirect_with_filters
 from web.core.http.preferences import select_locale
 from web.core.pagination import UncountedPage
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import cluster_name, is_within, region_name
+from web.deadlines.overview.country_map import delay_map
 from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, may_act, unit_holidays_lookup
 from web.deadlines.overview.labels import BoardCellFormatter
 from web.deadlines.overview.list_rows import build_deadline_rows
@@ -91,6 +94,7 @@ def index() -> str:
             filters=filters,
             board=board,
             matching_rows=matching_rows,
+            delay_map=delay_map(filters.narrow_units(extent), matching_rows),
             groups=tuple(_group_by_region(matching_rows, filters)),
             lines=build_deadline_rows(read, work_page.items),
             found=work_page,
@@ -107,6 +111,14 @@ def index() -> str:
             min_units_for_board=MIN_UNITS_FOR_BOARD,
             address_of=deadline_url_prefix(),
         )
+
+
+@blueprint.get("/map")
+@signed_in
+@describe_route(_l("Redirect to the overdue map"), expect.ANY_USER)
+def country() -> Response:
+    """Redirect the URL that earlier releases used for a page with only the map."""
+    return redirect_with_filters(url_for("deadlines.index"))
 
 
 def place_name(place: DeadlineBoardUnit) -> str:

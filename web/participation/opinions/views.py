@@ -9,9 +9,9 @@ from __future__ import annotations
 from flask import render_template, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
-from web.core.composition import directory, reading
+from web.core.composition import current_or_new_reading, directory, reading
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -28,11 +28,7 @@ from workflows.plans.access.edition_access import is_regional_or_national
 from workflows.plans.models import Consultation, CycleUnit, Document, OpinionGroup
 
 
-@blueprint.get("/opinions")
-@signed_in
-@describe_route(_l("Consultation rounds"), expect.ANY_USER)
-def index() -> str:
-    """List the rounds that the user may open, with those in progress first."""
+def _rounds_of_user() -> Select[Consultation, Document, bool]:
     actor = current_user.actor
     visibility = sight()
     is_assigned = Consultation.id.in_(select(OpinionGroup.consultation_id).where(OpinionGroup.owner.in_(actor.groups)))
@@ -41,12 +37,27 @@ def index() -> str:
         if is_regional_or_national(actor.capacity)
         else Document.unit == (visibility.seat or visibility.home)
     )
-    query = (
+    return (
         select(Consultation, Document, is_own_plan.label("own"))
         .join(Document, Document.id == Consultation.document_id)
         .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
         .where(is_own_plan | is_assigned)
     )
+
+
+def has_consultations() -> bool:
+    """Return whether the user may open any round."""
+    with current_or_new_reading() as read:
+        return bool(read.session.scalar(select(_rounds_of_user().exists())))
+
+
+@blueprint.get("/opinions")
+@signed_in
+@describe_route(_l("Consultation rounds"), expect.ANY_USER)
+def index() -> str:
+    """List the rounds that the user may open, with those in progress first."""
+    actor = current_user.actor
+    query = _rounds_of_user()
     with reading() as read:
         page = offset_page("page", read.session.scalars(select(func.count()).select_from(query.subquery())).one())
         ordered = query.order_by(Consultation.closed_at.is_not(None), Consultation.id.desc())

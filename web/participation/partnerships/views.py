@@ -56,7 +56,7 @@ blueprint = Blueprint("partnerships", __name__)
 set_access_heading(blueprint, "participation")
 blueprint.add_app_template_global(lambda: labels, "partnership_words")
 blueprint.add_app_template_global(queries.may_deliver, "may_deliver")
-add_tab("partnerships.index", _l("Partnerships"), 50)
+add_tab("partnerships.index", _l("Partnerships"), 50, once_in=[Partnership.unit, Offer.unit])
 
 
 class CommitmentFilter(Query):

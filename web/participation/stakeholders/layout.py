@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
+from flask import url_for
 from flask_babel import LazyString
+from sqlalchemy import exists, or_, select
+from sqlalchemy.orm import InstrumentedAttribute
 
-from web.core.composition import current_access
+from web.core.composition import current_access, current_or_new_reading
+from web.core.navigation import Link
 from web.data.labels import area_label
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 
 _TABS: Final[dict[str, tuple[int, str, LazyString]]] = {}
+_UNIT_COLUMNS: Final[dict[str, Sequence[InstrumentedAttribute[str]]]] = {}
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,6 +42,19 @@ class UnitFrame:
         """The labels of the tabs by endpoint, in order."""
         return {endpoint: label for _, endpoint, label in sorted(_TABS.values())}
 
+    def tab_links(self, current: str) -> list[Link]:
+        """Return the tabs. More lists those that wait for their first record."""
+        return [
+            Link(label, url_for(endpoint, unit=self.unit), endpoint == current, is_folded=self._is_unused(endpoint))
+            for endpoint, label in self.tabs.items()
+        ]
+
+    def _is_unused(self, endpoint: str) -> bool:
+        if not (columns := _UNIT_COLUMNS[endpoint]):
+            return False
+        with current_or_new_reading() as read:
+            return not read.session.scalar(select(or_(*(exists().where(column == self.unit) for column in columns))))
+
 
 def unit_frame(unit: str) -> UnitFrame:
     """Return the frame of a unit, or respond with 404 if the user may not read it."""
@@ -51,6 +70,7 @@ def writable_frame(unit: str) -> UnitFrame:
     return frame
 
 
-def add_tab(endpoint: str, label: LazyString, order: int) -> None:
-    """Add a tab for an endpoint that takes `unit`."""
+def add_tab(endpoint: str, label: LazyString, order: int, once_in: Sequence[InstrumentedAttribute[str]] = ()) -> None:
+    """Add a tab for an endpoint that takes `unit`. With `once_in`, it shows once one of those columns has the unit."""
     _TABS[endpoint] = (order, endpoint, label)
+    _UNIT_COLUMNS[endpoint] = once_in

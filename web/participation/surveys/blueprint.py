@@ -21,7 +21,7 @@ SURVEY_PATH: Final = "/surveys/<int:survey_id>"
 
 blueprint = Blueprint("surveys", __name__)
 set_access_heading(blueprint, "participation")
-add_tab("surveys.index", _l("Surveys"), 30)
+add_tab("surveys.index", _l("Surveys"), 30, once_in=[Survey.unit])
 
 
 def load_survey(read: Reading, survey_id: int, *, write: bool = False) -> tuple[Survey, UnitFrame]:

@@ -1,4 +1,4 @@
-"""The pages that list, open and reschedule planning cycles, and show their boards and calendars."""
+"""The pages that open and reschedule planning cycles, and show their boards and calendars."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from web.plans.cycles import (  # noqa: F401  # they add their pages
     remarks,
     reopen_intake,
     rescheduling,
+    stage_board,
     undo_reschedule,
 )
 from web.plans.cycles.views import blueprint

@@ -9,8 +9,10 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
 
-from web.core.inputs import Code, Many, OneOf, Query
+from engine import fold
+from web.core.inputs import Code, Many, OneOf, Query, SearchText
 from web.core.text.areas import is_within
+from web.core.text.translated_names import translated
 from workflows.plans.queries import Board, BoardRow, CellState, UnitBoardStatus, count_by_status
 
 MAX_COLLAPSED_GROUPS = 40
@@ -23,6 +25,7 @@ class BoardQuery(Query):
 
     region = Code(limit=50)
     cluster = Code(limit=50)
+    text = SearchText(name="q")
     state = OneOf(UnitBoardStatus)
     collapsed = Many(str, name="fold")
 
@@ -33,6 +36,7 @@ class BoardFilter:
 
     region: str
     cluster: str
+    text: str
     status: UnitBoardStatus | None
     collapsed_codes: tuple[str, ...]
 
@@ -44,6 +48,7 @@ class BoardFilter:
         return cls(
             region=region,
             cluster=cluster,
+            text=query.text,
             status=query.state,
             collapsed_codes=tuple(sorted({code[:50] for code in query.collapsed[:MAX_COLLAPSED_GROUPS] if code})),
         )
@@ -53,6 +58,7 @@ class BoardFilter:
         parts: dict[str, str | Sequence[str] | None] = {
             "region": self.region,
             "cluster": self.cluster,
+            "q": self.text,
             "state": self.status.value if self.status else None,
             "fold": self.collapsed_codes,
             **changes,
@@ -66,7 +72,7 @@ class BoardFilter:
     @property
     def is_active(self) -> bool:
         """Whether any filter is active."""
-        return bool(self.region or self.cluster or self.status)
+        return bool(self.region or self.cluster or self.text or self.status)
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,7 +106,6 @@ class BoardView:
     board_filter: BoardFilter
     regions: tuple[RegionGroup, ...]
     total_counts: Mapping[UnitBoardStatus, int]  # counts for all visible units, regardless of the filter
-    shown_count: int
     region_choices: tuple[tuple[str, str], ...]
     cluster_choices: tuple[tuple[str, str], ...]
 
@@ -113,7 +118,7 @@ class BoardView:
 def build_board_view(board: Board, criteria: BoardFilter, *, region_name: Namer, cluster_name: Namer) -> BoardView:
     """Filter the rows, and group them by region and cluster."""
     board = _without_empty_columns(board)
-    rows = [row for row in board.rows if _matches_filter(row, criteria)]
+    rows = [row for row in board.rows if _matches_filter(row, criteria, cluster_name)]
     regions = tuple(
         RegionGroup(
             code=code,
@@ -130,7 +135,6 @@ def build_board_view(board: Board, criteria: BoardFilter, *, region_name: Namer,
         board_filter=criteria,
         regions=regions,
         total_counts=count_by_status(board.rows),
-        shown_count=len(rows),
         region_choices=tuple((code, region_name(code)) for code in dict.fromkeys(row.region for row in board.rows)),
         cluster_choices=tuple(
             (code, cluster_name(code))
@@ -140,30 +144,18 @@ def build_board_view(board: Board, criteria: BoardFilter, *, region_name: Namer,
     )
 
 
-def by_cluster(board: Board, cluster_name: Namer) -> tuple[ClusterGroup, ...]:
-    """Return the clusters with their counts, for the overview."""
-    return tuple(_clusters(board.rows, BoardFilter("", "", None, ()), cluster_name))
-
-
-def visible_statuses(board: Board) -> list[UnitBoardStatus]:
-    """Return the statuses that get a column and a filter. The rare ones appear only if they occur."""
-    return [
-        status
-        for status, count in count_by_status(board.rows).items()
-        if count or status not in {UnitBoardStatus.REVIEW_SKIPPED, UnitBoardStatus.CANCELLED}
-    ]
-
-
 def _without_empty_columns(board: Board) -> Board:
     used = {cell.stage for row in board.rows for cell in row.cells if cell.state is not CellState.NONE}
     rows = (replace(row, cells=tuple(cell for cell in row.cells if cell.stage in used)) for row in board.rows)
     return replace(board, stages=tuple(stage for stage in board.stages if stage.code in used), rows=tuple(rows))
 
 
-def _matches_filter(row: BoardRow, criteria: BoardFilter) -> bool:
+def _matches_filter(row: BoardRow, criteria: BoardFilter, cluster_name: Namer) -> bool:
+    names = (row.name, translated(row.name), cluster_name(row.cluster or ""))
     return (
         (not criteria.region or row.region == criteria.region)
         and (not criteria.cluster or row.cluster == criteria.cluster)
+        and (not criteria.text or any(fold(criteria.text) in fold(name) for name in names))
         and (criteria.status is None or row.overall_status is criteria.status)
     )
 

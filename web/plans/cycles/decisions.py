@@ -1,4 +1,4 @@
-"""The page that lists the decisions of a planning cycle by meeting.
+"""The page that lists the decisions of a planning cycle by meeting, below the remarks that are still open.
 
 A body is a committee or signer, and a circular is the official letter that reports the Cabinet's decision.
 """
@@ -20,6 +20,7 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import mask_for_partner_by_key
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
+from web.plans.cycles.remarks import read_open_remarks
 from web.plans.cycles.views import blueprint, cycle_header_context, read_board
 from workflows.core.calendar import day_of
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
@@ -47,8 +48,7 @@ def decisions(code: str) -> str:
     before = int_cursor("before")
     body = DecisionQuery().body
     with reading() as read:
-        # This raises an error if the user may not see the cycle.
-        read_board(read, code)
+        units = {row.unit for row in read_board(read, code).rows}
         cycle = get_cycle(read.session, code)
         entries = decided_in_cycle(read.session, cycle, sight(), body=body, before=before, limit=DECISIONS_PER_PAGE + 1)
         entries, pagination = cursor_page("before", entries, DECISIONS_PER_PAGE, lambda entry: entry.decision.id)
@@ -56,6 +56,7 @@ def decisions(code: str) -> str:
         return render_template(
             "cycles/decisions.html",
             **cycle_header_context(read, code),
+            remarks=read_open_remarks(read, cycle, units),
             meetings=_by_meeting(entries),
             circulars={
                 entry.decision.id: circular_number_for_decision(entry.decision, circulars_to(read, entry.instance_id))

@@ -37,17 +37,6 @@ ICONS = {
     CellState.DONE: "check-lg",
     CellState.DONE_LATE: "check-lg",
 }
-STATUS_ICONS = {
-    UnitBoardStatus.LATE: "exclamation-circle-fill",
-    UnitBoardStatus.CAME_LATE: "exclamation-triangle",
-    UnitBoardStatus.DUE_SOON: "clock",
-    UnitBoardStatus.ON_TIME: "hourglass-split",
-    UnitBoardStatus.WAITING: "three-dots",
-    UnitBoardStatus.REVIEW_SKIPPED: "exclamation-triangle",
-    UnitBoardStatus.DONE: "check-lg",
-    UnitBoardStatus.REJECTED: "x-lg",
-    UnitBoardStatus.CANCELLED: "x-lg",
-}
 STATUS_TONES = {
     UnitBoardStatus.LATE: "late",
     UnitBoardStatus.CAME_LATE: "due",

@@ -1,4 +1,4 @@
-"""The pages of planning cycles: the list, the board, the overview by cluster and the calendar.
+"""The pages of planning cycles: the grid of all steps, the calendar, and the header that all tabs share.
 
 A cycle is one round in which provinces and clusters (units) write their plans, and is running while it is `ISSUED`. Its
 board shows each unit's progress. `sight()` returns which units the user may see.
@@ -7,25 +7,27 @@ board shows each unit's progress. `sight()` returns which units the user may see
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cache, partial
 from urllib.parse import urlencode
 
 from flask import Blueprint, render_template, url_for
-from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
+from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, current_or_new_reading, directory, reading
 from web.core.display.skipped_step_labels import skipped_step_labels_by_plan
+from web.core.http.moved_pages import redirect_with_filters
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import cluster_name, region_name
 from web.core.text.translated_names import translated
-from web.plans.cycles.labels import STATUS_ICONS, STATUS_TONES, CellLabeller, current_step_label, set_back_lines
+from web.plans.cycles.board import BoardFilter, BoardQuery, BoardView, build_board_view
+from web.plans.cycles.labels import STATUS_TONES, CellLabeller, current_step_label, set_back_lines
 from web.processes.tasks.assignees import describe_candidate_positions
 from workflows.organization.authority import may_perform
 from workflows.organization.structure.installation_scope import served_units
@@ -36,18 +38,13 @@ from workflows.plans.queries import (
     ACTIVE,
     Board,
     CyclePage,
-    CycleSummary,
     DueView,
-    NextDue,
     StepView,
-    UnitBoardStatus,
     board,
-    count_by_status,
     cycle_page,
     cycles,
-    next_dues,
 )
-from workflows.plans.queries.board import count_statuses_by_cycle
+from workflows.plans.queries.review.meetings import decided_in_cycle
 from workflows.plans.schedule.cycle_permissions import is_own_cycle, may_cancel, may_open_cycle
 from workflows.plans.schedule.cycles import find_cycle, get_cycle
 from workflows.plans.states import CycleState, PlanLevel, is_action_key
@@ -56,15 +53,6 @@ from workflows.plans.tracking.plan_status import SETBACK_STATUSES
 blueprint = Blueprint("cycles", __name__, url_prefix="/cycles")
 set_access_heading(blueprint, "cycles")
 MAX_LISTED_CYCLES = 20
-
-
-@dataclass(frozen=True, slots=True)
-class ListedCycle:
-    """A cycle in the list."""
-
-    cycle: CycleSummary
-    counts: Mapping[UnitBoardStatus, int] | None  # units by status; None unless the cycle is running
-    next_due: NextDue | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,82 +101,39 @@ def restart_url(code: str, unit: str | None = None) -> str:
 
 @blueprint.get("")
 @signed_in
-@describe_route(_l("The list of planning cycles"), expect.ANY_USER)
-def index() -> str:
-    """List the cycles, newest first, with the number of units in each status."""
-    with reading() as read:
-        summaries = cycles(read.session, visibility=sight(), limit=MAX_LISTED_CYCLES)
-        running = [cycle.code for cycle in summaries if cycle.state == CycleState.ISSUED]
-        dues = next_dues(read.session, running, now=read.now)
-        counts = count_statuses_by_cycle(
-            read.session, running, now=read.now, working_days=directory().working_days, visibility=sight()
-        )
-        listed = [ListedCycle(cycle, counts.get(cycle.code), dues.get(cycle.code)) for cycle in summaries]
-        return render_template(
-            "cycles/index.html",
-            listed=listed,
-            late_count=sum(count[UnitBoardStatus.LATE] for count in counts.values()),
-            running_count=len(running),
-            may_open=may_open_cycle(read.session, current_user.actor.groups),
-            now=read.now,
-            standing_icons=STATUS_ICONS,
-            tones=STATUS_TONES,
-            working_days_until=directory().day_counter(read.session, read.now),
-        )
+@describe_route(_l("Redirect to the list of plans"), expect.ANY_USER)
+def index() -> Response:
+    """Redirect the URL that earlier releases used for a list of cycles."""
+    return redirect_with_filters(url_for("plans.index"))
 
 
-@blueprint.get("/<code>", endpoint="cycle")
+@blueprint.get("/<code>/steps")
 @signed_in
-@describe_route(_l("The board of a cycle"), expect.CYCLE_VIEWERS)
-def show(code: str) -> str:
-    """Show a cycle's board, with the progress and delays of each unit."""
-    from web.plans.cycles.board import BoardFilter, BoardQuery, build_board_view, visible_statuses
+@describe_route(_l("Status of each unit at each step"), expect.CYCLE_VIEWERS)
+def steps(code: str) -> str:
+    """Show the grid of units and steps, with the days that each step took or has left."""
+    with reading() as read:
+        _view, context = board_context(read, read_board(read, code))
+        return render_template("cycles/steps.html", **context, active_states=ACTIVE)
 
+
+def board_context(read: Reading, cycle_board: Board) -> tuple[BoardView, dict[str, object]]:
+    """Filter a board by the request. Also return the template context that its two pages share."""
+    code = cycle_board.cycle
     criteria = BoardFilter.from_query(BoardQuery())
-    with reading() as read:
-        cycle_board = read_board(read, code)
-        view = build_board_view(cycle_board, criteria, region_name=region_name, cluster_name=cluster_name)
-        return render_template(
-            "cycles/board.html",
-            **cycle_header_context(read, code),
-            view=view,
-            describe_cell=CellLabeller(),
-            current_step_label=current_step_label,
-            skipped=skipped_step_labels_by_plan(read, [row.plan_key for row in cycle_board.rows if row.plan_key]),
-            setback_statuses=SETBACK_STATUSES,
-            set_back_lines=set_back_lines(cycle_board.rows),
-            active_states=ACTIVE,
-            statuses=visible_statuses(cycle_board),
-            standing_icons=STATUS_ICONS,
-            tones=STATUS_TONES,
-            plan_url=lambda row: url_for("plans.plan", cycle=code, unit=row.unit) if row.plan_key else "",
-            province=PlanLevel.PROVINCE,
-            no_stage=_("The unit has no such step."),
-            stage_names={stage.code: translated(stage.name) for stage in cycle_board.stages},
-        )
-
-
-@blueprint.get("/<code>/clusters")
-@signed_in
-@describe_route(_l("A cycle by cluster"), expect.CYCLE_VIEWERS)
-def overview(code: str) -> str:
-    """Compare the clusters."""
-    from web.plans.cycles.board import by_cluster, visible_statuses
-
-    with reading() as read:
-        cycle_board = read_board(read, code)
-        groups = by_cluster(cycle_board, cluster_name)
-        return render_template(
-            "cycles/overview.html",
-            **cycle_header_context(read, code),
-            groups=groups,
-            set_back_lines=set_back_lines(cycle_board.rows),
-            largest_cluster_size=max(len(group.rows) for group in groups),
-            units=len(cycle_board.rows),
-            total_counts=count_by_status(cycle_board.rows),
-            statuses=visible_statuses(cycle_board),
-            standing_icons=STATUS_ICONS,
-        )
+    view = build_board_view(cycle_board, criteria, region_name=region_name, cluster_name=cluster_name)
+    return view, {
+        **cycle_header_context(read, code),
+        "view": view,
+        "describe_cell": CellLabeller(),
+        "current_step_label": current_step_label,
+        "skipped": skipped_step_labels_by_plan(read, [row.plan_key for row in cycle_board.rows if row.plan_key]),
+        "setback_statuses": SETBACK_STATUSES,
+        "set_back_lines": set_back_lines(cycle_board.rows),
+        "tones": STATUS_TONES,
+        "plan_url": lambda row: url_for("plans.plan", cycle=code, unit=row.unit) if row.plan_key else "",
+        "province": PlanLevel.PROVINCE,
+    }
 
 
 @blueprint.get("/<code>/calendar")
@@ -254,18 +199,21 @@ def cycle_header_context(read: Reading, code: str) -> dict[str, object]:
     """Return the template context for the header of every cycle page."""
     page = cycle_page(read.session, code, now=read.now, working_days=directory().working_days)
     served = served_units(read.session, read.now)
+    cycle = get_cycle(read.session, code)
     return {
         "page": page,
         "cycle": page.summary,
         "now": read.now,
         "may_join": may_manage(read, code)
         and (served is None or bool(served - {member.unit for member in page.units})),
-        "cycle_id": get_cycle(read.session, code).id,
-        "is_national": served is None,
-        "action_cycle_id": get_cycle(read.session, code).id if is_action_key(code) else None,
+        "cycle_id": cycle.id,
+        "projects_url": url_for("ranking.cycle_projects", cycle_id=cycle.id)
+        if is_action_key(code)
+        else url_for("project_search.index", cycle=code),
+        "has_decisions": bool(decided_in_cycle(read.session, cycle, sight(), body=None, before=None, limit=1)),
         "waiting": _awaited_steps(page.open_steps if sight().is_national else _cycle_wide_steps(page.open_steps)),
         "whom": cache(partial(describe_candidate_positions, read)),
-        "intake_closed": may_manage_all_cycles() and commands.is_intake_closed(read, get_cycle(read.session, code)),
+        "intake_closed": may_manage_all_cycles() and commands.is_intake_closed(read, cycle),
     }
 
 

@@ -28,6 +28,7 @@ from web.core.permissions.visibility import sight
 from web.core.runtime.cpu_slots import heavy_computation
 from web.core.text.areas import area_name
 from web.core.text.funders import FUNDER_LABELS
+from web.plans.cycles.views import cycle_header_context
 from web.plans.projects.blueprint import sealed
 from web.plans.projects.choices import districts_of
 from web.plans.projects.maps import (
@@ -55,6 +56,9 @@ from workflows.plans.content.projects.project_search import (
     find_unindexed_editions,
     get_search_scope,
 )
+from workflows.plans.queries.cycle import is_cycle_visible
+from workflows.plans.schedule.cycles import find_cycle
+from workflows.plans.states import is_action_key
 
 _AREA_CODE_PATTERN: Final = re.compile(r"(?:[0-9]{2}){1,3}")
 _SHADES: Final = 4
@@ -201,6 +205,9 @@ def _search_from_request(read: Reading) -> ProjectSearchResults:
         "areas": [(code.removeprefix("TH-"), area_name(code)) for code in sorted(searched_provinces, key=area_name)],
         "districts": [(area_name(province), districts_of(province))] if province else (),
     }
+    cycle = find_cycle(read.session, query["cycle"]) if "cycle" in query else None
+    if cycle and not is_action_key(cycle.code) and is_cycle_visible(read.session, cycle, visibility):
+        form |= cycle_header_context(read, cycle.code)
     return ProjectSearchResults(search, goal_names, goal_labels, searched_provinces, province, form)
 
 

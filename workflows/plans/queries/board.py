@@ -9,12 +9,12 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import ColumnElement, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import late_from, was_overdue_on_arrival
@@ -148,46 +148,14 @@ def board(
         conditions.append(CycleUnit.region == region)
     if cluster is not None:
         conditions.append((CycleUnit.cluster == cluster) | (CycleUnit.unit == cluster))
-    rows = _rows_by_cycle(session, [cycle], conditions, now=now, working_days=working_days)[cycle.code]
-    rows.sort(key=lambda row: (row.region, row.cluster or "", row.level))
-    return Board(cycle.code, board_stages(cycle.kind), tuple(rows))
-
-
-def count_statuses_by_cycle(
-    session: Session, cycle_codes: Collection[str], *, now: dt.datetime, working_days: WorkingDays, visibility: Sight
-) -> dict[str, dict[UnitBoardStatus, int]]:
-    """Count the visible units of several cycles by status, with as many statements as for one cycle."""
-    if not cycle_codes:
-        return {}
-    cycles = session.scalars(select(Cycle).where(Cycle.code.in_(cycle_codes))).all()
-    rows = _rows_by_cycle(session, cycles, [visibility.of_units()], now=now, working_days=working_days)
-    return {code: count_by_status(rows_of_cycle) for code, rows_of_cycle in rows.items()}
-
-
-def _rows_by_cycle(
-    session: Session,
-    cycles: Sequence[Cycle],
-    conditions: Sequence[ColumnElement[bool]],
-    *,
-    now: dt.datetime,
-    working_days: WorkingDays,
-) -> dict[str, list[BoardRow]]:
     is_units_plan = (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit)
     units = select(CycleUnit, Document).outerjoin(Document, is_units_plan).order_by(CycleUnit.unit)
-    units_with_plans = session.execute(
-        units.where(CycleUnit.cycle_id.in_([cycle.id for cycle in cycles]), *conditions)
-    ).all()
-    facts = read_facts(
-        session, cycles, now, working_days, list(filter(None, (plan for _unit, plan in units_with_plans)))
-    )
-    return {
-        cycle.code: [
-            _build_row(facts[cycle.id], unit, with_custom_steps=True)
-            for unit, _plan in units_with_plans
-            if unit.cycle_id == cycle.id
-        ]
-        for cycle in cycles
-    }
+    units_with_plans = session.execute(units.where(CycleUnit.cycle_id == cycle.id, *conditions)).all()
+    plans = list(filter(None, (plan for _unit, plan in units_with_plans)))
+    facts = read_facts(session, [cycle], now, working_days, plans)[cycle.id]
+    rows = [_build_row(facts, unit, with_custom_steps=True) for unit, _plan in units_with_plans]
+    rows.sort(key=lambda row: (row.region, row.cluster or "", row.level))
+    return Board(cycle.code, board_stages(cycle.kind), tuple(rows))
 
 
 def board_row_for_plan(

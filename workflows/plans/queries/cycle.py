@@ -143,6 +143,12 @@ def cycles(session: Session, *, visibility: Sight | None = None, limit: int = MA
     return [_summary(cycle, units) for cycle, units in rows]
 
 
+def is_cycle_visible(session: Session, cycle: Cycle, visibility: Sight) -> bool:
+    """Return whether a cycle has pages, and a unit that the user may see."""
+    has_visible_unit = exists().where(CycleUnit.cycle_id == cycle.id, visibility.of_units())
+    return cycle.state != CycleState.REGISTERED and bool(session.scalar(select(has_visible_unit)))
+
+
 def next_dues(session: Session, codes: Collection[str], *, now: dt.datetime) -> dict[str, NextDue]:
     """Return the next due date of each of these cycles. A cycle whose dates have all passed is omitted."""
     rows = session.execute(

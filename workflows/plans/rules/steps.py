@@ -62,11 +62,13 @@ STAGES: Final[Mapping[PlanLevel, tuple[PlanStage, ...]]] = {
 }
 BOARD_STAGES: Final = (*_PROVINCE_STAGES[:6], _CLUSTER_STAGES[2], *_PROVINCE_STAGES[6:])
 """The columns of the board: every stage once, in the order of the path."""
+CLOSE_INTAKE_STEP: Final = ("national-review", "close_intake")
+"""The task that closes a batch of plans for national review, by process and element."""
 COLLECTION_CLOSING_STEPS: Final = frozenset(
     {
         ("provincial-plan", "close_collection"),
         ("cluster-plan", "close_gathering"),
-        ("national-review", "close_intake"),
+        CLOSE_INTAKE_STEP,
         ("action-plan", "close_collection"),
     }
 )

@@ -33,7 +33,7 @@ def test_heavy_packages_wait_for_their_first_use(
 
     with product_side(sqlite_url, installation.province_codes()[:1], 1, processes=1) as served:
         (planner,) = served.steps[0]()
-        for page in ("/", f"/tasks/{planner.tasks[0]}", "/cycles", "/deadlines", "/account"):
+        for page in ("/", f"/tasks/{planner.tasks[0]}", "/plans", "/deadlines", "/account"):
             planner.browser.read_token(page)
         complete(planner.browser, planner.tasks[0])
     measure_worker_memory(sqlite_url)

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from html import unescape
 
+from lxml import html
+
 from tests.support.product import Product
 from tests.support.web import Browser
 
@@ -19,8 +21,7 @@ def desk(product: Product) -> Browser:
 
 def rows(page: str) -> list[str]:
     """Return the units of the board, in the order of the table."""
-    table = page.split('<table class="board"')[1].split("</table>", maxsplit=1)[0]
-    return re.findall(r'<th scope="row"[^>]*>\s*<a href="/plans/FY2571-NEW/([^"#]+)"', table)
+    return [url.rpartition("/")[2] for url in html.fromstring(page).xpath("//table//th/a[@data-row-link]/@href")]
 
 
 def cell(page: str, unit: str, stage: str) -> str:

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import gzip
-import re
 
 import pytest
+from lxml import html
 
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import CYCLE, cell, desk, rows
@@ -17,13 +17,11 @@ from workflows.plans.schedule.cycles import NewCycle, create_cycle, issue, set_c
 from workflows.plans.states import CycleKind
 
 
-def test_the_list_says_how_the_units_stand_and_which_date_is_next(product: Product) -> None:
+def test_the_list_of_plans_links_to_the_cycle_and_names_its_next_date(product: Product) -> None:
     product.clock.advance(days=11)  # the work plans were due on the seventh day
 
-    page = desk(product).get("/cycles").text
+    page = desk(product).get("/cycles", follow_redirects=True).text
 
-    assert "กำลังดำเนินการ 1 รอบ" in page
-    assert "เกินกำหนด 3 หน่วยงาน" in page
     assert "กำหนดถัดไป: หน่วยงานส่งข้อมูล" in page
     assert f'href="/cycles/{CYCLE}"' in page
 
@@ -32,13 +30,12 @@ def test_each_cell_says_the_state_and_the_working_days(product: Product) -> None
     product.clock.advance(days=9)  # Wednesday; the Monday before was due
     product.act(f"{CYCLE}/TH-52", "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
 
-    page = desk(product).get(f"/cycles/{CYCLE}").text
+    page = desk(product).get(f"/cycles/{CYCLE}/steps").text
 
     assert cell(page, "TH-50", "work_plan") == "เกินกำหนด 2 วันทำการ"
     assert cell(page, "TH-52", "work_plan") == "เสร็จ เกินกำหนด 2 วันทำการ"
     assert cell(page, "TH-52", "data_returns").startswith("ตามกำหนด เหลือ")
     assert cell(page, "TH-52", "draft") == "16 เม.ย. 69"
-    assert "เกินกำหนด 2 หน่วยงาน จากทั้งหมด 4 หน่วยงาน" in page
 
 
 @pytest.mark.parametrize(
@@ -64,8 +61,8 @@ def test_the_board_shows_what_the_capacity_may_see(product: Product, person: str
 def test_a_cycle_without_a_unit_of_ones_own_is_as_if_it_did_not_exist(product: Product) -> None:
     browser = product.browser("demo-th58-planner")  # Mae Hong Son is not in this cycle
 
-    assert CYCLE not in browser.get("/cycles").text
-    for path in ("", "/clusters", "/calendar"):
+    assert CYCLE not in browser.get("/plans").text
+    for path in ("", "/clusters", "/steps", "/remarks", "/calendar"):
         assert browser.get(f"/cycles/{CYCLE}{path}").status_code == 404
         assert desk(product).get(f"/cycles/FY1-NEW{path}").status_code == 404
 
@@ -77,9 +74,10 @@ def test_the_address_filters_and_folds(product: Product) -> None:
 
     assert rows(browser.get(f"/cycles/{CYCLE}?state=late").text) == ["TH-50", "TH-51"]
     assert rows(browser.get(f"/cycles/{CYCLE}?cluster=NU1&state=on_time").text) == ["NU1", "TH-52"]
+    assert rows(browser.get(f"/cycles/{CYCLE}/clusters?q=ลำพูน", follow_redirects=True).text) == ["TH-51"]
     nothing = browser.get(f"/cycles/{CYCLE}?region=SOUTH").text
     assert "ไม่พบหน่วยงานตามเงื่อนไขที่เลือก" in nothing
-    folded = browser.get(f"/cycles/{CYCLE}?fold=NU1").text
+    folded = browser.get(f"/cycles/{CYCLE}/steps?fold=NU1").text
     assert 'aria-expanded="false" data-fold="NU1"' in folded
     assert folded.count('<tr class="board-row" hidden>') == 4
 
@@ -101,24 +99,31 @@ def test_the_board_of_the_nation_fits_a_weak_line(product: Product) -> None:
         set_calendar(uow.session, cycle, usual_calendar(product.day()))
         issue(uow.session, cycle, {"number": "ว 1", "date": product.day()})
 
-    page = desk(product).get("/cycles/FY2572-REV")
+    browser = desk(product)
+    page = browser.get("/cycles/FY2572-REV")
+    grid = browser.get("/cycles/FY2572-REV/steps")
 
-    assert page.text.count('class="board-row"') == 94
-    assert page.text.count('class="board-region"') == 6
-    assert len(gzip.compress(page.data)) < 40_000
+    board = html.fromstring(page.text)
+    assert len(board.find_class("stage-board-cluster")) == 18
+    assert len(board.xpath("//td/span[@role='img']")) == 94
+    assert len(board.xpath("//thead//th[@class='stage-board-stage']")) == 8
+    assert grid.text.count('class="board-row"') == 94
+    assert max(len(gzip.compress(response.data)) for response in (page, grid)) < 40_000
 
 
-def test_the_overview_counts_what_its_bars_show(product: Product) -> None:
+def test_a_unit_has_one_mark_in_its_stage_and_the_late_ones_are_named(product: Product) -> None:
     product.clock.advance(days=9)
     product.act(f"{CYCLE}/TH-52", "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
 
-    page = desk(product).get(f"/cycles/{CYCLE}/clusters").text
+    board = html.fromstring(desk(product).get(f"/cycles/{CYCLE}").text)
 
-    widths = {
-        kind: int(width) for kind, width in re.findall(r'class="bar-([a-z-]+)" x="\d+" y="0" width="(\d+)"', page)
-    }
-    assert widths == {"late": 2, "on-time": 2}
-    assert f'/cycles/{CYCLE}?cluster=NU1&amp;state=late">2</a>' in page
+    def marks(unit):
+        cells = board.xpath(f"//tr[th/a/@href='/plans/{CYCLE}/{unit}']/td")
+        return [" ".join(cell.xpath(".//@aria-label") or cell.text_content().split()) for cell in cells]
+
+    assert marks("TH-50") == ["เชียงใหม่: เกินกำหนด", *[""] * 7, "เกินกำหนด 2 วันทำการ"]
+    assert marks("TH-52") == ["เสร็จ", "ลำปาง: ตามกำหนด", *[""] * 7]
+    assert marks("NU1")[:3] == ["", "แผนกลุ่มจังหวัด: ตามกำหนด", ""]
 
 
 def test_before_the_circular_the_page_says_what_is_waited_for(product: Product) -> None:

@@ -67,7 +67,7 @@ def test_a_cycle_is_opened_after_it_was_told_what_will_happen(product: Product) 
     review = browser.post("/cycles/new", new_cycle(act="check")).text
     assert "FY2572-REV" in review
     assert "จะได้รับงานเมื่อออกหนังสือเวียนแล้ว" in review
-    assert "FY2572-REV" not in browser.get("/cycles").text
+    assert "FY2572-REV" not in browser.get("/plans").text
     back = browser.post("/cycles/new", new_cycle(act="edit")).text
     assert 'name="v:fiscal_year" value="2572"' in back
     opened = browser.post("/cycles/new", new_cycle(act="open"), follow_redirects=True).text

@@ -39,7 +39,7 @@ def test_a_re_issue_is_looked_at_first_and_then_moves_the_open_tasks_even_after_
         assert told in done
     history = done.split('class="calendar-reissues"')[1].split("</tr>")[0]
     assert "(สมมติ) · สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ (สศช.)" in history
-    assert "เกินกำหนด" not in cell(browser.get(f"/cycles/{CYCLE}").text, "TH-50", "work_plan")
+    assert "เกินกำหนด" not in cell(browser.get(f"/cycles/{CYCLE}/steps").text, "TH-50", "work_plan")
 
 
 def test_one_unit_may_get_its_own_date(product: Product) -> None:
@@ -104,7 +104,7 @@ def test_what_is_confirmed_is_what_was_seen(product: Product) -> None:
 def test_whoever_plans_or_decides_opens_no_cycle_and_moves_no_date(product: Product, person: str) -> None:
     browser = product.browser(person)
 
-    assert "เปิดรอบใหม่" not in browser.get("/cycles").text
+    assert "เปิดรอบใหม่" not in browser.get("/plans").text
     assert "/calendar/reissue" not in browser.get(f"/cycles/{CYCLE}/calendar").text
     for path in ("/cycles/new", REISSUE):
         assert browser.get(path).status_code == 403
@@ -136,7 +136,7 @@ def test_a_date_in_the_past_says_what_closes_at_once(product: Product) -> None:
     assert "consolidate" in product.open(cluster)
     waits_for = product.task(cluster, "consolidate").name
     board, listed, plan = (
-        html.fromstring(browser.get(one).text) for one in (f"/cycles/{CYCLE}", "/plans", f"/plans/{cluster}")
+        html.fromstring(browser.get(one).text) for one in (f"/cycles/{CYCLE}/steps", "/plans", f"/plans/{cluster}")
     )
     assert waits_for in text_at_xpath(plan, "//p[contains(@class, 'answer')]")
     assert waits_for in text_at_xpath(listed, f"//tr[th/a/@href='/plans/{cluster}']")

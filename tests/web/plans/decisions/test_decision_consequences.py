@@ -46,7 +46,7 @@ def test_the_answer_to_a_postponement_is_a_task_on_the_bodys_date_beside_its_nex
     owed = "รอ: หน่วยงานชี้แจงแผนที่เลื่อนการพิจารณา (1 แผน) · ลำปาง"
     assert owed in desk.get(cycle).text
     assert ANSWERING in unit.get("/deadlines?show=all").text
-    assert DOUBT in text_of(desk.get(f"{cycle}/remarks").text, "//*[@data-remarks]")
+    assert DOUBT in text_of(desk.get(f"{cycle}/remarks", follow_redirects=True).text, "//*[@data-remarks]")
     assert f"{DOUBT} ยังไม่ได้ตอบ" in text_of(desk.get(f"{cycle}/decisions").text, "//main")
 
     assert correct(bodies, first, corrections(bodies, first)[1], {"v:fix_by:day": "26"}) == 303
@@ -60,7 +60,7 @@ def test_the_answer_to_a_postponement_is_a_task_on_the_bodys_date_beside_its_nex
     assert owed not in desk.get(cycle).text
     assert text_of(bodies.page(meeting).text, "//*[@data-remarks]//li").endswith("งบจากแผนภาค")
     assert f"{DOUBT} ตอบแล้ว" in text_of(desk.get(f"{cycle}/decisions").text, "//main")
-    assert DOUBT not in desk.get(f"{cycle}/remarks").text
+    assert DOUBT not in desk.get(f"{cycle}/remarks", follow_redirects=True).text
 
 
 @once_screened
@@ -108,7 +108,7 @@ def test_a_rejection_is_called_so_everywhere_and_its_end_is_asked_about(bodies: 
     plan = unit.get(f"/plans/{bodies.key('TH-52')}").text
     assert "ไม่เห็นชอบ คณะรัฐมนตรี" in text_of(plan, "//*[@id='stage-review']")
     assert text_of(plan, "//p[@class='answer is-late']").endswith("เหตุผล: ขัดกับแผนชาติ")
-    board = bodies.browser(NESDC).get(f"/cycles/{bodies.cycle}").text
+    board = bodies.browser(NESDC).get(f"/cycles/{bodies.cycle}/steps").text
     assert text_of(board, "//*[@data-set-back]").endswith("เหตุผล: ขัดกับแผนชาติ")
     assert text_of(board, "//td[contains(@class, 'cell-rejected')]") == "ไม่เห็นชอบ คณะรัฐมนตรี"
 

@@ -82,7 +82,7 @@ def test_staff_pages_give_the_source_and_the_real_dates_without_lateness(databas
             "review": "22 พ.ย. 69 บันทึกจากหนังสือ",
         }.items():
             assert read(planner, plan, f'//*[@id="stage-{stage}"]').endswith(ending)
-        cells = read(planner, f"/cycles/{nan.cycle}", '//td[@class="cell cell-done"]')
+        cells = read(planner, f"/cycles/{nan.cycle}/steps", '//td[@class="cell cell-done"]')
         assert (cells.count(EARLIER), cells.count("บันทึกจากหนังสือ")) == (7, 1)
         heard = read(planner, f"{plan}?tab=consultations", '//section[starts-with(@aria-labelledby, "round-")]')
         assert f"20 กันยายน 2569 {EARLIER} บันทึกเมื่อ 24 พฤศจิกายน 2570" in heard

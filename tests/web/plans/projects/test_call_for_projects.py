@@ -158,7 +158,7 @@ def test_the_tasks_of_an_open_call_end_with_the_plan(drafting):
 
 def test_a_planner_imports_paper_proposals_into_an_intake_that_is_listed_nowhere(drafting):
     planner = drafting.browser(PLANNER)
-    pages = ("/plans", "/cycles", "/p/TH-52", LAMPANG)
+    pages = ("/plans", "/p/TH-52", LAMPANG)
     before = [texts_at(planner.get(page), "//main") for page in pages]
     planner.post(f"{CALL}/intake", {})
     uids = import_drafts(

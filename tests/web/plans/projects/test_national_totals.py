@@ -2,6 +2,7 @@
 
 import io
 import runpy
+from collections import Counter
 from contextlib import closing
 from pathlib import Path
 
@@ -14,9 +15,11 @@ import migrations
 from tests.support.pages.page_text import texts_at
 from tests.support.plans.submitted_content import submit_content
 from tests.support.product import NESDC, Product
+from workflows.plans.access.visibility import NATION, Sight
 from workflows.plans.content.objects.kinds import Activity, Issue, Project
 from workflows.plans.content.objects.tree import Item, ObjectOrigin
 from workflows.plans.content.objects.values import Alignment, Kind, Link, Money
+from workflows.plans.content.projects.project_search import get_search_scope, money_by_unit
 from workflows.plans.editions.lifecycle import get_document
 
 COPIED = "Counted in the cluster's plan"
@@ -83,6 +86,11 @@ def test_each_request_counts_once_on_the_page_in_the_workbook_and_after_the_upgr
             *(f"Left out: {COPIED} 41", f"Left out: {OTHER_PLAN} 57", "Listed in the plans 1,338"),
             "Without a year, and in no total 4",
         ]
+        with product.engine.reading() as read:
+            scope = get_search_scope(read.session, Sight(NATION), NESDC, cycle=cycle)
+            by_funder = sum(money_by_unit(read.session, scope.sources).values(), Counter())
+        assert by_funder == {"province": 100_100, "cluster": 900, "ministry": 20_000, "other": 3_000}
+        assert nation.get(f"/cycles/{cycle}?funder=ministry").text.count("?funder=") == 4
         assert [line.rpartition(" ")[2] for line in totals(by="goal")] == ["1", "6", "200", "1,033"]
         assert totals("unit=TH-52&q=fire")[:3] == [
             "Province 1",

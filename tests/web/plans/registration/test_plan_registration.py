@@ -114,7 +114,7 @@ def test_a_registered_plan_is_marked_searched_public_and_no_cycle(both):
     assert "ถนนสายใหม่" in projects
     with visitor.get(html.fromstring(projects).xpath("//a[contains(@href, '/book/')]/@href")[0]) as book:
         assert book.data == BOOK
-    assert "FY2566-REG1" not in planner.get("/cycles").text
+    assert "/cycles/FY2566-REG1" not in planner.get("/plans").text
     assert planner.get("/cycles/FY2566-REG1").status_code == 404
     assert not both.engine.tasks()
     with pytest.raises(PlanClosed), both.engine.unit_of_work() as uow:

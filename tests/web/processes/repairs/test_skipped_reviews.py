@@ -82,7 +82,9 @@ def test_the_status_says_that_a_review_was_skipped(drafting, skipped, stage, sta
         assert f"/plans/{LAMPANG}" not in auditor.get(f"{path}?state={done}").text
         filtered = html.fromstring(auditor.get(f"{path}?state={own}").text)
         assert filtered.xpath(f'//a[@href="/plans/{LAMPANG}"]')
-        assert SKIPPED in filtered.xpath('string(//select[@name="state"]/option[@selected])')
+        assert SKIPPED in filtered.xpath(
+            'string(//select[@name="state"]/option[@selected] | //p[contains(@class, "board-counts")]/a[@aria-current])'
+        )
         assert not filtered.find_class("chip-done")
 
     page, public = (html.fromstring(planner.get(path).text) for path in (f"/plans/{LAMPANG}", PUBLIC))

@@ -76,11 +76,11 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     assert "หลังปิดรับ" not in audited["lateness"]
     assert f"คณะรัฐมนตรี: {BOTH} (ในฐานะผู้ดูแลระบบ) · " in head
 
-    board = html.fromstring(planner.get(f"/cycles/{CYCLE}").text)
+    board = html.fromstring(planner.get(f"/cycles/{CYCLE}/steps").text)
     cells = {one.get("href", "").partition("#stage-")[2]: one.text_content() for one in board.xpath(LEFT_OUT_CELLS)}
     assert cells == dict.fromkeys(("consultation", "committee", "submission", "review", "announcement"), BOTH)
     listed = html.fromstring(planner.get("/plans").text)
-    for page, rows in ((board, "//tr/th"), (board, "//li"), (listed, "//tr")):
+    for page, rows in ((board, "//tr/th"), (listed, "//tr")):
         (marked,) = page.xpath(f"{rows}[.//*[@data-skipped]]")
         assert marked.xpath("(. | th)/a/@href") == [f"/plans/{LAMPANG}"]
         steps, _colon, who = marked.xpath("normalize-space(.//*[@data-skipped])").rpartition(": ")

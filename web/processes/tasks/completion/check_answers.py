@@ -21,7 +21,7 @@ from web.processes.tasks.form_drafts.store import DraftAnswers
 from web.processes.tasks.page import TaskPageView
 from web.processes.tasks.page_sections.answers import describe_form_answers
 from web.processes.tasks.submission import TaskSubmission
-from workflows.plans.process.action_preview import Effects, collect_side_effects
+from workflows.plans.process.action_preview import Effects, SideEffectKind, collect_side_effects
 from workflows.plans.process.irreversible_steps import is_irreversible, opens_work_for_others
 from workflows.processes.claiming import claim_for_work
 
@@ -74,9 +74,8 @@ def complete_if_confirmed(
             return Completion(completed_task, is_new=False, effects=Effects())
         effects = collect_side_effects(uow, first_event_index=first_entry_index)
         effects = replace(effects, can_be_taken_back=journal.is_reversible)
-        needs_confirmation = must_ask or (
-            effects.found and (not effects.can_be_taken_back or opens_work_for_others(uow))
-        )
+        is_far_reaching = not effects.can_be_taken_back or SideEffectKind.LATER in effects.counts
+        needs_confirmation = must_ask or (effects.found and (is_far_reaching or opens_work_for_others(uow)))
         if questions.are_open or (needs_confirmation and effects.mark != confirmed):
             raise NotShown(effects)
         return Completion(completed_task, is_new=True, effects=effects)

@@ -1,6 +1,7 @@
 """Chooses the task that opens after a person has completed one.
 
-It is never a side task, which runs alongside the main sequence of a plan's steps.
+It is never a side task, which runs alongside the main sequence of a plan's steps. Nor is it the task that closes
+the national intake, which waits for the units' plans.
 """
 
 from __future__ import annotations
@@ -17,6 +18,8 @@ from web.core.composition import Reading, present_user
 from web.core.http.url_cache import cached_url_for
 from web.core.permissions.visibility import task_filter
 from web.processes.tasks.return_url import list_from_form
+from workflows.plans.commands import CYCLE_PROCESS
+from workflows.plans.rules.steps import CLOSE_INTAKE_STEP
 from workflows.plans.tracking.main_line import is_side_task
 from workflows.processes.claiming import can_work_on
 
@@ -46,8 +49,14 @@ class OpenWork:
         return [task for task in reversed(self._plan_tasks) if task.instance_id == instance_id][:limit]
 
     def redirect_to_next_task(self, ended_at: dt.datetime) -> Response:
-        """Open the person's next task on the same plan, else the most urgent one that they hold, else the inbox."""
-        following = self._on_same_plan(ended_at) or self._most_urgent()
+        """Open the person's next task on the same plan, else the most urgent one that they hold, else the inbox.
+
+        A step of a whole cycle leads to the cycle's board, unless the person has its next step too.
+        """
+        following = self._on_same_plan(ended_at)
+        if following is None and self._completed_task.process_id == CYCLE_PROCESS:
+            return redirect(url_for("cycles.cycle", code=self._completed_task.business_key), code=303)
+        following = following or self._most_urgent()
         if following is None:
             return redirect(cached_url_for("tasks.inbox"), code=303)
         if list_from_form().get("pane"):
@@ -69,4 +78,6 @@ class OpenWork:
         )
 
     def _without_side_tasks(self, tasks: Iterable[Task]) -> Iterator[Task]:
-        return (task for task in tasks if not is_side_task(self._read, task))
+        for task in tasks:
+            if (task.process_id, task.element_id) != CLOSE_INTAKE_STEP and not is_side_task(self._read, task):
+                yield task

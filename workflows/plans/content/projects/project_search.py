@@ -23,6 +23,7 @@ from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMileston
 from workflows.plans.access.visibility import Sight
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import ContentFile, SealedAmount, SealedProject
+from workflows.plans.content.objects.funders import Funder
 from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.projects.budget_totals import (
     OMITTED_AMOUNT_MARKERS,
@@ -47,6 +48,8 @@ _MAX_EDITIONS: Final = 2_000
 """Enough for two editions of every plan in the country over ten cycles."""
 _CYCLE_UNIT_JOIN: Final = and_(CycleUnit.cycle_id == Document.cycle_id, CycleUnit.unit == Document.unit)
 _AMOUNTS_JOIN: Final = and_(SealedAmount.sha256 == SealedProject.sha256, SealedAmount.uid == SealedProject.uid)
+_MAX_CACHED_SUMS: Final = 64
+_money_cache: Final = Cache[frozenset[str], dict[str, Counter[Funder]]](_MAX_CACHED_SUMS)
 _unreadable_cache: Final = Cache[str, Counter[str]](_MAX_EDITIONS)
 
 
@@ -176,6 +179,20 @@ def find_unindexed_editions(session: Session, sources: Mapping[str, SearchSource
     return [sources[sha256] for sha256, file_totals in totals.items() if file_totals is None or file_totals.projects]
 
 
+def money_by_unit(session: Session, sources: Mapping[str, SearchSource]) -> dict[str, Counter[Funder]]:
+    """Return what each unit's edition requests from each funder, with each request counted once.
+
+    Sealed editions never change, so the sums are cached unless the index lacks one of them.
+    """
+    editions = frozenset(sources)
+    money = _money_cache.get(editions)
+    if money is None:
+        money = ProjectSearch(session, sources, ProjectFilter()).money_by_edition() if sources else {}
+        if money and not find_unindexed_editions(session, {key: sources[key] for key in editions - money.keys()}):
+            _money_cache.put(editions, money)
+    return {source.document.unit: money[sha256] for sha256, source in sources.items() if sha256 in money}
+
+
 class ProjectSearch:
     """The projects in the given editions that match a filter.
 
@@ -246,6 +263,11 @@ class ProjectSearch:
             money.omitted.update(part.omitted)
             money.without_year += part.without_year
         return money
+
+    def money_by_edition(self) -> dict[str, Counter[Funder]]:
+        """Return the counted money of the matching projects by their edition's hash and by funder."""
+        by_edition = self._money_by((SealedProject.sha256,), *self._where_clauses)
+        return {sha256: money.by_funder for (sha256,), money in by_edition.items()}
 
     def money_of(self, projects: Collection[SealedProject]) -> Mapping[tuple[str, str], CountedMoney]:
         """Return the money of a page of projects by their `sha256` and `uid`."""
