@@ -96,6 +96,7 @@ def _send(form: Form, build: Callable[[], Command]) -> Response | None:
 
 def show_refusal(form: Form, error: DomainError) -> None:
     """Show a domain error at the field that it names, with the message that a task's page uses for it."""
+    form.refusal = error
     keys = {file.key for file in form.files}
     keys |= {control.field.key for control in form.bound.walk() if control.field.has_value and not control.hidden}
     if key := next((key for key in error_field_keys(error) if key in keys), ""):

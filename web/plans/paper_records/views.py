@@ -33,6 +33,7 @@ from web.plans.paper_records import closing_order_form, decisions_form, earlier_
 from web.plans.paper_records.closing_order_form import round_url
 from web.plans.paper_records.letter_fields import plan_url
 from web.plans.plan_page.page import visible_document
+from web.processes.tasks.completion.remedies import remedy_links
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.commands import Command
 from workflows.organization.approvals.queries import may_read
@@ -243,7 +244,8 @@ def _submit_or_render_form(
     if response := send_for_confirmation(form, build_command):
         return response
     context = {**context, "form": form, "document": document, "command": kind, "heading": HEADINGS[kind.kind]}
+    remedies = remedy_links([form.refusal] if form.refusal else [])
     with reading() as read:
         warnings = task_letter_form.signer_warnings(read, signed) if signed else ()
-        page = render_template("paper_records/form.html", warnings=warnings, **context)
+        page = render_template("paper_records/form.html", warnings=warnings, remedies=remedies, **context)
     return page, form.status

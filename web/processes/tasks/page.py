@@ -22,6 +22,7 @@ from web.core.display.acting_orders import describe_acting_assignee
 from web.core.display.diagrams import Step, steps_of
 from web.core.forms import people_picker
 from web.core.help.task_guides import guide_url
+from web.core.navigation import Link
 from web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, partner_mask_for
 from web.core.permissions.visibility import visibility_of_user
 from web.core.task_forms import BoundForm, FormSchemaError, Option
@@ -109,7 +110,7 @@ class TaskPageView:
         self.back = back  # the list from which the task was opened
         self.back_fields = back_fields(back)
         self.slots = Slots()
-        # The views set the next four attributes after a submission that did not complete the task. This one is the
+        # The views set the next five attributes after a submission that did not complete the task. This one is the
         # submitted page's merge base, which lacks another window's changes.
         self.submitted_merge_base: str | None = None
         # The submitted page's token of the editions shown. It is kept until the user is told of a change.
@@ -117,6 +118,7 @@ class TaskPageView:
         # The message that somebody else has claimed or completed the task.
         self.conflict = ""
         self.blocking_messages: Sequence[str] = ()  # Why the task was not completed.
+        self.remedy_links: Sequence[Link] = ()  # The pages on which the user fixes that.
 
     def contributions(self, detail: str | None = None) -> list[Contribution]:
         """Return the contributions to the slots of the whole page, or of one detail section."""

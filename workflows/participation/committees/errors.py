@@ -51,7 +51,9 @@ class ShortNotice(DomainError):
     """The notice period is too short."""
 
     code = "meeting_short_notice"
-    user_message = N_("The notice period is too short. Change the meeting's date, or give a reason there.")
+    user_message = N_(
+        "The notice period is too short. Choose a later date or give a reason under “Postpone or cancel”."
+    )
 
 
 class NotHeld(DomainError):
@@ -161,5 +163,6 @@ class NotResolvedThere(DomainError):
 
     code = "meeting_not_resolved_there"
     user_message = N_(
-        "The meeting with this number and date has not resolved this matter. Put it on a meeting's agenda."
+        "The meeting with this number and date has not resolved this matter. Correct the number or the date, or put "
+        "the matter on a meeting's agenda."
     )

@@ -96,8 +96,8 @@ class EffectsMissing(DomainError):
 
     code = "effects_missing"
     user_message = N_(
-        "An accepted topic has no matching change in the submitted edition. Record its effect in the register, submit "
-        "the amended edition, or change the answer."
+        "An accepted topic has no matching change in the submitted edition. Open the register and record its effect "
+        "or change the answer. If the change is in a later edition, amend the draft again and submit that edition."
     )
 
 

@@ -72,7 +72,8 @@ class PrintOrders:
         state = session.scalar(select(Printing.state).where(Printing.file_id == file.id))
         if state is not None and state not in SETTLED:
             read_content_bytes(session, file)  # This raises for damaged content, so that nobody waits in vain.
-            raise PapersNotReady(state=state)
+            plan_key = session.get_one(Document, file.document_id).plan_key
+            raise PapersNotReady(state=state, plan=plan_key, file_id=file.id)
 
     def listed(self, session: Session, file: PlanFile) -> Sequence[Mapping[str, object]]:
         """Return the role, name and hash of each generated document of a content file."""

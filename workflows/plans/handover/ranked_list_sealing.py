@@ -35,7 +35,7 @@ class NoProjects(DomainError):
     """Expected at least one project in the action plan, but it has none. Add or import proposals first."""
 
     code = "no_projects"
-    user_message = N_("The action plan has no projects yet. Add or import them under Proposals first.")
+    user_message = N_("The action plan has no projects yet. A planner must add or import them under Proposals.")
 
 
 def is_in_meeting(session: Session, document: Document) -> bool:
@@ -78,7 +78,7 @@ def _get_edition_with_projects(session: Session, document: Document) -> Edition:
     edition = last_edition(session, document)
     generated_roles = find_substituted_roles(session, files_of(session, edition)).values() if edition else ()
     if edition is None or not any(FileRole.PLAN in roles for roles in generated_roles):
-        raise NoProjects
+        raise NoProjects(plan=document.plan_key, document_id=document.id)
     return edition
 
 

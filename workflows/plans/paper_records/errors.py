@@ -41,7 +41,10 @@ class NotBeforeAdoption(DomainError):
     """Expected a date before the adoption date, which the fact `limit` gives. Do later work in its task."""
 
     code = "not_before_adoption"
-    user_message = N_("This date is not before adoption, on %(limit)s. Do later stages in their own tasks.")
+    user_message = N_(
+        "This date is not before adoption, on %(limit)s. Leave this stage and the later ones empty, and do them in "
+        "their own tasks."
+    )
 
 
 class StageMissing(DomainError):
@@ -62,7 +65,10 @@ class OutcomeNotPossible(DomainError):
     """Expected an outcome that this body can give at this point of the review."""
 
     code = "outcome_not_possible"
-    user_message = N_("This body cannot decide after the plan was returned or postponed. Check the outcomes.")
+    user_message = N_(
+        "This body cannot decide after the plan was returned or postponed. Leave its section empty, or correct the "
+        "earlier outcome."
+    )
 
 
 class BodyWorksHere(DomainError):
@@ -76,7 +82,10 @@ class WetSignaturesOff(DomainError):
     """Expected the signer to have allowed wet signatures. Ask them to allow it, or to sign online."""
 
     code = "wet_signatures_off"
-    user_message = N_("The signer has not allowed signatures on paper. Ask them to allow it or to sign online.")
+    user_message = N_(
+        "The signer has not allowed signatures on paper. Ask them to sign online, or to allow it under “Paper "
+        "records” in the plan's More menu."
+    )
 
 
 class SignerIsAuthor(DomainError):
@@ -97,4 +106,7 @@ class ProcessBlocked(DomainError):
     """Expected the process to continue, but an added or failing step is in the way. Record the earlier stages only."""
 
     code = "process_blocked"
-    user_message = N_("An added or failing step is in the way. Record the earlier stages, then do that step.")
+    user_message = N_(
+        "Another step comes before this stage. Leave this stage and the later ones empty, then do that step in its "
+        "task."
+    )

@@ -198,7 +198,7 @@ def complete(
     variables = {**values, "outcome": outcome} if outcome else values
     uow.tasks.complete(task.id, variables, outcome=outcome, comment=comment)
     if any(isinstance(event, engine.events.IncidentCreated) for event in uow.happened):
-        raise ProcessBlocked
+        raise ProcessBlocked(has_failed=True)
     # Late entry does not make work late if it was done in time, or before the unit began to use the application.
     if paper.kind == PaperRecordKind.BEFORE_ADOPTION or (
         task.due_at is not None and paper.dated <= day_of(task.due_at)

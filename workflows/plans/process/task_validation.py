@@ -171,7 +171,9 @@ def _check_calendar(session: Session, event: engine.events.TaskCompleted, _now: 
     steps = required_steps(session, cycle, dates) if cycle is not None else CALENDAR
     missing = [step.name for step in steps if dates.get(step.code) is None]
     if missing:
-        raise CalendarRefused(f"Expected a date for every step, but these have none: {', '.join(missing)}.")
+        raise CalendarRefused(
+            f"Expected a date for every step, but these have none: {', '.join(missing)}.", undated_steps=missing
+        )
 
 
 def _submit_named_edition(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:

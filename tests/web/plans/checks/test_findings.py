@@ -43,8 +43,9 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     assert fetch_texts(planner, f"/tasks/{task}", "//*[@data-blocking]//li/a[1]/@href") == [
         f"{LAMPANG}/projects/{uid}#total"
     ]
-    with pytest.raises(FindingsBlock, match="sum_mismatch"):
+    with pytest.raises(FindingsBlock, match="sum_mismatch") as refused:
         drafting.act(PLAN, "draft", {"edition": 1})
+    assert (refused.value.facts["plan"], refused.value.facts["uid"]) == (PLAN, uid)
     key, twice = key_of(planner, "sum_mismatch"), key_of(planner, "duplicate")
     assert fetch_texts(planner, f"{LAMPANG}/projects", "//*[@data-double]") == ["อาจซ้ำกับโครงการอื่น"] * 2
     assert len(fetch_texts(planner, f"{LAMPANG}/projects", "//*[@data-to-mend]")) == 2

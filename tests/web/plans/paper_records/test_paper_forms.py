@@ -225,3 +225,18 @@ def test_a_book_from_before_adoption_is_reported_as_old_once_content_is_added(na
 
     (warning,) = read(planner, task).xpath("//*[@data-old-book]")
     assert "ยังเป็นไฟล์เดิม" in warning.text_content()
+
+
+def test_a_record_that_a_finding_blocks_names_the_finding_and_links_to_it(nan):
+    nan.start_after("survey")
+    with nan.engine.unit_of_work(nan.actor("planner")) as uow:
+        uid = commands.add(uow, nan.key, Project(name="ฝายห้วยหลวง", stated_total=260_000_000)).item.uid
+    planner = nan.browser("planner")
+    form = read(planner, f"/plans/{nan.key}/from-paper/before-adoption")
+
+    page = send(planner, form, draft_date=ago(1), draft_file=A_PDF)
+
+    assert "โครงการ “ฝายห้วยหลวง”" in text_at_xpath(page, "//*[@data-error-summary]")
+    (url,) = page.xpath("//*[@data-remedies]/a/@href")
+    assert url == f"/plans/{nan.key}/findings?about={uid}"
+    assert read(planner, url).xpath("//li[@data-finding='sum_mismatch']")

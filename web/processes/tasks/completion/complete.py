@@ -33,6 +33,7 @@ from web.core.forms.confirm_questions import Questions, read_answers
 from web.core.http.post_redirect_get import keep_page
 from web.core.http.prefetch import prefetches
 from web.core.http.request_limits import takes_files, takes_long_form
+from web.core.navigation import Link
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.partner_masking import partner_mask_for
@@ -46,6 +47,7 @@ from web.processes.tasks.completion.confirmation import MAX_OPEN_TASKS_READ, app
 from web.processes.tasks.completion.error_display import attach_error_to_form
 from web.processes.tasks.completion.next_task import OpenWork
 from web.processes.tasks.completion.preconditions import predict_completion_errors
+from web.processes.tasks.completion.remedies import remedy_links
 from web.processes.tasks.concurrent_edits import DraftMerge, merge_with_stored_draft
 from web.processes.tasks.form_drafts import store
 from web.processes.tasks.form_drafts.others_drafts import answers_to_adopt, is_others_decision_draft
@@ -284,7 +286,9 @@ def _render_errors(
     errors += [error for error in predicted if type(error) is not type(raised)]
     messages = [message for error in errors for message in attach_error_to_form(error, bound)]
     reports_change = any(isinstance(error, ShownChanged | NewerDraftUntold) for error in errors)
-    return _save_and_redisplay(task_id, bound, version, blockers=messages, reports_change=reports_change)
+    return _save_and_redisplay(
+        task_id, bound, version, blockers=messages, remedies=remedy_links(errors), reports_change=reports_change
+    )
 
 
 def _save_and_redisplay(
@@ -293,6 +297,7 @@ def _save_and_redisplay(
     version: int,
     *,
     blockers: Sequence[str] = (),
+    remedies: Sequence[Link] = (),
     reports_change: bool = False,
 ) -> str:
     """Save the submitted form as the draft, and show it again with the reasons for its rejection."""
@@ -300,6 +305,7 @@ def _save_and_redisplay(
     with reading() as read:
         page = _build_task_page(read, task_id, bound, version)
         page.blocking_messages = blockers
+        page.remedy_links = remedies
         if reports_change:
             page.slots.opened.add("documents")
         page.submitted_editions_token = "" if reports_change else TaskSubmission().shown

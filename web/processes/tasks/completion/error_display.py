@@ -21,6 +21,7 @@ from web.core.task_forms import BoundForm, Control
 from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
+from web.processes.tasks.completion.remedies import describe_obstacle
 from web.processes.tasks.page_sections.newer_drafts import NewerDraftUntold
 from web.processes.tasks.page_sections.required_files import (
     describe_duplicate_files,
@@ -90,10 +91,12 @@ def _describe_error(error: DomainError, form: BoundForm | None) -> list[str]:
         ]
     facts = error.facts
     if error.code == "file_refused" and "edition" in facts:
-        return [_("Edition %(number)s has no files yet. Add them, then send again.", number=facts["edition"])]
+        return [
+            _("Edition %(number)s is empty. Write at least one chapter, or upload the plan.", number=facts["edition"])
+        ]
     if error.code == "reason_required" and "why" in facts and "edition" in facts:
         return [explain_reason_required(error, form)]
-    return _describe_general_error(error)
+    return [obstacle] if (obstacle := describe_obstacle(error, form)) else _describe_general_error(error)
 
 
 def _describe_general_error(error: DomainError) -> list[str]:

@@ -21,6 +21,7 @@ from web.processes.tasks.page_sections.missing_minutes import minutes_advice
 from web.processes.tasks.page_sections.newer_drafts import find_newer_draft
 from web.processes.tasks.page_sections.substance_question import SUBSTANCE
 from workflows.core.errors import DomainError
+from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.consultation.unamended_drafts import find_unamended_editions
 from workflows.plans.editions.duplicate_files import duplicate_file_names, multiple_book_names
 from workflows.plans.editions.lifecycle import files_of, find_document, find_edition, last_edition
@@ -112,12 +113,20 @@ def describe_missing_files(missing: Mapping[FileRole, Demand], form: BoundForm |
                 **facts,
             )
         )
-    if Demand.REQUIRED in missing.values():
+    can_return = can_return_plan(form)
+    if Demand.REQUIRED not in missing.values() and _reason_control(form) is not None:
+        message = (
+            _("Still missing: %(names)s. Write in “%(field)s” why they are omitted, or return the plan.", **facts)
+            if can_return and not is_author
+            else _("Still missing: %(names)s. Add the files, or write in “%(field)s” why they are omitted.", **facts)
+        )
+    elif is_author:
         message = _("Still missing: %(names)s. Add the files, then send.", **facts)
-        return str(message if is_author else _("Still missing: %(names)s. Return the plan to its writers.", **facts))
-    if is_author:
-        return str(_("Still missing: %(names)s. Add the files, or write in “%(field)s” why they are omitted.", **facts))
-    return str(_("Still missing: %(names)s. Write in “%(field)s” why they are omitted, or return the plan.", **facts))
+    elif can_return:
+        message = _("Still missing: %(names)s. Return the plan to its writers.", **facts)
+    else:
+        message = _("Still missing: %(names)s. A planner must add the files under the plan's Documents.", **facts)
+    return str(message)
 
 
 def explain_reason_required(error: DomainError, form: BoundForm | None) -> str:
@@ -137,12 +146,13 @@ def explain_reason_required(error: DomainError, form: BoundForm | None) -> str:
         )
     elif error.facts["why"] == "copy":
         message = _(
-            "Edition %(number)s is a copy of the returned one. Replace a file, or say why in “%(field)s”.", **facts
+            "Edition %(number)s is a copy of the returned one. Change its content or files, or say why in “%(field)s”.",
+            **facts,
         )
     else:
         message = _(
-            "Edition %(number)s was returned. Send a new one, or write in “%(field)s” why you are resubmitting it "
-            "unchanged.",
+            "Edition %(number)s was returned. Correct the plan and choose the new edition, or write in “%(field)s” "
+            "why you are resubmitting it unchanged.",
             **facts,
         )
     return str(message)
@@ -151,7 +161,7 @@ def explain_reason_required(error: DomainError, form: BoundForm | None) -> str:
 def describe_duplicate_files(names: Sequence[str]) -> str:
     """Describe the file names that occur more than once in an edition, and what to do."""
     message = _(
-        "This edition contains more than one file called: %(names)s. Leave one, then send.", names=", ".join(names)
+        "This edition contains more than one file called: %(names)s. Remove all but one.", names=", ".join(names)
     )
     return str(message)
 
@@ -171,6 +181,12 @@ def read_entered_reason(form: BoundForm) -> str:
 def find_edition_control(form: BoundForm | None) -> Control | None:
     """Return the field in which the planners choose an edition."""
     return next((control for control in form.walk() if control.field.reference == "edition"), None) if form else None
+
+
+def can_return_plan(form: BoundForm | None) -> bool:
+    """Return whether a form has the decision that returns the plan to its writers."""
+    decision = form.outcome_control if form is not None else None
+    return decision is not None and any(option.value == DecisionOutcome.RETURN for option in decision.options)
 
 
 def chosen_edition(form: BoundForm | None) -> int | None:

@@ -44,7 +44,9 @@ class RulesBlock(DomainError):
     """Some projects break a blocking rule. Change or remove them, or record an override."""
 
     code = "rules_block"
-    user_message = N_("Some projects do not meet the criteria. Change or remove them, or record an override.")
+    user_message = N_(
+        "Some projects do not meet the criteria. A planner must change or remove them, or record an override."
+    )
 
 
 def edition_checks(
@@ -100,4 +102,4 @@ def find_content_errors(session: Session, file: PlanFile, step: SendingStep) -> 
     edition = session.get_one(Edition, file.edition_id)
     checks = edition_checks(session, document, content_from_file(read_content_bytes(session, file)), edition.number)
     if count := sum(check.status == "blocked" for check in checks.values()):
-        yield RulesBlock(count=count)
+        yield RulesBlock(count=count, plan=document.plan_key, document_id=document.id)

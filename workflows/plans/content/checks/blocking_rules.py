@@ -8,7 +8,7 @@ and with `FREE` it never blocks. A sealed edition has been submitted and is read
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
 from sqlalchemy import func, select
@@ -21,7 +21,7 @@ from workflows.organization.safeguards.last_administrator import lock_administra
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.plans.content.checks.alignment import load_reference_trees
 from workflows.plans.content.checks.cited_baselines import baseline_findings
-from workflows.plans.content.checks.findings import ContentFinding, Gap, all_findings
+from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding, Gap, all_findings
 from workflows.plans.content.checks.funding_findings import funding_findings
 from workflows.plans.content.checks.lesson_findings import lesson_findings
 from workflows.plans.content.checks.live_findings import live_findings
@@ -46,6 +46,7 @@ from workflows.plans.editions.required_files import (
     signing_step_for,
 )
 from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.states import EditionState
 
 SUBMISSION_STEPS: Final = (*SENDING_STEPS, PLAN_MEETING_STEP, ACTION_PLAN_RESOLUTION_STEP)
 MISPRINTS: Final = (
@@ -77,7 +78,7 @@ class FindingsBlock(DomainError):
     """Expected content without findings that block this step, but it has some; fix them, or set them aside."""
 
     code = "findings_block"
-    user_message = N_("The content has findings that block this step. Fix or answer them in the plan's findings.")
+    user_message = N_("The content has findings that block this step. Fix them, or ask a planner to dismiss them.")
 
 
 def rules_at(session: Session, step: SendingStep) -> dict[Gap, FileRequirement]:
@@ -198,15 +199,32 @@ def find_submission_errors(session: Session, file: PlanFile, step: SendingStep) 
     """Yield an error for each reason why a content file may not pass a step."""
     rules = rules_at(session, step)
     if comments_block(rules) and (comments := open_comments(session, file.document_id)):
-        yield CommentsOpen(count=len(comments))
+        yield CommentsOpen(count=len(comments), plan=session.get_one(Document, file.document_id).plan_key)
     try:
         file_bytes = read_content_bytes(session, file)
         ensure_images_intact(session, file, file_bytes)
-        may_block = any(rule.demand is not Demand.FREE for rule in rules.values())
-        if may_block and (findings := filter_blocking(check_content_file(session, file, file_bytes)[1], rules)):
-            codes = ", ".join(dict.fromkeys(finding.code for finding in findings))
-            yield FindingsBlock(
-                f"Expected no finding that blocks {step.element_id}, but got: {codes}.", count=len(findings)
-            )
+        if any(rule.demand is not Demand.FREE for rule in rules.values()):
+            content, findings = check_content_file(session, file, file_bytes)
+            if blocking := filter_blocking(findings, rules):
+                yield _findings_error(content, blocking, step, session.get_one(Edition, file.edition_id))
     except (SealBroken, ImageUnavailable) as error:
         yield error
+
+
+def _findings_error(
+    content: Content, findings: Sequence[ContentFinding], step: SendingStep, edition: Edition
+) -> FindingsBlock:
+    """Return the error for blocking findings. Its facts describe the first, so that any page can name it."""
+    first = findings[0]
+    body = None if first.code in PLAN_LEVEL_GAPS else content.items[first.uid].body
+    codes = ", ".join(dict.fromkeys(finding.code for finding in findings))
+    return FindingsBlock(
+        f"Expected no finding that blocks {step.element_id}, but got: {codes}.",
+        count=len(findings),
+        plan=content.frame.plan,
+        is_sealed=edition.state != EditionState.DRAFT,
+        gap=str(first.code),
+        uid=first.uid,
+        kind=str(body.kind) if body is not None else "",
+        name=body.name.strip() if body is not None else "",
+    )

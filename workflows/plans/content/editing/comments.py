@@ -80,7 +80,7 @@ class CommentsOpen(DomainError):
     """Expected every comment to be resolved before this step, but some are open."""
 
     code = "comments_open"
-    user_message = N_("Comments on the content are still open. Resolve them first; the link is above the form.")
+    user_message = N_("Comments on the content are still open. Their assignees or a planner must resolve them first.")
 
 
 def readable_share(read: UnitOfWork, document: Document, content: Content, actor: Actor) -> OfficeShare | None:
