@@ -137,4 +137,4 @@ def _release_links(frame: YearFrame, ledger: YearPosition, project: YearProject)
     if not (may_correct and ledger.projects[project.id].released):
         return []
     url = take_back_url("leftover", project.id)
-    return [ProjectLink(_("Undo the release of leftover money"), url, is_dangerous=True)]
+    return [ProjectLink(_("Withdraw the release of leftover money"), url, is_dangerous=True)]
