@@ -113,8 +113,9 @@ def import_and_match_act(planner, file):
     planner.page.set_input_files("[name=file]", file)
     planner.press()
     planner.press("button:has-text('นำเข้ารายการงบประมาณ')")
-    planner.press(".tabs a:has-text('คำขอและงบประมาณ')")
-    planner.press(".view-switch a:has-text('จับคู่รายการ')")
+    planner.press(".tabs a:text-is('งบประมาณ')")
+    planner.page.locator("[data-more-actions] > summary").click()
+    planner.press("[data-more-actions] a:has-text('จับคู่รายการ')")
     expect(planner.page.locator("[data-remainder]")).to_contain_text("8,000,000.85")
     planner.press("button:has-text('ยืนยันคู่ที่เลือก')")
     expect(planner.page.locator("[data-remainder]")).to_contain_text("1,500,000.10")
@@ -129,7 +130,7 @@ def open_project(planner, name):
 def request_change(planner):
     open_project(planner, ROAD)
     planner.page.locator("[data-more-actions] > summary").click()
-    planner.press("[data-request-change]")
+    planner.press("[data-more-actions] a[href*='/changes/new']")
     planner.fill(budget_0="4,400,000.01", reason="ลดระยะทางที่ซ้ำกับงานของท้องถิ่น")
     planner.page.click("[data-group=target] summary")
     planner.page.select_option("[name='v:target']", index=1)
@@ -199,5 +200,5 @@ def test_a_province_goes_from_the_call_to_a_funded_y2_project(sqlite_url, tmp_pa
         assert [satang(office, figure) for figure in ("requested", "act", "reserved")] == [requested, act, {}]
         for name, amount in ((ROAD, "4,400,000.01"), (WEIR, "2,000,000.25")):
             open_project(planner, name)
-            expect(planner.page.locator("[data-stage=budget]")).to_contain_text(amount)
+            expect(planner.page.locator("[data-breakdown] [data-amount=budget]")).to_contain_text(amount)
         assert planner.complaints.serious() + complaints.serious() == []

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from tests.support.budget.budget_files import ACT, BILL
 from tests.support.budget.ledger import funded_year
 from tests.support.imports.list_files import workbook
-from tests.support.pages.browser import flaws, served, sign_in
+from tests.support.pages.browser import choose_action, flaws, served, sign_in
 from tests.support.product import Product
 
 pytestmark = pytest.mark.browser
@@ -37,5 +37,5 @@ def test_a_planner_imports_and_matches_the_budget(sqlite_url, tmp_path, phone):
         assert flaws(phone) == []
         phone.get_by_role("button", name="บันทึกการแบ่งเงิน").click()
         expect(phone.locator("[data-remainder]")).to_contain_text("1,500,000.75")
-        phone.get_by_role("link", name="เปรียบเทียบงบประมาณ").click()
+        choose_action(phone, "เปรียบเทียบงบประมาณ")
         assert flaws(phone) == []

@@ -81,11 +81,11 @@ def test_ten_projects_take_thirteen_taps_and_survive_a_lost_connection(phone, tm
         assert not office.status().risks  # The report waits for its photograph.
         with phone.expect_navigation():
             uploads[0].continue_()
-        expect(phone.locator("#payments")).to_contain_text("250,000")
-        expect(phone.locator("#visits img")).to_have_count(1)
+        expect(phone.locator("#history")).to_contain_text("250,000")
+        expect(phone.locator("#history img")).to_have_count(1)
         assert office.status().risks == "ราคาสูงขึ้น"
         phone.goto(f"{address}/budget/1/projects/1")
-        phone.click("#progress summary")
+        phone.click("[data-entry=report] summary >> nth=0")
         assert flaws(phone) == []
 
 

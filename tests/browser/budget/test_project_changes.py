@@ -31,7 +31,7 @@ def test_a_saving_funds_the_first_y2_project(desk, sqlite_url, tmp_path):
     with closing(ChangeOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
         open_as(desk, office, "planner", f"{address}/budget/{office.year_id}/projects/{office.year.projects['road']}")
         desk.locator("[data-more-actions] > summary").click()
-        press(desk, "[data-request-change]")
+        press(desk, "[data-more-actions] a[href*='/changes/new']")
         desk.fill("[name='v:budget_0']", "4,500,000")
         desk.click("[data-group=target] summary")
         desk.select_option("[name='v:target']", index=1)

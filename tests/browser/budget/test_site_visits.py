@@ -51,8 +51,8 @@ def test_text_and_photographs_survive_a_failing_connection(page):
     page.select_option("[name='v:verdict']", "partly_used")
     page.click("main form .btn-primary")
     expect(page.locator(".visit-facts")).to_contain_text("ซ่อมไหล่ทาง")
-    page.click("a[href$='#visits']")
-    expect(page.locator("#visits")).to_contain_text("ต้องซ่อมแซม")
+    page.click("a[href$='#history']")
+    expect(page.locator("#history")).to_contain_text("ต้องซ่อมแซม")
     assert flaws(page) == []
 
 
@@ -66,4 +66,4 @@ def test_an_unused_project_needs_a_finding(page):
     with page.expect_navigation():
         submit_task(page, page.get_by_role("button", name="ส่งรายงาน"))
     page.goto(project)
-    expect(page.locator("#visits")).to_contain_text("ฝายตื้นเขิน")
+    expect(page.locator("#history")).to_contain_text("ฝายตื้นเขิน")

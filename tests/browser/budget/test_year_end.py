@@ -24,12 +24,12 @@ def test_a_planner_records_the_year_end(sqlite_url, tmp_path, desk):
         office.year_id = office.later.id
         office.approve(office.send(CUT))
         open_as(desk, office, "planner", f"{address}/budget/1/projects/1")
-        desk.click("#leftover a")
+        choose_action(desk, "แจ้งเงินเหลือจ่าย")
         desk.fill("[name='v:released_1']", "1,500,000")
         desk.fill("[name='v:reason']", "ราคาตามสัญญาต่ำกว่างบประมาณ")
         assert flaws(desk) == []
         press(desk)
-        expect(desk.locator("[data-released]")).to_contain_text("1,500,000")
+        expect(desk.locator("#history")).to_contain_text("1,500,000")
         desk.goto(f"{address}/budget/1/changes/new?fund=market")
         expect(desk.locator("[name='v:target']")).to_have_value("y2:market")
         desk.goto(f"{address}/budget/1/year-end")

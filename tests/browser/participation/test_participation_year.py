@@ -116,7 +116,7 @@ def meet_on_three_items(nan, secretary):
 
 def follow_up_the_commitment(nan, planner, year, url):
     page = planner.page
-    planner.go("/monitoring")
+    planner.go(f"/budget/{year.id}/summary")
     press(page, "[data-section=partners] a[href*=late]")
     expect(page.locator("main tbody .chip-late")).to_have_count(1)
     partnership.keep_late_commitment(page, planner.address, url)

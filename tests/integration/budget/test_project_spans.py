@@ -117,7 +117,8 @@ def test_an_extension_needs_a_letter_and_keeps_the_original_end(office):
         assert form.send(invalid).status_code == 422
     assert form.send(day_inputs("extended_end", JULY) | letter).status_code == 303
     assert delays(office) == {1: 0, 5: 0}
-    assert {str(JUNE), str(JULY)} <= set(html.fromstring(planner.get(ROAD).text).xpath("//time/@datetime"))
+    details = html.fromstring(planner.get(ROAD).text).get_element_by_id("origin").text_content()
+    assert all(day in details for day in (f"{JUNE.day} มิ.ย.", f"{JULY.day} ก.ค."))
     assert_keeps_a_colleagues_value(planner, url, "extension_letter", "นน 0017/13", "นน 0017/14")
 
 
@@ -130,11 +131,15 @@ def test_pages_show_each_years_money_within_40_statements(office):
         publish_year_progress(uow, 2)
     planner = office.browser("planner")
 
-    def paid(url, section):
-        return html.fromstring(planner.get(url).text).xpath(f"//*[{section}='years']//*[@data-amount='paid']/text()")
-
-    assert paid(ROAD, "@id") == paid(LATER_ROAD, "@id") == ["6,000,000", "1,000,000", "7,000,000"]
-    assert paid("/p/TH-55/delivery/2570/projects/1", "@aria-labelledby") == ["6,000,000", "1,000,000"]
+    for url, other_url in ((ROAD, LATER_ROAD), (LATER_ROAD, ROAD)):
+        years = html.fromstring(planner.get(url).text).get_element_by_id("years")
+        assert years.xpath(".//@href") == [other_url]
+        assert "เบิกจ่ายแล้ว 7,000,000" in years.text_content()
+    public_page = html.fromstring(planner.get("/p/TH-55/delivery/2570/projects/1").text)
+    assert public_page.xpath("//*[@aria-labelledby='years']//*[@data-amount='paid']/text()") == [
+        "6,000,000",
+        "1,000,000",
+    ]
     with traced_statements() as statements:
         for url in (ROAD, LATER_ROAD, "/budget/2/projects"):
             statements.clear()

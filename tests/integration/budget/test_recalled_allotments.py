@@ -60,13 +60,11 @@ def test_recalled_money_cannot_be_contracted_unnoticed(office):
     assert (money.budget, money.returned, money.shortfall) == (4 * MILLION, MILLION, MILLION)
 
     planner = office.browser("planner")
-    timelines = [
-        " ".join(
-            html.fromstring(planner.get(f"/budget/1/projects/{key}").text).get_element_by_id("timeline").itertext()
-        )
+    histories = [
+        " ".join(html.fromstring(planner.get(f"/budget/1/projects/{key}").text).get_element_by_id("history").itertext())
         for key in (1, 2)
     ]
-    assert ["20 ม.ค." in timeline for timeline in timelines] == [False, True]
+    assert ["20 ม.ค." in history for history in histories] == [False, True]
 
     allot(office, 25, 4)
     assert (weir(office).returned, weir(office).shortfall) == (0, 0)

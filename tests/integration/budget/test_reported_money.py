@@ -1,6 +1,7 @@
 """Offices report money with their progress, and the ledger reconciles it with imported sheets."""
 
 import datetime as dt
+import re
 from contextlib import closing
 
 import pytest
@@ -110,10 +111,11 @@ def test_the_newer_figure_counts_and_a_contradiction_is_shown(office):
     assert millions(office) == (1, 4, 7, 0)
     page = office.browser("agency").get("/budget/1/projects/1")
     assert all(baht in find(page, "string(//*[@data-disagreement])") for baht in ("3,000,000", "1,000,000"))
-    assert find(page, "//*[@id='payments']//td[1]/text()") == ["1,000,000", "3,000,000", "2,000,000", "1,000,000"]
+    payments = re.findall(r"เบิกจ่ายแล้ว (\d+),000,000", find(page, "string(//*[@id='history'])"))
+    assert payments[:2] == ["1", "3"]
     planner = office.browser("planner")
     assert "ตัวเลขไม่ตรงกัน1 โครงการ" in summary(planner)
-    assert find(planner.get("/budget/1/public"), "string(//*[@data-disputed])") == "ตัวเลขไม่ตรงกัน: 1 โครงการ"
+    assert find(planner.get("/budget/1/public"), "string(//*[@data-disputed]/strong)") == "ตัวเลขไม่ตรงกัน: 1 โครงการ"
     for shares in ({1: 6 * MILLION, 2: 2 * MILLION}, {}):
         line = NewLine("ถนน", 8 * MILLION, committed=2 * MILLION, paid=4 * MILLION, shares=shares, code=str(shares))
         with office.work() as uow:

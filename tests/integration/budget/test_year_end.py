@@ -206,7 +206,9 @@ def test_spending_above_a_budget_has_its_own_name(office):
     planner = office.browser("planner")
     total = planner.get(f"/p/{office.unit}/delivery/2569.json").json["total"]
     assert [total[f"{name}_baht"] for name in ("uncommitted", "overspent", "shortfall")] == [0, 1e6, 2e6]
-    for path in ("summary", "projects", "projects/2", "year-end", "public"):
+    for path in ("summary", "projects"):
+        assert "งบประมาณไม่พอจ่ายตามสัญญา" in planner.get(f"/budget/1/{path}").text, path
+    for path in ("projects/2", "year-end", "public"):
         assert "เรียกคืนเงินเหลือจ่าย" in planner.get(f"/budget/1/{path}").text, path
 
     office.spend(SPENT | {"lights": (-1, 0)})
@@ -241,7 +243,7 @@ def test_the_expiry_keeps_what_was_carried_over(office, is_stored_as_amounts):
     office.run(settle_year)
     assert office.money("carried") == {"paving": MILLION, "weir": 3 * MILLION}
     page = html.fromstring(office.browser("planner").get("/budget/1/projects/2").text)
-    assert "เงินพับ" in page.get_element_by_id("timeline").text_content()
+    assert "เงินพับ" in page.get_element_by_id("history").text_content()
 
 
 def test_a_row_whose_figures_disagree_needs_a_decision_whenever_they_change(office):

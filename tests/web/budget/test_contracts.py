@@ -1,6 +1,7 @@
 """Contracts itemise an office's total, span years, and can be amended, cancelled and withdrawn."""
 
 import datetime as dt
+import re
 from contextlib import closing
 from dataclasses import replace
 
@@ -11,6 +12,7 @@ from engine import NotAuthorized
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import ReportOffice, report, request_now
 from tests.support.budget.year_end import YearEndOffice
+from tests.support.pages.edit_forms import OpenForm
 from web.budget.monitoring.withdrawal_figures import year_undo_warnings
 from workflows.budget.contracts import errors
 from workflows.budget.contracts.commands import (
@@ -87,7 +89,7 @@ def test_a_contract_is_let_again_and_the_shortfall_is_recovered(office):
     assert agency.post(NEW, second | {"continues": "no"}).status_code == 303
     assert millions(office) == (2, 12.9, 0.4)
     page = html.fromstring(agency.get(PAGE).text)
-    assert all(text in page.get_element_by_id("timeline").text_content() for text in ("14,500,000", "12,900,000"))
+    assert all(text in page.get_element_by_id("history").text_content() for text in ("14,500,000", "12,900,000"))
     with pytest.raises(ProjectIsShort):
         run(office, release_leftover, 1, {1: MILLION}, "ประหยัด")
 
@@ -284,14 +286,27 @@ def test_the_history_shows_what_each_source_stated(office):
     run(office, record_contract, 1, Terms(MILLION, january(18)))
     office.report("road", on=january(20), spending={1: Spending(None, 3 * MILLION)})
 
-    rows = html.fromstring(office.browser("agency").get(PAGE).text).xpath("//*[@id='payments']//tbody/tr")
+    entries = html.fromstring(office.browser("agency").get(PAGE).text).xpath("//*[@data-entry != 'budget']")
 
-    assert [row.xpath("td/text()") for row in rows] == [
-        ["3,000,000", "7,000,000"],
-        ["–", "7,000,000"],
-        ["2,000,000", "5,000,000"],
-        ["–", "6,000,000"],
+    assert [(entry.get("data-entry"), re.findall(r"\d+,000,000", entry.text_content())) for entry in entries] == [
+        ("report", ["3,000,000", "7,000,000"]),
+        ("contract", ["1,000,000"]),
+        ("report", ["2,000,000", "5,000,000"]),
+        ("contract", ["6,000,000"]),
     ]
+
+
+def test_a_withdrawn_contract_leaves_the_money_and_is_folded_in_the_history(office):
+    run(office, record_contract, 1, Terms(6 * MILLION, january(4)))
+    agency = office.browser("agency")
+    (url,) = html.fromstring(agency.get(PAGE).text).xpath("//*[@data-contract]//a[contains(@class, 'is-danger')]/@href")
+
+    assert OpenForm(agency, url, "v:reason").send({"v:reason": REASON}).status_code == 303
+
+    page = html.fromstring(agency.get(PAGE).text)
+    assert page.xpath("//*[@data-contract]") == []
+    (entry,) = page.xpath("//*[@data-entry='contract']")
+    assert REASON in entry.xpath("string(ancestor::details[not(@open)])")
 
 
 def test_overviews_keep_the_commitments_that_a_contract_takes_from_an_earlier_sheet(office):

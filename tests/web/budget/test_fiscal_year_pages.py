@@ -9,12 +9,19 @@ from sqlalchemy import event
 from tests.support.budget.ledger import MILLION, PROJECTS, funded_year
 from tests.support.budget.progress import report, request_now
 from tests.support.budget.year_end import SPENT, YearEndOffice
+from tests.support.pages.edit_forms import OpenForm
 from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.states import StatementKind
+from workflows.budget.ledger.typed.manual_entry import entry_rows
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
+from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
+from workflows.budget.project_changes.models import ProjectChange
 from workflows.budget.project_changes.proposals import ProjectEdit
 
 PAVING, WEIR = 1, 3
+TOTALS = "//*[@data-breakdown]//*[@data-amount]/text()"
+TABS = "//*[@id='page-tabs']/a/@href"
 
 
 @pytest.fixture
@@ -35,12 +42,83 @@ def test_the_table_puts_trouble_first_and_its_total_follows_the_filter(office):
     whole = page(office, "/budget/1/projects")
     filtered = page(office, "/budget/1/projects?status=no_contract")
 
-    assert len(whole.xpath("//nav[contains(@class, 'tabs')]/a")) == 5
+    assert whole.xpath("//tbody[.//details[@open]]/@data-group") == ["attention"]
+    assert whole.xpath("//tbody[.//details[not(@open)]]/@data-group") == ["unfunded"]
+    assert whole.xpath("//tr[@data-project]//a[contains(@class, 'year-step')]/@href") == [
+        "/budget/1/projects/2/contracts/new",
+        "/budget/1/progress/report?project=1",
+    ]
     assert whole.xpath("//tbody//@data-status") == ["no_contract", "unreported", "not_funded", "not_funded"]
-    assert whole.xpath("//tfoot//*[@data-amount]/text()") == ["12,000,000", "5,000,000", "6,000,000"]
-    assert filtered.xpath("//tfoot//*[@data-amount]/text()") == ["4,000,000", "0", "4,000,000"]
+    assert whole.xpath(TOTALS) == ["12,000,000", "5,000,000", "1,000,000", "6,000,000"]
+    assert filtered.xpath(TOTALS) == ["4,000,000", "0", "0", "4,000,000"]
     assert page(office, "/budget/1/projects", "agency").xpath("//strong[@data-amount]/text()") == ["8,000,000"]
     assert office.browser("planner").get("/budget/1/statements").location == "/budget/1#statements"
+
+
+def test_project_changes_get_a_tab_with_the_first_request(office):
+    projects = page(office, "/budget/1/projects")
+    assert projects.xpath(TABS) == ["/budget/1/projects", "/budget/1", "/budget/1/evaluation"]
+    assert "/budget/1/changes" in projects.xpath("//*[@data-more-actions]//@href")
+    own_projects = page(office, "/budget/1/projects", "agency")
+    assert own_projects.xpath(TABS) == []
+    assert own_projects.xpath("//main//a[contains(@class, 'btn-primary')]/@href") == [
+        "/budget/1/progress/report?project=1"
+    ]
+
+    office.send(ProjectEdit("road", budgets={"paving": 5 * MILLION}))
+
+    assert page(office, "/budget/1/evaluation").xpath(TABS)[-1] == "/budget/1/changes"
+
+
+def test_results_hold_the_indicators_and_offer_the_year_end_from_july(office):
+    planner = office.browser("planner")
+    assert planner.get("/budget/1/indicators?show=behind").location == "/budget/1/evaluation?show=behind#indicators"
+    office.go_to("2027-06-30")
+    assert page(office, "/budget/2/evaluation").xpath("//@data-year-end") == []
+    office.go_to("2027-07-01")
+    assert page(office, "/budget/2/evaluation").xpath("//*[@data-year-end]/@href") == ["/budget/2/year-end"]
+
+
+def test_a_shortfall_is_stated_once_and_another_project_can_cover_it(office):
+    office.year_id = office.later.id
+    office.spend({"paving": (7 * MILLION, 0), "lights": (0, 0), "weir": (0, 0)})
+    planner = office.browser("planner")
+    project = page(office, f"/budget/2/projects/{office.later.projects['road']}")
+    assert project.xpath("//*[@data-amount='shortfall'][not(ancestor::details)]/text()") == ["1,000,000"]
+    (url,) = project.xpath("//a[@data-cover]/@href")
+
+    preview = OpenForm(planner, url, "v:source").send({"v:source": "weir", "v:reason": "ราคาสูงขึ้น"})
+    (form,) = html.fromstring(preview.text).xpath("//form[.//*[@name='shown']]")
+    assert planner.post(form.action or url, dict(form.form_values())).status_code == 303
+    office.approve(*office.rows(ProjectChange))
+
+    assert office.money() == {"paving": 7 * MILLION, "lights": 2 * MILLION, "weir": 3 * MILLION}
+
+
+def test_a_letters_full_amounts_follow_project_changes(office):
+    office.year_id = office.later.id
+    change = office.send(
+        ProjectEdit("road", budgets={"paving": 5 * MILLION}), ProjectEdit("market", budgets={"fair": MILLION})
+    )
+    office.approve(change)
+
+    with office.engine.reading() as read:
+        _statement, rows = entry_rows(read.session, office.year_id, StatementKind.ALLOTMENT)
+
+    assert [row.expected / MILLION for row in rows] == [5, 2, 4, 1]
+    assert [rows[0].rest(recorded * MILLION) / MILLION for recorded in (0, 6, 9)] == [5, -1, -1]
+    assert rows[1].rest(9 * MILLION) == 0
+
+
+def test_the_release_previews_only_what_has_changed(office):
+    office.spend()
+    office.run(publish_year_progress)
+    assert page(office, "/budget/1/public").xpath("//@data-project") == []
+
+    office.spend(SPENT | {"weir": (0, 0)})
+
+    assert page(office, "/budget/1/public").xpath("//@data-project") == ["2"]
+    assert page(office, "/budget/1/public?all=1").xpath("//@data-project") == ["1", "2"]
 
 
 def test_a_change_names_the_projects_whose_leftover_money_it_uses(office):

@@ -53,7 +53,8 @@ def test_a_plain_list_keeps_its_activities_and_takes_the_chosen_year(office):
 
 def test_the_history_keeps_paid_contracts_and_the_preview_shows_a_changed_lapse(office):
     imported(office, spending(3))
-    assert find(office, "/budget/1/projects/1", "//*[@id='payments']//td/text()") == ["3,000,000", "6,000,000"]
+    history = find(office, "/budget/1/projects/1", "string(//*[@id='history'])")
+    assert all(text in history for text in ("เบิกจ่ายแล้ว 3,000,000", "(บาท): 6,000,000"))
     run(office, settle_year)
 
     url = upload(office, spending(4, paid=2_500_000))

@@ -23,6 +23,8 @@ from workflows.core.fiscal_years import fiscal_year
 from workflows.organization.geography import cluster_of
 from workflows.plans.models import Consultation
 
+SUMMARY = "/monitoring/TH-55/2570"
+
 
 @pytest.fixture
 def office(database_url, tmp_path):
@@ -37,26 +39,27 @@ def find(browser, path, url="/monitoring"):
 
 
 def section(browser, name):
-    return find(browser, f"string(//*[@data-section='{name}'])")
+    return find(browser, f"string(//*[@data-section='{name}'])", SUMMARY)
 
 
-def amounts(browser):
-    return find(browser, "//*[@data-amount]/text()")
+def amounts(browser, url=SUMMARY):
+    return find(browser, "//*[@data-amount]/text()", url)
 
 
 def running_year(uow, unit="TH-55", **options):
     return funded_year(uow, unit, fiscal_year(day_of(uow.now)), **options)
 
 
-def broken_links(browser):
-    urls = {url for url in find(browser, "//main//a/@href") if "/sheet" not in url}
+def broken_links(browser, page=SUMMARY):
+    urls = {url for url in find(browser, "//main//a/@href", page) if "/sheet" not in url}
     return [url for url in urls if browser.get(url, follow_redirects=True).status_code != 200]
 
 
 def test_each_gap_names_a_step_that_only_planners_can_open(office):
     planner, governor = office.browser("planner"), office.browser("governor")
-    assert {"/budget/register?year=2570", "/spending/import"} < set(find(planner, "//a[@class='summary-step']/@href"))
-    assert "รอเจ้าหน้าที่แผนลงทะเบียนปีงบประมาณที่ดำเนินการอยู่" in section(governor, "late")
+    assert {"/budget/register?year=2570", "/spending/import"} == set(find(planner, "//a[@class='summary-step']/@href"))
+    assert find(governor, "//@data-section") == ["decisions", "money"]
+    assert "ลงทะเบียน" not in section(governor, "money")
     assert amounts(governor) == broken_links(planner) == broken_links(governor) == []
 
 
@@ -69,7 +72,7 @@ def test_the_national_workbook_alone_gives_money_target_and_rank(office):
     for text in ("40.0% จาก 200.00", "ขาดอีก 40.00", "อันดับ 3 จาก 76", "มัธยฐาน 25.0%"):
         assert text in section(governor, "money")
     office.clock.advance(days=366)
-    assert amounts(office.browser("governor"))[0] == "50.00"
+    assert amounts(office.browser("governor"), "/monitoring")[0] == "50.00"
 
 
 def test_unknown_is_not_zero_and_own_spending_data_leads(office):
@@ -84,13 +87,15 @@ def test_unknown_is_not_zero_and_own_spending_data_leads(office):
         (record_control, ["50.00", "30.00", "120.00"]),
         (lambda uow: record_spending(uow, year, days_ago=2, committed=None), ["5.00", "–", "–", "11.00"]),
         # One activity has used 1.5 million of its 1 million, which is a shortfall.
-        (lambda uow: record_spending(uow, year), ["5.00", "2.50", "9.00", "0.50"]),
+        (lambda uow: record_spending(uow, year), ["5.00", "2.50", "9.00"]),
     ):
         with office.engine.unit_of_work() as uow:
             change(uow)
         assert amounts(planner) == expected
-    assert "เบิกจ่ายแล้ว -45.00" in section(planner, "money")
-    assert "40.0% ตามกรมบัญชีกลาง" in find(planner, "string(//p[contains(., 'อันดับ 3')])")
+    assert "500,000 บาท" in section(planner, "money")
+    assert "40.0% ตามกรมบัญชีกลาง" in find(planner, "string(//li[contains(., 'อันดับ 3')])", SUMMARY)
+    assert find(planner, "//@data-control-difference", "/budget/1/projects")
+    assert planner.get("/monitoring").location == "/budget/1/projects"
 
 
 def test_counts_lead_to_their_rows(office):
@@ -98,7 +103,7 @@ def test_counts_lead_to_their_rows(office):
     governor = office.browser("governor")
     for text, rows in (("30 จาก 40", 30), ("ไม่มีรายงานผล 5", 5), ("คำขอเปลี่ยนแปลง 4", 4), ("เสร็จ 1 จาก 5", 5)):
         (url,) = find(governor, f"//main//a[contains(., '{text}')]/@href")
-        assert len(find(governor, "//tbody[.//@data-row-link]/tr", url)) == rows
+        assert len(find(governor, "//tbody[.//@data-row-link]/tr[not(.//summary)]", url)) == rows
     assert find(governor, "//*[@data-section='late']//b/text()") == ["30 วัน", "29 วัน", "28 วัน"]
     assert [name[-2:] for name in find(governor, "//*[@data-section='late']//li/a/span/text()")] == ["29", "28", "27"]
     assert find(governor, "//*[@data-section='promises']//@data-status") == ["not_funded", "late", "late"]
@@ -155,7 +160,7 @@ def test_units_without_data_come_last_and_export_as_empty(database_url, tmp_path
         head = product.holder(f"cluster_head@{cluster_of('TH-52')}").actor
         cluster = product.browser(head.id, head.capacity)
         assert len(find(cluster, "//@data-unit")) == 5
-        assert broken_links(cluster) == []
+        assert broken_links(cluster, "/monitoring") == []
 
 
 def test_a_published_promise_is_unfunded_in_its_year_and_follows_its_project_to_a_later_one(database_url, tmp_path):

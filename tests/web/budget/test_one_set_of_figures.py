@@ -28,7 +28,9 @@ from tests.support.speedups.sampling import rounds
 from web.api.mounting import mount_api
 from web.core.composition import EXTENSION
 from workflows.budget.evaluation.scopes import EvaluationScope
+from workflows.budget.ledger.breakdown import EXCESSES
 from workflows.budget.monitoring.releases.commands import publish_year_progress
+from workflows.core.money import format_baht
 
 PARTS = {
     "paid": "เบิกจ่ายแล้ว",
@@ -42,6 +44,7 @@ PARTS = {
     "paid_from_lapse": "เบิกจ่ายแล้ว แต่บันทึกเป็นเงินพับ",
     "unmatched": "ยังไม่ได้จับคู่กับงบประมาณ",
 }
+BREAKDOWN_AND_EXCESSES = "//*[@data-breakdown or @data-excess]"
 
 
 def in_satang(baht):
@@ -50,8 +53,10 @@ def in_satang(baht):
 
 
 def shown(element, path):
-    (container,) = element.xpath(path)
-    return in_satang({cell.get("data-amount"): cell.text for cell in container.xpath(".//*[@data-amount]")})
+    containers = element.xpath(path)
+    assert containers, path
+    cells = (cell for container in containers for cell in container.xpath(".//*[@data-amount]"))
+    return in_satang({cell.get("data-amount"): cell.text for cell in cells})
 
 
 def published(record):
@@ -92,16 +97,21 @@ class Outputs:
         return list(csv.DictReader(self.browser.get(path).text.splitlines()))
 
     def check_total(self, expected):
-        for path in ("projects", "spending", "year-end"):
+        for path in ("projects", "spending"):
             assert shown(self.page(f"/budget/{self.year_id}/{path}"), "//*[@data-breakdown]") == expected, path
-        for path in (self.evaluation_path, self.public_path, f"/budget/{self.year_id}/public"):
+        assert shown(self.page(f"/budget/{self.year_id}/year-end"), BREAKDOWN_AND_EXCESSES) == expected
+        for path in (self.evaluation_path, self.public_path, f"/budget/{self.year_id}/public?all=1"):
             assert shown(self.page(path), "//*[@data-total]") == expected, path
         for table in ("projects", "districts"):
             assert sum(map(published, self.rows(f"{self.public_path}/{table}.csv")), Counter()) == expected, table
         assert published(self.public["total"]) == expected
         assert answered(self.api.get(f"/api/v1/budget-years/{self.year_id}").json) == expected
-        in_millions = Counter({name: round(Decimal(satang) * 100 / MILLION) for name, satang in expected.items()})
-        assert shown(self.page(f"/budget/{self.year_id}/summary"), "//*[@data-section='money']") == in_millions
+        summary = self.page(f"/budget/{self.year_id}/summary")
+        in_millions = {name: round(Decimal(satang) * 100 / MILLION) for name, satang in expected.items()}
+        parts = Counter({name: amount for name, amount in in_millions.items() if name not in EXCESSES})
+        assert shown(summary, "//*[@data-section='money']") == parts
+        for name in EXCESSES:
+            assert not expected[name] or f"{PARTS[name]}{format_baht(expected[name])} บาท" in summary.text_content()
 
     def check_project(self, project_id, expected):
         """Compare a project's money and status everywhere."""
@@ -111,7 +121,7 @@ class Outputs:
         (row,) = self.table.xpath(f"//tr[@data-project={project_id}]")
         (evaluated,) = self.evaluated.xpath(f"//tr[.//a[@href='/budget/{self.year_id}/projects/{project_id}']]")
 
-        assert shown(page, "//*[@data-breakdown]") == expected
+        assert shown(page, BREAKDOWN_AND_EXCESSES) == expected
         assert shown(public_page, "//*[@data-total]") == expected
         assert CONTRACTORS[False] not in public_page.text_content()
         assert shown(evaluated, ".") == expected
@@ -122,7 +132,8 @@ class Outputs:
 
         status = self.answers[index]["status"]
         labels = [place.xpath(".//*[@data-status]")[0] for place in (page, public_page, row, evaluated)]
-        assert {(label.get("data-status"), label.text) for label in labels} == {(status, self.export[index]["สถานะ"])}
+        assert {label.get("data-status") for label in labels} == {status}
+        assert {label.text for label in labels[1::2]} == {self.export[index]["สถานะ"]}
         assert self.public["projects"][index]["project_status"] == status
 
     def check_workbook(self):

@@ -77,7 +77,7 @@ def test_an_old_report_is_no_delay(office):
     assert find(office, "//*[@data-section='late']//@data-status") == ["stale"] * 2
     assert find(office, "string(//*[@data-section='late'])").count("ไม่มีรายงานหลัง 31 ธ.ค. 68") == 2
     for name, count in (("late", 0), ("stale", 2)):
-        assert len(find(office, "//tbody[.//@data-row-link]/tr", f"/budget/1/projects?status={name}")) == count
+        assert len(find(office, "//tr[@data-project]", f"/budget/1/projects?status={name}")) == count
 
 
 def test_the_sheet_has_the_carry_over_and_the_same_delay_as_the_warning(office):
@@ -115,6 +115,6 @@ def test_omitted_activities_follow_a_sheet_that_is_entered_or_undone_later(offic
     activities(office, 3, lights("30/9/2569", 60))
     url = activities(office, 2, [*ROAD[:5], 80, "31/1/2570", "น้ำท่วม"])
     assert status(office) == ("2027-01-31", 75, "รอเสา; น้ำท่วม")
-    assert ": 80%" in office.client.get("/budget/1/projects/1").text
+    assert ": 80%" in find(office, "string(//*[@id='history'])", "/budget/1/projects/1")
     assert submit(office, f"{url}/undo") == 303
     assert status(office) == ("2026-12-31", 30, "รอเสา; ฝนตก")

@@ -55,7 +55,8 @@ def test_bad_input_is_marked_at_its_field_and_kept(office):
     for field, typed in (
         ("budget_0", {"budget_0": "-1"}),
         ("budget_0", {"budget_0": "1000.005"}),
-        ("budget_1", {"budget_1": "2000000.01"}),
+        ("source", {"budget_1": "2000000.01"}),
+        ("source", {"source": "weir"}),
         ("amount", {"target": "y2:market"}),
         ("target", {"amount": "5"}),
         ("new_name", {"target": "new", "amount": "5"}),

@@ -170,9 +170,9 @@ def income(office):
 def test_a_planner_records_values_for_a_registered_plan(office):
     open_year(office)
     planner = office.browser("planner")
-    assert "data-gap" in planner.get("/budget/1/indicators").text
+    assert "data-gap" in planner.get("/budget/1/evaluation").text
     register_indicators(office)
-    assert html.fromstring(planner.get("/budget/1/indicators").text).xpath("//tr/@data-state") == [
+    assert html.fromstring(planner.get("/budget/1/evaluation").text).xpath("//tr/@data-state") == [
         "no_target",
         "no_actual",
     ]
@@ -250,7 +250,7 @@ def test_a_monthly_series_is_summarized_until_a_yearly_value_is_recorded(office,
     planner = office.browser("planner")
 
     def listed(show):
-        return html.fromstring(planner.get(f"/budget/1/indicators?show={show}").text).xpath("//tr/@data-state")
+        return html.fromstring(planner.get(f"/budget/1/evaluation?show={show}").text).xpath("//tr/@data-state")
 
     assert (sorted(listed("gaps")), listed("on_track")) == (["no_target", "not_yearly"], [])
     summary = html.fromstring(planner.get(INCOME).text).xpath("//*[@data-summaries]//td/text()")

@@ -80,12 +80,12 @@ def test_an_older_correction_without_the_verdict_keeps_a_colleagues_verdict(offi
 
 
 def test_an_older_project_form_keeps_a_colleagues_code(office):
-    url = f"/budget/{office.year_id}/projects/1"
+    url = f"/budget/{office.year_id}/projects/1?edit=1"
     assert_keeps_a_colleagues_value(office.browser("planner"), url, "v:gfmis", "0070", "0071")
 
 
 def test_a_typed_issue_does_not_replace_a_colleagues_unseen(office):
-    planner, url = office.browser("planner"), f"/budget/{office.year_id}/projects/1"
+    planner, url = office.browser("planner"), f"/budget/{office.year_id}/projects/1?edit=1"
     first, second = (OpenForm(planner, url, "v:new_issue") for _copy in range(2))
     assert first.send({"v:new_issue": "ประเด็นของเพื่อน"}).status_code == 303
     refused = second.send({"v:new_issue": "ประเด็นของฉัน"})

@@ -161,7 +161,7 @@ def test_the_preview_shows_captions_as_the_public_reads_them(office):
         visit(uow, office.store, 1, funded_year(uow, "TH-55", 2569).projects["road"], approved=True)
         uow.session.get_one(Photo, 1).caption = "สมมติ ทดลองดี กับ พ.ต.ท.สมชาย ใจดี 080-000-0123"
         publish_year_progress(uow, 1)
-    preview = office.browser("planner").get(STAFF)
+    preview = office.browser("planner").get(f"{STAFF}?all=1")
     (shown,) = find(preview, "//*[@data-caption]/text()")
     (public,) = find(office.get(f"{YEAR}/projects/1"), "//figure//@alt")
     assert shown.endswith(f": {public}")
@@ -234,7 +234,7 @@ def test_totals_say_how_much_of_the_uncommitted_money_is_left_over(office):
     for url in (YEAR, f"{YEAR}?district=5505"):
         assert find(office.get(url), "//*[@data-amount]/text()") == expected
         assert " 50,000 " in find(office.get(url), "string(//*[@data-unused])")
-    (district,) = find(office.get(YEAR), "//*[@aria-labelledby='districts']//td")
+    (district,) = find(office.get(YEAR), "//table[contains(@class, 'district-money')]//td")
     assert district.text.strip() == expected[0]
     bar = {part.get("class"): part.get("width") for part in district.iter("rect")}
     assert bar == {"is-paid": "53.6%", "is-committed": "28.6%", "is-uncommitted": "17.9%"}
