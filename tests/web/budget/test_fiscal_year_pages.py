@@ -81,7 +81,7 @@ def test_results_hold_the_indicators_and_offer_the_year_end_from_july(office):
 
 def test_a_shortfall_is_stated_once_and_another_project_can_cover_it(office):
     office.year_id = office.later.id
-    office.spend({"paving": (7 * MILLION, 0), "lights": (0, 0), "weir": (0, 0)})
+    office.spend({"paving": (3 * MILLION, 4 * MILLION), "lights": (0, 0), "weir": (0, 0)})
     planner = office.browser("planner")
     project = page(office, f"/budget/2/projects/{office.later.projects['road']}")
     assert project.xpath("//*[@data-amount='shortfall'][not(ancestor::details)]/text()") == ["1,000,000"]
