@@ -203,7 +203,7 @@ def build_menu(user: Any) -> tuple[MenuEntry, ...]:
             is_folded=section not in own_sections,
         )
         for section in dict.fromkeys((*own_sections, *_SECTIONS))
-        if section in pages
+        if section in pages and (section is not WORK or WORK in own_sections)
     )
 
 

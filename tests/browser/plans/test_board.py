@@ -94,6 +94,21 @@ def test_a_phone_lists_the_board_and_every_page_is_accessible(product: Product, 
     assert complaints.serious() == []
 
 
+def test_a_cluster_names_its_late_units_and_opens_by_keyboard(product: Product, address: str, desk: Page) -> None:
+    cycle = product.open_cycle(["TH-52", "TH-55"], fiscal_year=2576)
+    product.clock.advance(days=9)
+    sign_in(desk, address, person=DESK)
+    desk.goto(f"{address}/cycles/{cycle}")
+    expect(desk.locator("a.stage-board-late")).to_have_text([re.compile(r"ลำปาง \d"), re.compile(r"น่าน \d")])
+
+    desk.locator("#cluster-NU2").press("Enter")
+
+    expect(desk.locator(".stage-board-unit th a")).to_have_text("น่าน")
+    expect(desk.locator("#cluster-NU2")).to_be_focused()
+    expect(desk).to_have_url(re.compile(r"open=NU2"))
+    assert flaws(desk) == []
+
+
 def test_a_cluster_folds_and_the_address_keeps_it(address: str, desk: Page) -> None:
     sign_in(desk, address, person=DESK)
     desk.goto(f"{address}/cycles/{CYCLE}/steps")

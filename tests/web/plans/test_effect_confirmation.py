@@ -36,16 +36,6 @@ def product(database_url: str, tmp_path: Path) -> Iterator[Product]:
     product.close()
 
 
-def test_closing_an_empty_batch_asks_first(product: Product) -> None:
-    cycle = product.open_cycle([LAMPHUN])
-    desk, task = begin(product, cycle, "close_intake", DESK)
-
-    asked = desk.post(f"/tasks/{task}/complete", {"v:outcome": "close"})
-
-    assert (asked.status_code, product.open(cycle)) == (200, ["close_intake"])
-    assert "ลำพูน" in asked.text
-
-
 def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(product: Product) -> None:
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
@@ -69,7 +59,7 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
     assert len(product.open(key)) == len(asked) - 1
     with product.engine.reading() as read:
         (name,) = OrganizationDirectory().names_of(read.session, [product.holder(PLANNER).actor.id]).values()
-    assert f"{name} ดึงงาน “ปิดรับข้อมูล” กลับ" in planner.get(f"/tasks/{following}").text
+    assert f"{name} ถอนงาน “ปิดรับข้อมูล” ที่ส่งแล้ว" in planner.get(f"/tasks/{following}").text
     assert "ท่านอ่านได้ แต่กรอกไม่ได้" in planner.get(f"/tasks/{product.task(key, 'return_data').id}").text
     assert "data-of-others" not in planner.get(f"/tasks/{task}").text
     assert "ปิดก่อนกำหนด" in planner.get(f"/tasks/{task}").text, "what was typed is there again"
@@ -172,14 +162,16 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     assert "อ่านความเห็นและคำชี้แจง" in before_them.text_content()
 
 
-def test_closing_an_intake_names_the_plans_that_are_not_there(product: Product) -> None:
+def test_closing_an_empty_batch_asks_first_and_names_the_plans_that_are_not_there(product: Product) -> None:
     cycle = product.open_cycle([LAMPHUN, "TH-52"])
     desk, task = begin(product, cycle, "close_intake", DESK)
     left = desk.post(f"/tasks/{task}/complete", {"v:outcome": "close", "effects_leave": "1"})
     assert not html.fromstring(left.text).xpath('//section[@class="preview"]')
     assert product.task(cycle, "close_intake").id == task
 
-    done = desk.post(f"/tasks/{task}/complete", {"v:outcome": "close"}, follow_redirects=True)
+    asked = desk.post(f"/tasks/{task}/complete", {"v:outcome": "close"})
+    assert product.task(cycle, "close_intake").id == task
+    done = desk.post(f"/tasks/{task}/complete", filled(asked.text), follow_redirects=True)
     told = html.fromstring(done.text).xpath("string(//*[@id='messages'][.//@data-undo])")
     assert ("ลำพูน" in told, "ลำปาง" in told) == (True, True)
     assert "เพราะยังไม่ส่งแผน หน่วยงานต้องส่งภายใน 11 พ.ค. 69" in told

@@ -90,7 +90,8 @@ def test_each_request_counts_once_on_the_page_in_the_workbook_and_after_the_upgr
             scope = get_search_scope(read.session, Sight(NATION), NESDC, cycle=cycle)
             by_funder = sum(money_by_unit(read.session, scope.sources).values(), Counter())
         assert by_funder == {"province": 100_100, "cluster": 900, "ministry": 20_000, "other": 3_000}
-        assert nation.get(f"/cycles/{cycle}?funder=ministry").text.count("?funder=") == 4
+        board = nation.get(f"/cycles/{cycle}?funder=ministry")
+        assert texts_at(board, "//main//nav/a[@aria-current='true']") == ["Ministries 0.0"]
         assert [line.rpartition(" ")[2] for line in totals(by="goal")] == ["1", "6", "200", "1,033"]
         assert totals("unit=TH-52&q=fire")[:3] == [
             "Province 1",
