@@ -43,7 +43,7 @@ def test_a_source_names_its_funder(source, in_province, in_cluster):
 def test_totals_are_split_by_funder_and_a_total_without_years_stands_apart():
     totals = totals_by_funder(plan("province", {"กรมทางหลวง": 200, "งบกลุ่มจังหวัด": 40, "": 20}, total=7))
     assert list(totals.by_funder.items()) == [("province", 20), ("cluster", 40), ("ministry", 200)]
-    assert (totals.own, totals.total, totals.without_year) == (20, 260, 7)
+    assert (totals.total, totals.without_year) == (260, 7)
 
 
 def test_marking_leaves_the_money_of_third_parties_alone():

@@ -9,6 +9,7 @@ from __future__ import annotations
 import datetime as dt
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import Final, NamedTuple
 
@@ -157,59 +158,101 @@ def _letters_around_falls(session: Session, letters: _Letters) -> _Letters:
 
 
 def _replay(letters: Sequence[_Letter], lines: _Lines, year: YearPosition) -> _History:
-    changes = []
-    allotted: Counter[int] = Counter()
-    outstanding: Counter[int] = Counter()
-    moved: Counter[int] = Counter()
-    previous: LedgerStatement | None = None
-    for statement, original in letters:
-        earlier_lines = lines[previous.id] if previous else ()
-        totals = _totals(lines[statement.id])
+    replay = _Replay(lines, year)
+    for letter in letters:
+        replay.apply(letter)
+    return replay.history
+
+
+@dataclass(slots=True)
+class _Differences:
+    """How a letter differs from the one before it, by activity id. Falls and rises leave out transfers."""
+
+    amounts: dict[int, int] = field(default_factory=dict)
+    falls: Counter[int] = field(default_factory=Counter)
+    rises: Counter[int] = field(default_factory=Counter)
+    beyond_budgets: Counter[int] = field(default_factory=Counter)  # the part of each rise that exceeds the budget
+    excesses: Counter[int] = field(default_factory=Counter)  # what exceeded each budget before the letter
+    restored: int = 0  # the rises that make up for earlier recalls
+
+
+class _Replay:
+    """Applies a year's letters in order, and keeps what they have allotted, moved and recalled so far."""
+
+    def __init__(self, lines: _Lines, year: YearPosition) -> None:
+        self.history = _History([], Counter(), Counter())
+        self._lines = lines
+        self._year = year
+        self._allotted: Counter[int] = Counter()
+        self._previous: LedgerStatement | None = None
+
+    def apply(self, letter: _Letter) -> None:
+        """Add a letter's changes to the history."""
+        differences = self._differences(letter)
+        recalls = self._separate_moves_from_recalls(differences)
+        self.history.outstanding.update(+recalls)
+        self._allotted.update(differences.amounts)
+        self.history.changes.extend(
+            AllotmentChange(letter.statement.as_of, activity_id, amount, recalls[activity_id])
+            for activity_id, amount in differences.amounts.items()
+        )
+        self._previous = letter.statement
+
+    def _differences(self, letter: _Letter) -> _Differences:
+        """Compare a letter with the one before it. Its rises reduce the outstanding recalls."""
+        statement, original = letter
+        lines = self._lines[statement.id]
+        earlier_lines = self._lines[self._previous.id] if self._previous else ()
+        totals = _totals(lines)
         # A correction may move the recall elsewhere.
-        was_recall = bool(allotted - (totals if original is statement else _totals(lines[original.id])))
-        unmatched = max(0, _remainder(lines[statement.id]) - _remainder(earlier_lines))
-        in_falling_lines = _activities_of_falling_lines(earlier_lines, lines[statement.id])
-        later_gains = transferred_since(statement, year.transfers)
-        gains = transferred_since(previous or statement, year.transfers)
+        was_recall = bool(self._allotted - (totals if original is statement else _totals(self._lines[original.id])))
+        recallable = _activities_of_falling_lines(earlier_lines, lines) if was_recall else set()
+        unmatched = max(0, _remainder(lines) - _remainder(earlier_lines))
+        later_gains = transferred_since(statement, self._year.transfers)
+        gains = transferred_since(self._previous or statement, self._year.transfers)
         gains.subtract(later_gains)
-        amounts = {}
-        falls: Counter[int] = Counter()
-        rises: Counter[int] = Counter()
-        beyond_budgets: Counter[int] = Counter()
-        excesses: Counter[int] = Counter()
-        restored = 0
-        for activity_id in sorted({*allotted, *totals}):
-            amount = totals[activity_id] - allotted[activity_id]
-            amount = amounts[activity_id] = min(0, amount + unmatched) if amount < 0 else amount
-            # The letter may include a transfer whose money an earlier letter has moved.
-            settled = min(max(gains[activity_id], min(0, moved[activity_id])), max(0, moved[activity_id]))
-            moved[activity_id] -= settled
-            gain = gains[activity_id] - settled
-            if was_recall and activity_id in in_falling_lines:
-                falls[activity_id] = min(0, gain) - amount
-            budget = (year.activities[activity_id].budget or 0) + year.activities[activity_id].released
-            excesses[activity_id] = allotted[activity_id] - budget
-            rise = rises[activity_id] = max(0, amount - max(0, gain))
-            restored += min(rise, outstanding[activity_id])
-            beyond_budgets[activity_id] = min(rise, max(0, totals[activity_id] - budget + later_gains[activity_id]))
+        outstanding = self.history.outstanding
+        differences = _Differences()
+        for activity_id in sorted({*self._allotted, *totals}):
+            amount = totals[activity_id] - self._allotted[activity_id]
+            if amount < 0:
+                amount = min(0, amount + unmatched)
+            gain = self._gain_beyond_moves(activity_id, gains[activity_id])
+            rise = max(0, amount - max(0, gain))
+            money = self._year.activities[activity_id]
+            budget = (money.budget or 0) + money.released
+            beyond_budget = max(0, totals[activity_id] - budget + later_gains[activity_id])
+            differences.amounts[activity_id] = amount
+            if activity_id in recallable:
+                differences.falls[activity_id] = min(0, gain) - amount
+            differences.rises[activity_id] = rise
+            differences.beyond_budgets[activity_id] = min(rise, beyond_budget)
+            differences.excesses[activity_id] = self._allotted[activity_id] - budget
+            differences.restored += min(rise, outstanding[activity_id])
             outstanding[activity_id] = max(0, outstanding[activity_id] - max(0, amount))
+        return differences
+
+    def _gain_beyond_moves(self, activity_id: int, gain: int) -> int:
+        """Return an activity's gain from transfers, without the money that an earlier letter had already moved."""
+        moved = self.history.moved
+        settled = min(max(gain, min(0, moved[activity_id])), max(0, moved[activity_id]))
+        moved[activity_id] -= settled
+        return gain - settled
+
+    def _separate_moves_from_recalls(self, differences: _Differences) -> Counter[int]:
+        """Record the money that a letter moves between activities, and return what it recalls."""
+        moved = self.history.moved
+        falls = +differences.falls
         # A letter whose rises equal its falls only moves money. In others, a rise within the budget is an instalment.
-        is_move = rises.total() == (+falls).total()
-        received = rises if is_move else beyond_budgets
-        if given := falls - _recalls(+falls, received.total()):
+        is_move = differences.rises.total() == falls.total()
+        received = differences.rises if is_move else differences.beyond_budgets
+        if given := differences.falls - _recalls(falls, received.total()):
             moved.update(received)
             moved.subtract(given)
         # Money that restores a recalled allotment comes from the other activities, whose recall it now is.
-        recalls = _recalls(+falls, received.total() - (restored if is_move else 0))
-        _charge_to_givers(recalls, recalls & excesses, moved)
-        outstanding += recalls
-        allotted.update(amounts)
-        changes += [
-            AllotmentChange(statement.as_of, activity_id, amount, recalls[activity_id])
-            for activity_id, amount in amounts.items()
-        ]
-        previous = statement
-    return _History(changes, moved, outstanding)
+        recalls = _recalls(falls, received.total() - (differences.restored if is_move else 0))
+        _charge_to_givers(recalls, recalls & differences.excesses, moved)
+        return recalls
 
 
 def _recalls(falls: Counter[int], moved: int) -> Counter[int]:

@@ -65,14 +65,8 @@ class FundedAmount(NamedTuple):
 class FunderTotals:
     """What a plan lists under each funder."""
 
-    own_funder: Funder
     by_funder: Mapping[Funder, int]  # the yearly amounts, with the plan's own budget first
     without_year: int  # the totals of projects that have no yearly amounts
-
-    @property
-    def own(self) -> int:
-        """The yearly amounts that the plan requests from its own budget."""
-        return self.by_funder[self.own_funder]
 
     @property
     def total(self) -> int:
@@ -136,7 +130,7 @@ def totals_by_funder(content: Content, uids: Collection[str] | None = None) -> F
             else:
                 sums[amount.funder] += amount.satang
     by_funder = {own: sums[own]} | {funder: sums[funder] for funder in Funder if sums[funder]}
-    return FunderTotals(own, by_funder, without_year)
+    return FunderTotals(by_funder, without_year)
 
 
 def source_of_total(body: Body) -> str:
