@@ -152,7 +152,7 @@ def board(
     units = select(CycleUnit, Document).outerjoin(Document, is_units_plan).order_by(CycleUnit.unit)
     units_with_plans = session.execute(units.where(CycleUnit.cycle_id == cycle.id, *conditions)).all()
     plans = list(filter(None, (plan for _unit, plan in units_with_plans)))
-    facts = read_facts(session, [cycle], now, working_days, plans)[cycle.id]
+    facts = read_facts(session, cycle, now, working_days, plans)
     rows = [_build_row(facts, unit, with_custom_steps=True) for unit, _plan in units_with_plans]
     rows.sort(key=lambda row: (row.region, row.cluster or "", row.level))
     return Board(cycle.code, board_stages(cycle.kind), tuple(rows))
@@ -164,9 +164,7 @@ def board_row_for_plan(
     """Return a plan's board row for the plan page. Custom steps are omitted, as that page gives them a stage."""
     cycle = shared_row(session, Cycle, document.cycle_id)
     unit = shared_row(session, CycleUnit, (document.cycle_id, document.unit))
-    return _build_row(
-        read_facts(session, [cycle], now, working_days, [document])[cycle.id], unit, with_custom_steps=False
-    )
+    return _build_row(read_facts(session, cycle, now, working_days, [document]), unit, with_custom_steps=False)
 
 
 def count_by_status(rows: Iterable[BoardRow]) -> dict[UnitBoardStatus, int]:

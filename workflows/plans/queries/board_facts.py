@@ -107,14 +107,14 @@ class BoardFacts:
 
 def read_facts(
     session: Session,
-    cycles: Sequence[Cycle],
+    cycle: Cycle,
     now: dt.datetime,
     working_days: WorkingDays,
     documents: Sequence[Document],
-) -> dict[int, BoardFacts]:
-    """Load the board data for these plans, by cycle ID. The number of statements is constant."""
+) -> BoardFacts:
+    """Load the board data for some plans of a cycle. The number of statements is constant."""
     ids = [document.id for document in documents]
-    cycle_ids = [cycle.id for cycle in cycles]
+    cycle_ids = [cycle.id]
     decisions = [row for rows in DECISIONS.of_each(session, ids).values() for row in rows if _is_on_the_board(row)]
     # Decisions from before a cancellation no longer count.
     starts = {plan.id: plan.opened_at for plan in documents if plan.state != DocumentState.CANCELLED}
@@ -138,33 +138,26 @@ def read_facts(
         for row in decisions
         if row.body == DecisionBody.CABINET
     }
-    return {
-        cycle.id: BoardFacts(
-            session=session,
-            cycle=cycle,
-            now=now,
-            working_days=working_days,
-            documents={document.unit: document for document in documents if document.cycle_id == cycle.id},
-            statuses=statuses,
-            pending=pending,
-            finished_stages=finished,
-            due_dates={(row.step, row.unit): row.due for row in dues[cycle.id]},
-            cabinet_decisions=reviewed,
-            rejections={
-                row.document_id or 0: (row.body, row.comment)
-                for row in decisions
-                if row.outcome == DecisionOutcome.REJECT
-            },
-            closed_clusters=frozenset(
-                unit.unit for unit, closed_at in clusters if closed_at and unit.cycle_id == cycle.id
-            ),
-            unrevised_document_ids=frozenset(
-                document for document, outcome in revision_outcomes.items() if outcome == DecisionOutcome.NO_CHANGE
-            ),
-            clusters={unit.unit: unit for unit, _closed_at in clusters if unit.cycle_id == cycle.id},
-        )
-        for cycle in cycles
-    }
+    return BoardFacts(
+        session=session,
+        cycle=cycle,
+        now=now,
+        working_days=working_days,
+        documents={document.unit: document for document in documents},
+        statuses=statuses,
+        pending=pending,
+        finished_stages=finished,
+        due_dates={(row.step, row.unit): row.due for row in dues[cycle.id]},
+        cabinet_decisions=reviewed,
+        rejections={
+            row.document_id or 0: (row.body, row.comment) for row in decisions if row.outcome == DecisionOutcome.REJECT
+        },
+        closed_clusters=frozenset(unit.unit for unit, closed_at in clusters if closed_at),
+        unrevised_document_ids=frozenset(
+            document for document, outcome in revision_outcomes.items() if outcome == DecisionOutcome.NO_CHANGE
+        ),
+        clusters={unit.unit: unit for unit, _closed_at in clusters},
+    )
 
 
 def _is_on_the_board(decision: Decision) -> bool:

@@ -7,6 +7,7 @@ import gzip
 import pytest
 from lxml import html
 
+from tests.support.pages.crawl import Visitor, traced_statements
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import CYCLE, cell, desk, rows
 from workflows import install
@@ -103,6 +104,8 @@ def test_the_board_of_the_nation_fits_a_weak_line(product: Product) -> None:
     page = browser.get("/cycles/FY2572-REV")
     grid = browser.get("/cycles/FY2572-REV/steps")
 
+    with traced_statements() as statements:
+        assert Visitor(product.app, statements, "demo-th-nesdc").cost("/cycles/FY2572-REV").statements <= 40
     board = html.fromstring(page.text)
     assert len(board.find_class("stage-board-cluster")) == 18
     assert len(board.xpath("//td/span[@role='img']")) == 94
