@@ -12,7 +12,6 @@ from engine import NotAuthorized
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import ReportOffice, report, request_now
 from tests.support.budget.year_end import YearEndOffice
-from tests.support.pages.edit_forms import OpenForm
 from web.budget.monitoring.withdrawal_figures import year_undo_warnings
 from workflows.budget.contracts import errors
 from workflows.budget.contracts.commands import (
@@ -301,7 +300,7 @@ def test_a_withdrawn_contract_leaves_the_money_and_is_folded_in_the_history(offi
     agency = office.browser("agency")
     (url,) = html.fromstring(agency.get(PAGE).text).xpath("//*[@data-contract]//a[contains(@class, 'is-danger')]/@href")
 
-    assert OpenForm(agency, url, "v:reason").send({"v:reason": REASON}).status_code == 303
+    assert agency.post(url, {"reason": REASON}).status_code == 303
 
     page = html.fromstring(agency.get(PAGE).text)
     assert page.xpath("//*[@data-contract]") == []

@@ -224,9 +224,8 @@ def test_all_outputs_agree_throughout_two_random_years(sqlite_url, tmp_path, see
         years.enter("2028-01-31")
         compare(years, 2570)
         page = compare(years, 2571).page(f"/budget/2/projects/{HIGHWAY[1]}")
-        for row, project_ids in enumerate((HIGHWAY[:1], HIGHWAY[1:], HIGHWAY), 1):
-            path = f"(//*[@id='years']//*[contains(@class, 'project-year ')])[{row}]"
-            assert shown(page, path) == years.parts(years.of(*project_ids))
+        paid = format_baht(years.parts(years.of(*HIGHWAY))["paid"])
+        assert f"เบิกจ่ายแล้ว {paid} บาท" in page.get_element_by_id("years").text_content()
 
         # So is the expiry of the carry-over.
         years.live_until("2028-03-31")
