@@ -36,7 +36,7 @@ class ProjectFilters(Query):
 
 
 class TableGroup(NamedTuple):
-    """A group's rows on one page. `count` and `money` cover all its pages."""
+    """A group's rows on one page. `project_count` and `money` cover all its pages."""
 
     key: ProjectGroup
     projects: list[ListedProject]

@@ -38,7 +38,7 @@ def load_project_section(read: Reading, frame: YearFrame, project: YearProject) 
 
 
 def _entry(frame: YearFrame, visit: Visit) -> HistoryEntry:
-    finding = visit.finding or str(VERDICTS.get(visit.verdict, ""))
+    finding = " · ".join(filter(None, (str(VERDICTS.get(visit.verdict, "")), visit.finding)))
     status = None
     if visit.follow_up:
         is_done = visit.follow_up_result is not None
