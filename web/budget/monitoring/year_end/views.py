@@ -195,12 +195,13 @@ def release(year_id: int, project_id: int) -> ResponseReturnValue:
             return redirect(url_for("budget.project", year_id=year_id, project_id=project_id), 303)
         recoverable = commands.recoverable_leftover(position, project_id)
         form = LeftoverForm(year_id, position, activities, recoverable)
+    hint = _("Release money that the same work does not need. To do less work, request a change.")
     return _submit_or_render(
         form,
         lambda uow: commands.release_leftover(uow, year_id, form.totals(), form.values["reason"]),
         url_for("budget.project", year_id=year_id, project_id=project_id),
         _("Recover leftover money") if recoverable else _("Release leftover money"),
-        project.name,
+        project.name if recoverable else f"{project.name} · {hint}",
     )
 
 
