@@ -29,8 +29,7 @@ ACT = [
 
 
 def open_year_and_call(planner):
-    planner.go("/plans")
-    planner.press("main a[href='/action-plans/new']")
+    planner.go("/action-plans/new")
     planner.fill(envelope_TH55="8 ล้านบาท")
     planner.press()
     planner.take("เปิดรับข้อเสนอโครงการ")

@@ -12,7 +12,6 @@ from markupsafe import Markup
 from web.core.help import guide
 from web.core.help.topics import searched_texts
 from web.core.navigation import NavigationPage, navigation_pages
-from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import opens
 from web.core.search.page_words import SearchablePageText, matching_help, read_searchable_text
 from web.core.search.sources import Result, SearchRequest, SearchSource
@@ -33,8 +32,6 @@ def _find_navigation_pages(search: SearchRequest) -> list[tuple[Rank, Navigation
     """Return the matching pages of the navigation that the user may open."""
     ranked_pages = []
     for page in navigation_pages():
-        if page.national_only and own_unit():
-            continue
         rank = _searchable_words(page).rank(search)
         if rank is not None and opens(page.endpoint):
             ranked_pages.append((rank, page))
