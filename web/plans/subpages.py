@@ -88,7 +88,9 @@ SUBPAGES: Final = (
         locate=_named_or_own_plan,
     ),
     subpages(
-        Subpage("papers.letters", "letterhead submission invitation หัวหนังสือ หัวกระดาษ", template="papers/letters.html"),
+        Subpage("papers.letters", "submission invitation", names=(_l("Letters and minutes"),)),
+        Subpage("papers.letterhead", "emblem หัวหนังสือ หัวกระดาษ", template="papers/letterhead.html"),
+        view("plans.plan", _l("Open tasks")),
         Subpage("plans.plan", "timeline", title=_l("History"), arguments={"tab": "history"}),
         view("plans.plan", _l("Evidence"), "plan proof หลักฐานของแผน", tab="proof"),
         view("plans.plan", _l("Remarks"), "plan reviewer observations ข้อสังเกตต่อแผน", tab="observations"),
@@ -121,7 +123,12 @@ SUBPAGES: Final = (
         Subpage("projects.list_form", "imports upload projects Excel นำเข้าโครงการ", template="projects/list_form.html"),
         Subpage("projects.text_form", "imports upload", template="projects/text_form.html"),
         Subpage("projects.offers", "cluster offers ข้อเสนอโครงการกลุ่มจังหวัด", title=_l("Offers to the cluster")),
-        Subpage("projects.proposals", "answer return decline พิจารณาข้อเสนอ", title=_l("Proposals from offices")),
+        Subpage(
+            "projects.proposals",
+            "answer return decline invite offices พิจารณาข้อเสนอ เชิญหน่วยงาน",
+            title=_l("Proposals from offices"),
+            names=(_l("Call for projects"),),
+        ),
         Subpage("needs.index", "problems ปัญหาความต้องการ", template="plans/agency_needs.html"),
         Subpage(
             "findings.index", "check draft plan errors problems what is wrong ตรวจแผน", template="findings/index.html"

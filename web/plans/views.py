@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.core.composition import Reading, current_or_new_reading, directory, reading
+from web.core.composition import Reading, directory, reading
 from web.core.display.skipped_step_labels import skipped_step_labels_by_plan
 from web.core.inputs import Code, Query, SearchText
 from web.core.pagination import Page, page_number
@@ -24,25 +24,24 @@ from web.core.task_panels.briefing import Concern, Fact, Severity
 from web.core.text.areas import cluster_name, is_within, region_name
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.labels import pending_step_label
-from web.plans.plan_page.header import plan_header, sees_whole_plan
+from web.plans.plan_page.content_views import content_views
+from web.plans.plan_page.header import plan_header
 from web.plans.plan_page.overview import edition_to_display, find_file
 from web.plans.plan_page.page import (
     ALL_PARTS_TAB,
     CONTENT_TABS,
+    EVIDENCE,
     PlanQuery,
     PlanView,
-    are_drafts_hidden_from,
     render_page,
     visible_document,
 )
 from web.plans.plan_page.process_instances import list_plan_instances, select_instance
 from web.plans.plan_page.status import describe_wait_due_date, describe_waiting_time
-from web.plans.plan_page.tabs import plan_tabs
+from web.plans.plan_page.tabs import describe_replies, overview_views, plan_tabs
 from workflows.core.money import to_million_baht
-from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document
 from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, list_plans
 from workflows.plans.queries.listing import SKIPPED_STATES, without_side_tasks
 from workflows.plans.rules.steps import STAGE_NAMES
@@ -59,6 +58,10 @@ STATES = (*LATENESS, *DocumentState, *SKIPPED_STATES)
 blueprint = Blueprint("plans", __name__, url_prefix="/plans")
 set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(plan_header)
+blueprint.add_app_template_global(plan_tabs)
+blueprint.add_app_template_global(overview_views)
+blueprint.add_app_template_global(content_views)
+blueprint.add_app_template_global(describe_replies)
 blueprint.add_app_template_global(Fact)
 blueprint.add_app_template_global(Concern)
 blueprint.add_app_template_global(Severity)
@@ -206,23 +209,6 @@ def read_plan_list(read: Reading, criteria: PlanListCriteria) -> PlanListView:
     return PlanListView(criteria, plans, display_rows, filter_options, read.now)
 
 
-@blueprint.app_template_global()
-def development_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
-    """Return a plan's tabs.
-
-    A plan that was only registered after its approval elsewhere has none. An office that sees only its own part gets
-    none either.
-    """
-    is_own = classify_reader(current_user.actor.capacity, document) is Reader.OWN
-    with current_or_new_reading() as read:
-        is_visible = sees_whole_plan(read, document)
-    if document.is_registered or not is_visible:
-        return []
-    return plan_tabs(
-        document.plan_key, reads_working_copy=is_own and not are_drafts_hidden_from(current_user, document)
-    )
-
-
 @blueprint.get("")
 @signed_in
 @describe_route(_l("List the plans you can access"), expect.ANY_USER)
@@ -246,6 +232,11 @@ def plan(cycle: str, unit: str) -> str | AnyResponse:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         view = PlanView(read, current_user, document)
         requested_tab = PlanQuery().tab
+        if requested_tab == "tasks":
+            return redirect(url_for(".plan", cycle=cycle, unit=unit), code=303)
+        if requested_tab == EVIDENCE and not document.is_registered:
+            evidence_url = url_for(".plan", cycle=cycle, unit=unit, tab="documents", open=EVIDENCE, _anchor=EVIDENCE)
+            return redirect(evidence_url, code=303)
         tab = (
             requested_tab
             if requested_tab in {ALL_PARTS_TAB, *CONTENT_TABS, *(part.code for part in view.parts)}

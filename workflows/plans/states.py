@@ -21,9 +21,13 @@ class CycleKind(StrEnum):
     ACTION_PLAN = "action_plan"  # the budget request of one fiscal year, แผนปฏิบัติราชการประจำปี
 
 
+ACTION_SUFFIX = "-ACT"
+"""The end of the code of a cycle of annual action plans."""
+
+
 def is_action_key(key: str | None) -> bool:
     """Return whether a cycle code or a plan key, such as `FY2571-ACT/TH-55`, belongs to an annual action plan."""
-    return (key or "").partition("/")[0].endswith("-ACT")
+    return (key or "").partition("/")[0].endswith(ACTION_SUFFIX)
 
 
 def is_registered_key(key: str) -> bool:

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from flask import render_template, url_for
+from flask import url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -18,14 +18,12 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import Task
-from web.core.composition import Reading
+from web.core.composition import Reading, current_or_new_reading
 from web.core.task_panels.slots import Contribution
 from web.plans.documents.letter_number_form import LetterNumberForm
-from web.plans.documents.letterhead_form import LetterheadForm
-from web.plans.documents.views import serve_document
+from web.plans.documents.views import blueprint, serve_document
 from web.plans.plan_page.page import may_draft
 from web.plans.working_copy import plan_url_arguments
-from workflows.organization.positions.titles import position_title
 from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.documents.models import StoredLetter
 from workflows.plans.documents.official_letters.context import LetterContext
@@ -42,7 +40,7 @@ from workflows.plans.documents.official_letters.printing import (
 from workflows.plans.documents.rendering.filled_forms import DRAFT
 from workflows.plans.documents.rendering.letter_kinds import LetterKind, letter_kinds_at_step
 from workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
-from workflows.plans.editions.lifecycle import find_document, planner_group_of
+from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.models import Document, PaperRecordKind, PlanFile
 from workflows.plans.queries.provenance import provenance_for_plans
@@ -147,8 +145,10 @@ def letters_slots(read: Reading, task: Task) -> Contribution | None:
     context = {
         "rows": _rows(read, letters, prints),
         "is_own": not received,
-        "writes": may_draft(current_user, document),
-        "page": url_for("papers.letters", **plan_url_arguments(document.plan_key)),
+        "letterhead_url": url_for("papers.letterhead", **plan_url_arguments(document.plan_key))
+        if may_draft(current_user, document)
+        else "",
+        "page": letters_url(document.plan_key),
     }
     return _slots(context)
 
@@ -157,51 +157,39 @@ def _slots(context: Mapping[str, object]) -> Contribution:
     return Contribution("papers/slots/letters.html", context, _("Letters and minutes"))
 
 
-def letters_page(
-    read: Reading,
-    document: Document,
-    form: LetterheadForm | None = None,
-    emblem_problem: str = "",
-    *,
-    refused_number: LetterNumberForm | None = None,
-) -> str:
-    """Render a plan's letters page. Planners also get the letterhead form, which is `form` after an error."""
-    prints = list_stored_letters(read.session, document)
-    may_edit = may_draft(current_user, document)
-    rows = _rows(read, readable_letters(read, document), prints)
+def letters_url(plan_key: str) -> str:
+    """Return the URL of the letters on a plan's Documents tab."""
+    return url_for("plans.plan", tab="documents", _anchor="letters", **plan_url_arguments(plan_key))
+
+
+@blueprint.app_template_global()
+def plan_letters(document: Document, refused_number: LetterNumberForm | None = None) -> dict[str, object]:
+    """Return the letters that the user may read, and what a planner needs to number or regenerate them."""
+    has_full_access = current_reader(document) in FULL_ACCESS_READERS
+    with current_or_new_reading() as read:
+        prints = list_stored_letters(read.session, document)
+        rows = _rows(read, readable_letters(read, document), prints)
+        papers = provenance_for_plans(read.session, [document.id]).values() if has_full_access else ()
+        may_edit = may_draft(current_user, document)
+        may_renew = may_edit and bool(prints)
+        certificate = own_certificate(read.session, read.now) if may_renew else None
+        settings = current_version_and_letterhead(read.session, document, read.now) if may_renew else None
     current_copies = {row.stored_copy for row in rows}
-    papers = (
-        provenance_for_plans(read.session, [document.id]).values()
-        if current_reader(document) in FULL_ACCESS_READERS
-        else ()
-    )
     number_forms = {row.letter.task.id: LetterNumberForm(row.letter) for row in rows if row.letter.takes_number}
     if refused_number is not None:
         number_forms[refused_number.instance] = refused_number
-    return render_template(
-        "papers/letters.html",
-        document=document,
-        url_arguments=plan_url_arguments(document.plan_key),
-        rows=rows,
-        superseded_copies=[stored_copy for stored_copy in prints if stored_copy not in current_copies]
-        if current_reader(document) in FULL_ACCESS_READERS
-        else (),
-        names=LETTER_NAMES,
-        number_forms=number_forms,
-        scans=[
-            paper
-            for paper in papers
-            if paper.kind not in {PaperRecordKind.BEFORE_ADOPTION, PaperRecordKind.AGENCY_REPLY}
-        ],
-        writes=may_edit,
-        own_certificate=own_certificate(read.session, read.now),
-        current_settings=current_version_and_letterhead(read.session, document, read.now) if may_edit else None,
-        planner_title=position_title(read.session, planner_group_of(document))
-        if current_reader(document) in FULL_ACCESS_READERS
-        else "",
-        form=form or LetterheadForm(read, document),
-        problems={"emblem": emblem_problem} if emblem_problem else {},
-    )
+    not_letters = {PaperRecordKind.BEFORE_ADOPTION, PaperRecordKind.AGENCY_REPLY}
+    return {
+        "url": letters_url(document.plan_key),
+        "rows": rows,
+        "superseded_copies": [copy for copy in prints if has_full_access and copy not in current_copies],
+        "names": LETTER_NAMES,
+        "number_forms": number_forms,
+        "scans": [paper for paper in papers if paper.kind not in not_letters],
+        "writes": may_edit,
+        "own_certificate": certificate,
+        "current_settings": settings,
+    }
 
 
 def serve_letter(document: Document, kind: LetterKind, suffix: str, body: bytes, *, is_draft: bool) -> Response:

@@ -30,16 +30,15 @@ from web.plans.documents.letter_number_form import LetterNumberForm
 from web.plans.documents.letter_page import (
     FULL_ACCESS_READERS,
     current_reader,
-    letters_page,
+    letters_url,
     readable_letters,
     serve_letter,
 )
 from web.plans.documents.page import describe_rendering_error
 from web.plans.documents.reports import RENDERING_LOCK
 from web.plans.documents.views import blueprint
-from web.plans.plan_page.page import may_draft, visible_document
+from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
 from web.plans.seals.office_seal import office_seal
-from web.plans.working_copy import plan_url_arguments
 from web.processes.tasks.form_drafts.store import find_draft
 from web.processes.tasks.form_loading import read_form
 from web.processes.tasks.page_sections.missing_minutes import minutes_advice
@@ -85,10 +84,11 @@ class LetterAction(Action):
 @blueprint.get(_LETTERS_URL)
 @signed_in
 @describe_route(_l("The letters and minutes of a plan"), expect.PLAN_VIEWERS)
-def letters(cycle: str, unit: str) -> str:
-    """List the letters that the user may read, with the hashes of the stored copies."""
+def letters(cycle: str, unit: str) -> Response:
+    """Redirect to the letters on the plan's Documents tab."""
     with reading() as read:
-        return letters_page(read, visible_document(read, current_user, plan_key(cycle, unit)))
+        key = visible_document(read, current_user, plan_key(cycle, unit)).plan_key
+    return redirect(letters_url(key), code=303)
 
 
 @blueprint.get(f"{_LETTERS_URL}/<kind>.<suffix>")
@@ -137,7 +137,7 @@ def renew_letter(cycle: str, unit: str) -> Response:
     except NotPrinted as error:
         return _rendering_error_response(document, error)
     flash(_("The letter has been regenerated. The previous copy is kept."), "done")
-    return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)
+    return redirect(letters_url(plan_key(cycle, unit)), code=303)
 
 
 @blueprint.post(f"{_LETTERS_URL}/number")
@@ -154,9 +154,11 @@ def save_number(cycle: str, unit: str) -> Response:
         flash(_("The letter now has its number."), "done")
         if round_id := int_cursor("round"):
             return redirect(url_for("invitations.show", unit=unit, round_id=round_id), code=303)
-        return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)
+        return redirect(letters_url(plan_key(cycle, unit)), code=303)
     with reading() as read:
-        return make_response(letters_page(read, document, refused_number=form), form.status)
+        document = visible_document(read, current_user, plan_key(cycle, unit))
+        page = render_page(read, document, PlanView(read, current_user, document), tab="documents", refused_number=form)
+    return make_response(page, form.status)
 
 
 def _letter_to_change(read: Reading, cycle: str, unit: str) -> tuple[Document, LetterContext]:
@@ -236,4 +238,4 @@ def _serve_stored_letter(document: Document, copy_id: int, suffix: str) -> Respo
 def _rendering_error_response(document: Document, error: NotPrinted) -> Response:
     # The category "late" is styled as an error.
     flash(describe_rendering_error(error.trouble, error.said, error.line, of_letters=True), "late")
-    return redirect(url_for("papers.letters", **plan_url_arguments(document.plan_key)), code=303)
+    return redirect(letters_url(document.plan_key), code=303)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import Blueprint, make_response, redirect, render_template, request
+from flask import Blueprint, make_response, redirect, render_template, request, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response as AnyResponse
 
@@ -58,15 +58,16 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
         log_file_access(file, FileAccessMethod.SAVED, is_continuation=False)
         return send_archive(content_bytes, f"{cycle}-{unit}-{edition.number}.zip")
     log_file_access(file, FileAccessMethod.SHOWN, is_continuation=bool(request.query_string))
-    if (uid := query.object_uid) in content.items:
-        return redirect(object_url_in_edition(content, file_id, uid))
+    if (uid := query.object_uid) in content.items or query.part == "remarks":
+        remarks_url = url_for("plans.plan", cycle=cycle, unit=unit, tab="observations")
+        return redirect(object_url_in_edition(content, file_id, uid) if uid in content.items else remarks_url)
     context = {"document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit}
     if query.part == "chapters":
         return make_response(
             render_template("plans/chapters.html", chapters=list(numbered_chapters(content)), book=content, **context)
         )
     reported = [finding for finding in findings if finding.is_reported]
-    if (shown_view := query.part) in {"text", "remarks", "checks"}:
+    if (shown_view := query.part) in {"text", "checks"}:
         context["outline"] = Outline(content, query.chapter)
         context["findings"] = [FindingLink(finding, content) for finding in reported]
         return make_response(render_template("plans/text.html", shown_view=shown_view, name_of=name_of, **context))

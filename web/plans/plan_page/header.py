@@ -16,7 +16,7 @@ from workflows.core.database.read_cache import shared_row
 from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.access.visibility import sees_document
 from workflows.plans.models import Cycle, Document
-from workflows.plans.queries.plan import PlanSummary
+from workflows.plans.queries.plan import PlanPage, PlanSummary
 from workflows.plans.queries.registers import EditionView
 
 
@@ -24,6 +24,7 @@ from workflows.plans.queries.registers import EditionView
 class PlanHeader:
     """What the current user may know of a plan's state. `edition` is the one whose book the header offers."""
 
+    page: PlanPage
     plan: PlanSummary
     status: str
     years: str
@@ -49,6 +50,7 @@ def plan_header(document: Document, view: PlanView | None = None) -> PlanHeader 
         years = (cycle.fiscal_year, None) if document.is_action_plan else (cycle.plan_from, cycle.plan_to)
         edition = edition_to_display(read.session, document, view.page, is_sent=view.is_past_drafting)
         return PlanHeader(
+            page=view.page,
             plan=view.page.summary,
             status=view.status_text,
             years=official_years(*years),

@@ -63,6 +63,6 @@ def _dispatch_reminder(document: Document, page: PlanPage, now: dt.datetime) -> 
     return NextAction(
         _("Send the signed plan"),
         f"{dispatch_instruction(signature.due)} {afterwards}",
-        url_for("papers.letters", cycle=cycle, unit=unit),
+        url_for("plans.plan", cycle=cycle, unit=unit, tab="documents", _anchor="letters"),
         _("Open the letters"),
     )

@@ -99,15 +99,19 @@ ALL_PARTS_TAB = "all"
 CONTENT_TABS = ("chapters", "projects")
 """The tabs that lead to the content of an edition."""
 
+EVIDENCE = "proof"
+"""The fold of the Documents tab that lists the hashes."""
+
 _HEADS = frozenset({"governor", "deputy_governor", "cluster_head"})
 MAX_TASKS = 200
 MAX_HISTORY_EVENTS = 200
 
 
 class PlanQuery(Query):
-    """The tab of a plan's page, and the process instance whose diagram it shows."""
+    """The tab of a plan's page, the fold that is open, and the process instance whose diagram it shows."""
 
     tab = Code()
+    fold = Code(name="open")
     instance_id = Code(name="run")
 
 
@@ -179,7 +183,7 @@ class PlanView:
     @lazy_property
     def parts(self) -> list[PlanPagePart]:
         """The parts of the page that have their own URL."""
-        return plan_page_parts(self.page, len(self.waits))
+        return plan_page_parts(self.page)
 
     @lazy_property
     def hides_editions(self) -> bool:
@@ -432,6 +436,7 @@ def render_page(
     instance_id: str = "",
     upload_choice: UploadOptions | None = None,
     refused_form: Form | None = None,
+    refused_number: Form | None = None,
     problems: Sequence[UploadProblem] = (),
 ) -> str:
     """Render the page with none, one or all of its parts. Rejected input is shown with its errors."""
@@ -514,6 +519,8 @@ def render_page(
         # the upload form's options
         wanted=upload_choice or view.default_upload_options(),
         refused_form=refused_form,
+        refused_number=refused_number,
+        shows_evidence=tab == ALL_PARTS_TAB or PlanQuery().fold == EVIDENCE,
         problems=problems,
         # no success message for the documents section
         success_message="",

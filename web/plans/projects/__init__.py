@@ -8,6 +8,7 @@ from web.plans.projects import (  # noqa: F401 - Importing registers the routes.
     saving,
     search,
     similar_names,
+    tab_views,
     views,
 )
 from web.plans.projects.call import intake_routes  # noqa: F401

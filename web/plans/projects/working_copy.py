@@ -94,11 +94,8 @@ def require_writable_plan_share(
 
 
 @blueprint.app_template_global()
-def projects_at_hand() -> list[tuple[str | None, str, bool]]:
-    """Return the plans in which the user's office has parts or proposals: the title, a URL, and whether to proposals.
-
-    The last entry has no title and links to the search of submitted plans.
-    """
+def projects_at_hand() -> list[tuple[str, str, bool]]:
+    """Return the title and URL of each list of the user's office, and whether it lists proposals or projects."""
     # Only the staff of an agency have a `seat`, which is their office.
     if not sight().seat:
         return []
@@ -118,4 +115,4 @@ def projects_at_hand() -> list[tuple[str | None, str, bool]]:
             links.append((title, url_for("projects.index", **plan_url_arguments(key)), False))
         if is_sender:
             links.append((title, url_for("projects.proposals", **plan_url_arguments(key)), True))
-    return [*links, (None, url_for("project_search.index"), False)]
+    return links

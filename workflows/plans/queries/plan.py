@@ -206,6 +206,11 @@ class PlanPage:
         """The plan's editions, newest first."""
         return editions_of(self._session, self._document)
 
+    @property
+    def has_earlier_edition(self) -> bool:
+        """Whether the newest edition follows another one, or revises a plan that is in force."""
+        return len(self.editions) > 1 or (bool(self.editions) and self._cycle.kind != CycleKind.NEW_PLAN)
+
     @lazy_property
     def files(self) -> tuple[FileView, ...]:
         """The files that belong to no edition."""

@@ -45,7 +45,15 @@ from workflows.plans.models import (
 from workflows.plans.records import CYCLE_DUES
 from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.rules.steps import ANSWER_REJECTION_STEP, display_stage_of
-from workflows.plans.states import FINAL_STATES, NATIONAL_BODIES, DocumentState, PlanLevel, ReviewStage, StepState
+from workflows.plans.states import (
+    ACTION_SUFFIX,
+    FINAL_STATES,
+    NATIONAL_BODIES,
+    DocumentState,
+    PlanLevel,
+    ReviewStage,
+    StepState,
+)
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 RESOLVED: Final = "resolved"  # the plan has passed the Cabinet, and its unit awaits the circular
@@ -98,6 +106,7 @@ _TAKES_INPUTS: Final = and_(
     Document.opened_at.is_not(None),
     Document.state.not_in(sorted(FINAL_STATES)),
     Document.inputs_closed_at.is_(None),
+    ~Document.plan_key.contains(f"{ACTION_SUFFIX}/"),
 )
 """The SQL equivalent of `_takes_inputs`."""
 
@@ -350,8 +359,10 @@ def _open_intakes(session: Session, documents: Sequence[Document]) -> dict[int, 
 
 
 def _takes_inputs(document: Document) -> bool:
+    """Return whether a cluster waits for its provinces' input. They send none to an action plan."""
     is_open = document.opened_at is not None and document.state not in FINAL_STATES
-    return document.level == PlanLevel.CLUSTER and is_open and document.inputs_closed_at is None
+    collects = document.level == PlanLevel.CLUSTER and not document.is_action_plan
+    return collects and is_open and document.inputs_closed_at is None
 
 
 def _last_review_activity(session: Session, documents: Sequence[Document]) -> dict[int | None, dt.datetime]:

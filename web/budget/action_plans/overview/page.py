@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+from functools import partial
+
 from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy import select
 from sqlalchemy.orm import object_session
 
-from web.core.composition import Reading
+from web.core.composition import Reading, current_or_new_reading
+from web.core.navigation import Link
 from web.plans.plan_page.page import require_visible_plan
+from web.plans.plan_page.tabs import select_tab
 from web.plans.working_copy import plan_url_arguments
+from workflows.budget.action_plans.replies import recorded_replies
 from workflows.budget.ledger.models import BudgetYear
 from workflows.core.money import format_baht
 from workflows.plans.content.annual.ranked_list import ranked_list
@@ -28,19 +34,39 @@ def visible_action_plan(read: Reading, document_id: int) -> Document:
     return require_visible_plan(read, current_user, document)
 
 
-def action_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
-    """Return the code, name and URL of each tab."""
-    url_arguments = plan_url_arguments(document.plan_key)
+def action_plan_tabs(document: Document, current: str) -> tuple[list[Link], list[Link]]:
+    """Return the tabs and, on a page of replies, its views. Replies gets a tab once the plan has received one."""
+    url = partial(url_for, document_id=document.id)
+    plan_url = partial(url_for, "plans.plan", **plan_url_arguments(document.plan_key))
+    replies = _reply_pages(document)
+    used = [page for code, page in replies.items() if code == current or not page.is_folded]
+    tabs = {
+        "overview": Link(_("Overview"), plan_url()),
+        "proposals": Link(_("Proposals"), url("proposals.index")),
+        "ranking": Link(_("Ranking"), url("ranking.show")),
+        **({"replies": Link(_("Replies"), used[0].url)} if used else {}),
+        "documents": Link(_("Documents"), plan_url(tab="documents")),
+    }
+    if current in replies:
+        return select_tab(tabs, "replies"), [
+            replace(page, is_current=code == current) for code, page in replies.items()
+        ]
+    unused = {code: page for code, page in replies.items() if page.is_folded}
+    return select_tab(tabs | unused, current), []
+
+
+def _reply_pages(document: Document) -> dict[str, Link]:
+    with current_or_new_reading() as read:
+        recorded = recorded_replies(read.session, document)
     pages = (
-        ("proposals", _("Proposals"), "proposals.index"),
-        ("ranking", _("Ranking"), "ranking.show"),
-        ("replies", _("Replies"), "screening.page"),
+        ("screening", _("Screening results"), "screening.page", recorded.has_screening),
+        ("ministries", _("Requests to ministries"), "ministry_answers.page", recorded.has_ministry_answers),
+        ("objections", _("Agencies' plans and objections"), "objections.page", recorded.has_agency_plans),
     )
-    return [
-        ("overview", _("Overview"), url_for("plans.plan", **url_arguments)),
-        *((code, name, url_for(page, document_id=document.id)) for code, name, page in pages),
-        ("documents", _("Documents"), url_for("plans.plan", **url_arguments, tab="documents")),
-    ]
+    return {
+        code: Link(name, url_for(endpoint, document_id=document.id), is_folded=not is_used)
+        for code, name, endpoint, is_used in pages
+    }
 
 
 def action_plan_request(document: Document) -> dict[str, object]:

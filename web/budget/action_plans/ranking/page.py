@@ -20,8 +20,8 @@ from workflows.budget.action_plans.rules.results import ProjectCheck
 from workflows.budget.ledger.origins import LedgerEntry, ledger_entries
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.plans.content.annual.ranked_list import RankedList, RankedProject, ranked_list
-from workflows.plans.content.annual.requests import basis_of, requested_by_activity
-from workflows.plans.content.objects.kinds import Activity
+from workflows.plans.content.annual.requests import basis_of, request_of, requested_by_activity
+from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.projects.lead_offices import office_name, project_lead_offices
 from workflows.plans.models import Document
@@ -65,6 +65,11 @@ class RankedListView:
         self.ministries = ministries
         self.ranking = ranked_list(content, ministries=ministries)
         self.lines = {} if ministries else threshold_lines(read, document, content, self.ranking, sealed)
+
+    @property
+    def has_ministry_requests(self) -> bool:
+        """Whether any project asks a ministry for its money."""
+        return any(request_of(project.body).ministry for project in self._content.every(Project))
 
     @cached_property
     def checks(self) -> Mapping[str, ProjectCheck]:

@@ -67,7 +67,9 @@ function startTicks(form) {
   const boxes = [...form.querySelectorAll("[name=uid]:not([data-singly])")];
   const selectAll = form.querySelector("[data-tick-all]");
   let previous = -1;
-  (selectAll.closest("label[hidden]") ?? selectAll).hidden = false;
+  if (!selectAll) return; // No proposal awaits an answer.
+  selectAll.hidden = false;
+  selectAll.checked = boxes.length > 0 && boxes.every((box) => box.checked);
   form.addEventListener("click", ({ target, shiftKey }) => {
     const index = boxes.indexOf(target);
     if (index < 0 && target !== selectAll) return;

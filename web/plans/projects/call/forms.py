@@ -10,7 +10,7 @@ from typing_extensions import override
 
 from web.core.composition import Reading
 from web.core.forms.date_ranges import limit_years_from_today
-from web.core.inputs import Many
+from web.core.inputs import Button, Many
 from web.core.record_forms import Checklist, Choice, Day, Form, LongText
 from web.core.task_forms.date_limits import TODAY
 
@@ -29,9 +29,10 @@ class InvitationForm(Form):
 
 
 class SendingForm(Form):
-    """The ticked drafts."""
+    """The ticked drafts, and whether the office has nothing more to propose."""
 
     uids = Many(str, name="uid")
+    finish = Button()
     default_office = Choice[str](_l("Office for ticked projects that name none"), required=False)
 
     def __init__(self, offices: Mapping[str, str]) -> None:
@@ -40,5 +41,5 @@ class SendingForm(Form):
 
     @override
     def check(self, _read: Reading, /) -> None:
-        if not self.uids:
+        if not (self.uids or self.finish):
             self.add_error("uids", _("Tick at least one project."))

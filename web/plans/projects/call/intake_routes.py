@@ -32,7 +32,7 @@ _EDITOR_ENDPOINTS: Final = frozenset(
         "writing.undo",
     }
 )
-# The editor links to these pages of a plan. For an intake, the list of drafts takes their place.
+# The editor links to these pages of a plan. For an intake, the list of proposals takes their place.
 _LIST_ENDPOINTS: Final = frozenset(
     {
         "findings.fix_form",
@@ -55,4 +55,6 @@ def limit_intake_routes() -> Response | None:
         return None
     if request.endpoint not in _LIST_ENDPOINTS:
         abort(404)
-    return redirect(url_for("projects.call", cycle=plan_key_of_intake(values["cycle"]), unit=values["unit"]), code=303)
+    return redirect(
+        url_for("projects.proposals", cycle=plan_key_of_intake(values["cycle"]), unit=values["unit"]), code=303
+    )

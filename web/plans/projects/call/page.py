@@ -18,6 +18,7 @@ from workflows.plans.content.call.drafts import Draft, list_drafts
 from workflows.plans.content.call.intake import find_intake, get_calling_plan
 from workflows.plans.content.call.invitations import invitations_of, proposing_task
 from workflows.plans.content.call.process import INVITATION
+from workflows.plans.content.call.status import CallStatus, find_call_status
 from workflows.plans.content.objects.rows import load_plan_frame
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
@@ -65,6 +66,15 @@ class CallView:
         """The office's open task."""
         return proposing_task(self.read, self.intake, self.position) if self.intake and self.position else None
 
+    @property
+    def may_add(self) -> bool:
+        """Whether the user may draft and send new proposals."""
+        return self.intake is not None and (not self.position or self.task is not None)
+
+    def draft_of(self, uid: str) -> Draft | None:
+        """Return the draft from which a proposal was sent, if it still exists."""
+        return next((draft for draft in self.drafts if draft.project.uid == uid), None)
+
     @cached_property
     def awaited_offices(self) -> list[str]:
         """For a planner, the names of the invited offices that have not finished."""
@@ -95,8 +105,13 @@ def require_call(read: Reading, cycle: str, unit: str) -> CallView:
     return CallView(read, plan, find_intake(read.session, plan), "")
 
 
+def find_open_call(read: Reading, plan: Document) -> CallView | None:
+    """Return what `find_call` does, unless the plan has ended."""
+    return None if plan.state in FINAL_STATES else find_call(read, plan)
+
+
 @blueprint.app_template_global()
-def takes_part_in_call(plan: Document) -> bool:
-    """Return whether the user may open a plan's call for projects."""
+def call_status(plan: Document) -> CallStatus | None:
+    """Return what is open in a plan's call. The caller has checked that the user may read the working copy."""
     with current_or_new_reading() as read:
-        return plan.state not in FINAL_STATES and find_call(read, plan) is not None
+        return find_call_status(read, plan)

@@ -1,8 +1,6 @@
-"""The page on which drafts are written and sent, and the planner's actions on a call for projects."""
+"""The actions of a call for projects, whose buttons are on the list of proposals."""
 
 from __future__ import annotations
-
-from typing import Final
 
 from flask import flash, redirect, url_for
 from flask_babel import gettext as _
@@ -10,44 +8,61 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
+from engine import UnitOfWork
 from web.core.composition import reading, transact
-from web.core.pagination import offset_page
+from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.call.forms import InvitationForm, SendingForm
+from web.plans.projects.call.listing import render_proposals
 from web.plans.projects.call.page import require_call
 from workflows.plans.content.call.drafts import proposing_offices, send_drafts
 from workflows.plans.content.call.intake import get_calling_plan, open_intake
-from workflows.plans.content.call.invitations import close_call, invitable_offices, invitations_of, invite
-from workflows.plans.content.projects.summaries import summary_of
-
-DRAFTS_PER_PAGE: Final = 200
+from workflows.plans.content.call.invitations import (
+    close_call,
+    finish_proposing,
+    invitable_offices,
+    invitations_of,
+    invite,
+)
 
 
 @blueprint.get("/call", endpoint="call")
 @signed_in
 @describe_route(_l("Call for projects"), expect.PROVINCE_DRAFT_EDITORS)
-def show_call(cycle: str, unit: str) -> tuple[str, int]:
-    """List the drafts. An office sees only its own."""
-    return _call_page(cycle, unit)
+def show_call(cycle: str, unit: str) -> Response:
+    """Redirect to the list of proposals, which has the drafts."""
+    with reading() as read:
+        require_call(read, cycle, unit)
+    return redirect(url_for(".proposals", cycle=cycle, unit=unit, drafts=int_cursor("page")), code=303)
 
 
 @blueprint.post("/call")
 @signed_in
 @describe_route(_l("Send the ticked projects"), expect.PROVINCE_DRAFT_EDITORS.checked)
 def send_to_call(cycle: str, unit: str) -> Response | tuple[str, int]:
-    """Send the ticked drafts as proposals or revisions."""
+    """Send the ticked drafts as proposals or revisions. An office can complete its task in the same step."""
     with reading() as read:
-        plan = require_call(read, cycle, unit).plan
-        key = plan.plan_key
-        form = SendingForm(proposing_offices(read.session, plan))
-    saved = form.submit(lambda uow: send_drafts(uow, key, form.uids, default_office=form.default_office or ""))
+        call = require_call(read, cycle, unit)
+        key = call.plan.plan_key
+        form = SendingForm(proposing_offices(read.session, call.plan))
+
+    def send(uow: UnitOfWork) -> int:
+        count = send_drafts(uow, key, form.uids, default_office=form.default_office or "") if form.uids else 0
+        if form.finish:
+            finish_proposing(uow, key, call.position)
+        return count
+
+    saved = form.submit(send)
     if not saved:
-        return _call_page(cycle, unit, form)
-    flash(_("Proposals sent: %(count)s", count=saved.result), "done")
-    return _back_to_call(cycle, unit)
+        return render_proposals(cycle, unit, sending=form), form.status
+    if form.uids:
+        flash(_("Proposals sent: %(count)s", count=saved.result), "done")
+    if form.finish and call.position:
+        flash(_("Your office has finished proposing. You can still revise what it has sent."), "done")
+    return _back_to_list(cycle, unit)
 
 
 @blueprint.post("/call/intake")
@@ -56,7 +71,7 @@ def send_to_call(cycle: str, unit: str) -> Response | tuple[str, int]:
 def start_intake(cycle: str, unit: str) -> Response:
     """Let planners draft proposals without inviting any office."""
     transact(lambda uow: open_intake(uow, require_call(uow, cycle, unit).plan.plan_key))
-    return _back_to_call(cycle, unit)
+    return _back_to_list(cycle, unit)
 
 
 @blueprint.get("/call/invite")
@@ -82,7 +97,7 @@ def end_call(cycle: str, unit: str) -> Response:
     """End the offices' tasks."""
     transact(lambda uow: close_call(uow, require_call(uow, cycle, unit).plan.plan_key))
     flash(_("The call is closed. You can invite an office again at any time."), "done")
-    return _back_to_call(cycle, unit)
+    return _back_to_list(cycle, unit)
 
 
 def _invitation_page(cycle: str, unit: str) -> Response | tuple[str, int]:
@@ -93,23 +108,11 @@ def _invitation_page(cycle: str, unit: str) -> Response | tuple[str, int]:
         invitations = invitations_of(read.session, call.intake) if call.intake else ()
         form = InvitationForm(offices, {invitation.position for invitation in invitations})
     if not form.submit(lambda uow: invite(uow, key, form.offices, due=form.due, note=form.note)):
-        back = url_for(".call", cycle=cycle, unit=unit)
+        back = url_for(".proposals", cycle=cycle, unit=unit)
         return form.render("projects/call/invite.html", back=back, has_offices=bool(offices))
     flash(_("Offices invited: %(count)s", count=len(form.offices)), "done")
-    return _back_to_call(cycle, unit)
+    return _back_to_list(cycle, unit)
 
 
-def _call_page(cycle: str, unit: str, form: SendingForm | None = None) -> tuple[str, int]:
-    with reading() as read:
-        call = require_call(read, cycle, unit)
-        form = form or SendingForm(proposing_offices(read.session, call.plan))
-        return form.render(
-            "projects/call/index.html",
-            view=call,
-            page=offset_page("page", len(call.drafts), size=DRAFTS_PER_PAGE),
-            summaries=call.content.map_projects(summary_of),
-        )
-
-
-def _back_to_call(cycle: str, unit: str) -> Response:
-    return redirect(url_for(".call", cycle=cycle, unit=unit), code=303)
+def _back_to_list(cycle: str, unit: str) -> Response:
+    return redirect(url_for(".proposals", cycle=cycle, unit=unit), code=303)

@@ -17,11 +17,12 @@ from workflows.plans.errors import PlanNotFound
 from workflows.plans.schedule.cycles import plan_key
 
 
-def open_proposals(read: Reading, cycle: str, unit: str) -> tuple[Workspace, str]:
-    """Return the working copy or, for an office that has sent proposals, an empty one and the office's code."""
+def open_proposals(read: Reading, cycle: str, unit: str, *, is_invited: bool = False) -> tuple[Workspace, str]:
+    """Return the working copy or, for an office that is invited or has sent proposals, an empty one and its code."""
     plan = get_document(read.session, plan_key(cycle, unit))
     office = office_among(current_user.actor.groups, plan)
-    if office and read.session.scalar(select(Offer.id).filter_by(document_id=plan.id, province=office).limit(1)):
+    sent = select(Offer.id).filter_by(document_id=plan.id, province=office).limit(1)
+    if office and (is_invited or read.session.scalar(sent)):
         empty = Content(load_plan_frame(read.session, plan), ())
         return Workspace(plan, empty, empty, may_write=False, edition=0, sealed=None), office
     return load_workspace(read, cycle, unit), ""

@@ -7,7 +7,7 @@ of the receiver's project. An offer after the cut-off date is an addendum.
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Final
 
 from flask import url_for
@@ -201,12 +201,14 @@ def list_context(workspace: Workspace, *, is_from_office: bool, office: str = ""
     return {"list_title": title, "list_url": url, "office": office}
 
 
-def received_offers_context(read: Reading, workspace: Workspace, office: str) -> dict[str, Any]:
+def received_offers_context(
+    read: Reading, workspace: Workspace, office: str, *, unlisted_uids: Collection[str] = ()
+) -> dict[str, Any]:
     """Return a page of the proposals that a plan has received, or only of those that `office` has sent."""
     plan = workspace.document
     is_cluster = plan.level == PlanLevel.CLUSTER
     proposals = load_proposals(read.session, plan, Offer.province == office if office else Offer.province != plan.unit)
-    context = table_context(read, workspace, proposals, Side.SENDER if office else Side.RECEIVER)
+    context = table_context(read, workspace, proposals, Side.SENDER if office else Side.RECEIVER, unlisted_uids)
     context |= list_context(workspace, is_from_office=not is_cluster, office=office)
     shown: Sequence[Proposal] = context["rows"]
     context |= _merged_offers_context(read, plan, shown)

@@ -44,6 +44,10 @@ class TableQuery(Query):
     group = Code()
     issue = Code()  # an issue's uid, or "none"
 
+    def matches(self, sender: str, name: str) -> bool:
+        """Return whether a project passes the filters for its sender and its name."""
+        return self.sender in ("", sender) and all(word in name.casefold() for word in self.name.casefold().split())
+
 
 @dataclass(frozen=True, slots=True)
 class Budget:
@@ -53,25 +57,27 @@ class Budget:
     unread: int = 0
 
 
-def table_context(read: Reading, workspace: Workspace, proposals: Sequence[Proposal], side: Side) -> dict[str, Any]:
-    """Return a page of proposals in their groups, with the totals of all that match the filters."""
+def table_context(
+    read: Reading, workspace: Workspace, proposals: Sequence[Proposal], side: Side, unlisted_uids: Collection[str] = ()
+) -> dict[str, Any]:
+    """Return a page of proposals in their groups, with the totals of all that match the filters.
+
+    The proposals with `unlisted_uids` count in the totals, but get no row.
+    """
     query = TableQuery()
     groups = {proposal: _group_of(proposal, side) for proposal in proposals}
-    words = query.name.casefold().split()
     matching = [
         proposal
         for group in GROUP_LABELS
         for proposal in sorted(proposals, key=lambda proposal: proposal.sender)
-        if groups[proposal] == group
-        and query.group in ("", group)
-        and query.sender in ("", proposal.sender)
-        and all(word in proposal.name.casefold() for word in words)
+        if groups[proposal] == group and query.group in ("", group) and query.matches(proposal.sender, proposal.name)
     ]
     if query.issue:
         issues = issues_by_proposal(read.session, workspace.content, matching)
         matching = [proposal for proposal in matching if query.issue in (issues[proposal] or {"none"})]
-    page = offset_page("offers" if side is Side.SENDER else "page", len(matching), size=ROWS_PER_PAGE)
-    shown = page.slice(matching)
+    listed = [proposal for proposal in matching if proposal.uid not in unlisted_uids]
+    page = offset_page("offers" if side is Side.SENDER else "page", len(listed), size=ROWS_PER_PAGE)
+    shown = page.slice(listed)
     indexed = indexed_projects(read.session, [proposal.current for proposal in proposals])
     budgets = {sha256: Budget(project.satang) for sha256, project in indexed.items() if project.satang}
     unindexed = [proposal.current for proposal in matching if proposal.current.row.sha256 not in budgets]
@@ -91,8 +97,8 @@ def table_context(read: Reading, workspace: Workspace, proposals: Sequence[Propo
         "row_page": page,
         "rows_by_group": rows_by_group,
         "group_labels": GROUP_LABELS,
-        "group_counts": Counter(groups[proposal] for proposal in matching),
-        "waiting": sum(proposal.awaits_answer for proposal in proposals),
+        "group_counts": Counter(groups[proposal] for proposal in listed),
+        "proposal_count": len(proposals),
         "indexed": indexed,
         "amounts": budgets,
         "unit_titles": names,

@@ -23,7 +23,9 @@ from web.core.permissions.route_guards import background, signed_in
 from web.core.text.funders import FUNDER_LABELS
 from web.core.withdrawals.views import take_back
 from web.plans.projects.blueprint import blueprint
-from web.plans.projects.cluster_offers.access import open_proposal, open_proposals
+from web.plans.projects.call.listing import render_proposals
+from web.plans.projects.call.page import find_open_call
+from web.plans.projects.cluster_offers.access import open_proposal
 from web.plans.projects.cluster_offers.duplicates import duplicates_of
 from web.plans.projects.cluster_offers.forms import ExplanationForm, OfferForm, ReplyForm
 from web.plans.projects.cluster_offers.labels import answer_label, proposal_url
@@ -117,15 +119,8 @@ def _offers_page(cycle: str, unit: str, form: OfferForm | None = None) -> str:
 @signed_in
 @describe_route(_l("Proposals from offices"), expect.PLAN_STAFF)
 def proposals(cycle: str, unit: str) -> str:
-    """List the proposals that a plan has received. An office that has sent some sees only those."""
-    return _proposals_page(cycle, unit, ReplyForm())
-
-
-def _proposals_page(cycle: str, unit: str, form: ReplyForm) -> str:
-    with reading() as read:
-        space, office = open_proposals(read, cycle, unit)
-        context = received_offers_context(read, space, office)
-        return render_template("projects/proposals.html", space=space, form=form, **context)
+    """List the proposals that a plan has received. An office sees only its own."""
+    return render_proposals(cycle, unit)
 
 
 @blueprint.post("/proposals")
@@ -137,7 +132,7 @@ def answer_proposals(cycle: str, unit: str) -> Response:
     form = ReplyForm()
     saved = form.submit(lambda uow: answer_together(uow, key, dict(form.ticked), form.reply()))
     if saved is None:
-        return make_response(_proposals_page(cycle, unit, form), form.status)
+        return make_response(render_proposals(cycle, unit, reply=form), form.status)
     flash(_("Proposals answered: %(count)s", count=len(saved.result)), "done")
     _mention_late_referral(key, form, len(saved.result))
     return redirect(_received_url(cycle, unit), code=303)
@@ -250,6 +245,7 @@ def _offer_page(
             "projects/offer.html",
             space=space,
             form=reply or ReplyForm.of(proposal),
+            project_call=find_open_call(read, space.document) if proposal.is_from_office else None,
             explanation=explanation or ExplanationForm(),
             **single_offer_context(read, space, proposal, shown_id, office),
         )

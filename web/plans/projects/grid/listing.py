@@ -102,10 +102,6 @@ class ProjectListing:
         used = {key: name for facets in self._facets.values() for key, name in facets.offices.items()}
         return dict(sorted(used.items(), key=lambda office: name_order(office[1])))
 
-    def issues_of(self, uid: str) -> str:
-        """Return the names of a project's issues."""
-        return " · ".join(issue_name(self._content, key) for key in self._facets[uid].issues)
-
     def _matching(self) -> list[ProjectSummary]:
         text, parent, issue, office = self.query.filters.values()
         words = sought_words(text)

@@ -25,8 +25,10 @@ from workflows.plans.content.call.process import INVITATION, PROPOSE_PROJECTS
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.models import ContentAssignment
 from workflows.plans.content.ownership.assigned_parts import NO_POSITION, PROPOSER_ROLES
+from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document
 from workflows.plans.rules.process_contracts import COLLECT_PROPOSALS
+from workflows.plans.states import intake_key
 from workflows.processes.bindings.binding import ActionEffects, Binding
 
 _CLOSED_REASON: Final = "ปิดรับข้อเสนอโครงการแล้ว"
@@ -75,6 +77,17 @@ def invite(uow: UnitOfWork, plan_key: str, positions: Collection[str], *, due: d
             _withdraw(uow, earlier, _INVITED_AGAIN_REASON)
         invitation = ContentAssignment(document_id=intake.id, uid=position, position=position)
         INVITATION.start(uow, invitation, intake.unit, intake.title, variables)
+
+
+def finish_proposing(uow: UnitOfWork, plan_key: str, position: str) -> None:
+    """Complete an office's task, if it is still open.
+
+    Raises:
+        DraftsUnsent: The office has drafts that it could no longer send afterwards.
+    """
+    intake = get_document(uow.session, intake_key(plan_key))
+    if invitation := uow.session.get(ContentAssignment, (intake.id, position)):
+        INVITATION.complete(uow, invitation, PROPOSE_PROJECTS, {})
 
 
 def close_call(uow: UnitOfWork, plan_key: str) -> None:

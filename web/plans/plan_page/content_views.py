@@ -1,0 +1,86 @@
+"""The views of a development plan's Content tab. Those that would be empty are listed under More."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from web.core.composition import Reading, current_or_new_reading
+from web.core.navigation import Link
+from web.plans.checks.display import findings_at, kinds_among
+from web.plans.plan_page.header import PlanHeader
+from web.plans.plan_page.overview import find_file
+from web.plans.plan_page.tabs import count_open_remarks
+from web.plans.working_copy import Workspace, load_workspace
+from web.plans.writing.presence import others_at
+from workflows.plans.content.checks.blocking_rules import check_content_file
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.storage.sealing import read_content_bytes
+from workflows.plans.models import PlanFile
+from workflows.plans.queries import PlanPage
+from workflows.plans.states import FileRole
+
+
+def content_views(head: PlanHeader, current: str, space: Workspace | None = None, file_id: int = 0) -> list[Link]:
+    """Return the views of the working copy `space`, or of the edition whose content is the file `file_id`.
+
+    Without either, they lead to what the Content tab opens for the user.
+    """
+    with current_or_new_reading() as read:
+        content_file = find_file(head.edition, FileRole.CONTENT)
+        if head.reads_working_copy and not file_id:
+            views = _working_copy_views(head.page, space or load_workspace(read, head.plan.cycle, head.plan.unit))
+        elif file_id := file_id or (content_file.id if content_file else 0):
+            views = _edition_views(read, head.page, file_id)
+        else:
+            views = {"remarks": _remarks_view(head.page)}
+    return [replace(view, is_current=code == current) for code, view in views.items()]
+
+
+def _working_copy_views(page: PlanPage, space: Workspace) -> dict[str, Link]:
+    url = partial(url_for, **space.place)
+    comment_count = len(others_at(space).comments)
+    check_count = len(kinds_among(findings_at(space.whole)))
+    return {
+        "text": Link(_("Text"), url("writing.index")),
+        "remarks": _remarks_view(page),
+        "comments": _counted_view(_("Comments on the content"), url("writing.comments"), comment_count),
+        "checks": _counted_view(_("Checks"), url("findings.index"), check_count),
+        "changes": _changes_view(page, url("findings.compare_newest")),
+    }
+
+
+def _edition_views(read: Reading, page: PlanPage, file_id: int) -> dict[str, Link]:
+    url = partial(url_for, cycle=page.summary.cycle, unit=page.summary.unit, file_id=file_id)
+    return {
+        "text": Link(_("Text"), url("plans.content.show", part="text")),
+        "remarks": _remarks_view(page),
+        "checks": _counted_view(_("Checks"), url("plans.content.show", part="checks"), _count_causes(read, file_id)),
+        "changes": _changes_view(page, url("findings.compare")),
+    }
+
+
+def _remarks_view(page: PlanPage) -> Link:
+    url = url_for("plans.plan", cycle=page.summary.cycle, unit=page.summary.unit, tab="observations")
+    return Link(_("Remarks"), url, count=count_open_remarks(page), is_folded=not page.observations)
+
+
+def _changes_view(page: PlanPage, url: str) -> Link:
+    return Link(_("Changes"), url, is_folded=not page.has_earlier_edition)
+
+
+def _counted_view(label: str, url: str, count: int) -> Link:
+    return Link(label, url, count=count, is_folded=not count)
+
+
+def _count_causes(read: Reading, file_id: int) -> int:
+    """Count the causes of an edition's findings. The page that opens a damaged file reports the damage."""
+    file = read.session.get_one(PlanFile, file_id)
+    try:
+        _content, findings = check_content_file(read.session, file, read_content_bytes(read.session, file))
+    except SealBroken:
+        return 0
+    return len({finding.cause for finding in findings if finding.is_reported})

@@ -1,0 +1,54 @@
+"""Renders a plan's one list of proposals, with the drafts and the buttons of its call for projects."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from flask import render_template
+
+from web.core.composition import Reading, reading
+from web.core.pagination import offset_page
+from web.plans.projects.call.forms import SendingForm
+from web.plans.projects.call.page import CallView, find_open_call
+from web.plans.projects.cluster_offers.access import open_proposals
+from web.plans.projects.cluster_offers.forms import ReplyForm
+from web.plans.projects.cluster_offers.page import received_offers_context
+from web.plans.projects.cluster_offers.table import TableQuery
+from workflows.plans.content.call.drafts import proposing_offices
+from workflows.plans.content.projects.summaries import summary_of
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.schedule.cycles import plan_key
+
+DRAFTS_PER_PAGE: Final = 200
+
+
+def render_proposals(cycle: str, unit: str, reply: ReplyForm | None = None, sending: SendingForm | None = None) -> str:
+    """Render the list, with the form that was refused. An office sees only its own drafts and proposals."""
+    with reading() as read:
+        call = find_open_call(read, get_document(read.session, plan_key(cycle, unit)))
+        space, office = open_proposals(read, cycle, unit, is_invited=bool(call and call.position))
+        # An office's changed proposal is listed once, with the drafts that it has yet to send.
+        unsent = {draft.project.uid for draft in call.drafts if draft.is_unsent} if call and office else set()
+        return render_template(
+            "projects/proposals.html",
+            space=space,
+            form=reply or ReplyForm(),
+            **received_offers_context(read, space, office, unlisted_uids=unsent),
+            **(_call_context(read, call, sending) if call else {}),
+        )
+
+
+def _call_context(read: Reading, call: CallView, sending: SendingForm | None) -> dict[str, Any]:
+    query = TableQuery()
+    drafts = [
+        draft
+        for draft in call.drafts
+        if draft.is_unsent and not (query.group or query.issue) and query.matches(draft.office, draft.project.body.name)
+    ]
+    return {
+        "project_call": call,
+        "drafts": drafts,
+        "draft_page": offset_page("drafts", len(drafts), size=DRAFTS_PER_PAGE),
+        "draft_summaries": call.content.map_projects(summary_of),
+        "sending": sending or SendingForm(proposing_offices(read.session, call.plan) if drafts else {}),
+    }
