@@ -90,7 +90,7 @@ def _pages_open(product, expected):
     code = product.app.jinja_env.filters["paper_code"](expected["editions"][-1]["content"])
     assert _missing(planner, f"/plans/{LAMPANG}?tab=documents", content) == []
     assert _missing(planner, f"{content}/content/compare", documents.AMENDMENT) == []
-    assert _missing(planner, f"/plans/{LAMPANG}/letters", *(f"{kind}.pdf" for kind in documents.LETTERS)) == []
+    assert _missing(planner, f"/plans/{LAMPANG}?tab=documents", *(f"{kind}.pdf" for kind in documents.LETTERS)) == []
     assert _missing(product.app.test_client(), f"/check/{code}", "ลำปาง") == []
 
 

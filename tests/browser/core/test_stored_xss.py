@@ -44,7 +44,7 @@ PLANNER = "province_strategy@TH-52"
 BY_ORDER = "demo-th52-deputy"  # a person who acts for the governor: the number of the order stands beside the name
 MORE_PAGES = rounds(2, 6)  # found by links, beside those that are named
 PLAN = f"/plans/{CYCLE}/TH-52"
-TABS = ("documents", "tasks", "history", "observations", "consultations", "data", "diagram", "dates")
+TABS = ("documents", "history", "observations", "consultations", "data", "diagram", "dates")
 # In short, a part that both kinds of plans have alike is opened at one of them.
 OF_A_PROVINCE = [tab for tab in TABS if IN_FULL or tab != "diagram"]
 OF_A_CLUSTER = [tab for tab in TABS if IN_FULL or tab not in {"documents", "observations", "dates"}]

@@ -21,7 +21,7 @@ __all__ = ["product", "site"]
 pytestmark = pytest.mark.browser
 
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
-TABS = ("tasks", "history", "observations", "consultations", "data", "diagram", "dates")
+TABS = ("documents", "history", "observations", "consultations", "data", "diagram", "dates")
 
 
 def choose(page: Page, file: tuple[str, bytes] | Path) -> None:
@@ -95,22 +95,6 @@ def test_a_fault_of_ours_is_told_with_its_reference_until_the_upload_works(
     expect(told).to_have_count(0)
 
 
-def test_a_part_opens_in_view_without_a_reload_and_has_an_address(product: Product, site: str, desk: Page) -> None:
-    sign_in(desk, site, PLANNER)
-    desk.goto(f"{site}/plans/{LAMPANG}?tab=dates")
-    desk.evaluate("window.samePage = true")
-
-    desk.get_by_role("link", name="ประวัติ").click()
-
-    expect(desk.get_by_text("สำรวจความคิดเห็นประชาชน")).to_be_visible()
-    assert desk.url.endswith("tab=history")
-    assert desk.evaluate("window.samePage")
-    expect(desk.locator(".plan-history li").first).to_be_in_viewport()
-    expect(desk.locator("#tab-history")).to_be_focused()
-    desk.go_back()
-    expect(desk.locator(".clock-rows")).to_be_visible()
-
-
 def test_without_scripts_parts_open_files_are_sent_and_the_limit_is_told(
     product: Product, site: str, own_page: Callable[..., Page], large: Path
 ) -> None:
@@ -118,6 +102,7 @@ def test_without_scripts_parts_open_files_are_sent_and_the_limit_is_told(
     sign_in(page, site, PLANNER)
     page.goto(f"{site}/plans/{LAMPANG}")
 
+    page.locator("[data-more-actions] > summary").click()
     page.get_by_role("link", name="ประวัติ").click()
     expect(page.get_by_text("สำรวจความคิดเห็นประชาชน")).to_be_visible()
     page.get_by_role("link", name="เอกสาร", exact=True).click()

@@ -57,7 +57,7 @@ def consolidate(page, engine):
     page.locator("[name*=due][name$=month]").select_option(str(due.month))
     page.locator("[name*=due][name$=year]").fill(str(due.year + 543))
     send_answer(page, "Agree on one project with Lamphun.")
-    expect(page.locator("[data-waiting]")).to_have_text("Offers waiting for an answer: 3")
+    expect(page.locator("[data-proposal] [name=uid]:not([data-singly])")).to_have_count(3)
     expect(page.locator("[data-disagreement]").first).to_contain_text("Requested twice")
     assert not has_thai(page.locator("main").inner_text())
     click(page, "My work", "link")

@@ -120,7 +120,7 @@ def test_offices_that_come_after_the_plan_was_opened_are_asked_too(product: Prod
     asked = {task.candidate_groups[0] for task in product.engine.tasks(business_key=key, element_id="return_data")}
     assert f"local_government@{late}" in asked
     assert "local_government@TH-52-PAO" not in asked
-    page = product.browser("demo-th52-planner").get(f"/plans/{key}?tab=tasks").text
+    page = product.browser("demo-th52-planner").get(f"/plans/{key}").text
     assert "เทศบาลเมืองทดสอบ" in page
 
 

@@ -83,12 +83,12 @@ def test_an_older_letterhead_form_keeps_a_colleagues_changes(office):
     planner = office.browser("planner")
     plan = planner.post(NEW, fields_of(planner.get(NEW), NEW)).location
     url = f"{plan}/letterhead"
-    form = fields_of(planner.get(f"{plan}/letters"), url)
+    form = fields_of(planner.get(f"{plan}/letterhead"), url)
     assert planner.post(url, form | {"prefix": "นน 0017.2/", "contact": "โทร 1"}).status_code == 303
     refused = planner.post(url, form | {"contact": "โทร 2"})
     assert (refused.status_code, "“โทร 1”" in refused.text) == (409, True)
     assert planner.post(url, fields_of(refused, url)).status_code == 303
-    saved = fields_of(planner.get(f"{plan}/letters"), url)
+    saved = fields_of(planner.get(f"{plan}/letterhead"), url)
     assert (saved["prefix"], saved["contact"].strip()) == ("นน 0017.2/", "โทร 2")
 
 

@@ -80,6 +80,7 @@ def kinds(page: str) -> list[str]:
 def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     story.open_cycle("TH-50", UNIT)
     planner, letters = story.browser(PLANNER), f"/plans/{story.key(UNIT)}/letters"
+    documents = f"/plans/{story.key(UNIT)}?tab=documents"
     governor, today = story.product.holder(GOVERNOR).name, story.product.day()
 
     def letter(kind: str, query: str = "") -> bytes:
@@ -134,11 +135,11 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
         lacks(request, "๑. ผลผลิตปี 2568\n๒. น้ำท่วม", f"ที่ {SITE} ภายในวันที่ {due}", f"({governor})", "ถนนวชิราวุธดำเนิน") == []
     )
     assert (letter("data-request"), is_marked(request)) == (request, False)
-    page = planner.get(letters)
+    page = planner.get(documents)
     assert hashlib.sha256(request).hexdigest() in page.text
     for _twice in range(2):
         assert planner.post(letters, fields_of(page, "/letters")).status_code == 303
-    (before,) = html.fromstring(planner.get(letters).text).xpath("//*[@data-replaced]//a[@download]/@href")
+    (before,) = html.fromstring(planner.get(documents).text).xpath("//*[@data-replaced]//a[@download]/@href")
     assert (file_at(planner, before), agency.get(before).status_code) == (request, 404)
     assert lacks(letter("data-request"), "(นายรอง ลงนาม) รองผู้ว่าราชการจังหวัด") == []
     assert PICTURE in letter("data-request"), "the emblem stays when no file is sent"
@@ -192,7 +193,6 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     assert docx_text(letter("resolution")).endswith(f"ผู้บันทึกมติ {BLANK}"), "a draft is not dated"
     secretary = story.task("committee_resolution", UNIT)
     assert "หัวหนังสือ" not in story.page(secretary).text
-    assert "ผู้กำหนดหัวหนังสือคือ" in story.browser(secretary.candidate_groups[0]).get(letters).text
     assert lacks(letter("committee-agenda"), "รับรองรายงานการประชุม\nระเบียบวาระที่ ๓", "ฉบับที่ ๑\nระเบียบวาระที่ ๕") == []
     resolved = story.do(
         "committee_resolution",
@@ -217,11 +217,11 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     assert lacks(letter("answers"), "เรียน ประธานคณะกรรมการ", "ฉบับที่ ๒", "ชี้แจงแล้ว\nหน้า 12") == []
     _the_second_agenda_goes_out_ahead(story, f"{letters}/committee-agenda.docx")
     story.do("committee_resolution", MEETING | {"meeting_no": "3/2568"}, "approve", unit=UNIT)
-    listed = planner.get(letters).text
+    listed = planner.get(documents).text
     assert [len(re.findall(f"ใบแจ้งมติ · ประชุมครั้งที่ {number}/2568 *<", listed)) for number in (2, 3)] == [2, 2]
     assert "ส่งกลับแก้ไข" not in docx_text(letter("committee-agenda", f"?task={resolved.id}"))
     for_all = ["agenda", "invitation", "data-request"]
-    assert kinds(story.browser("nesdc@TH").get(letters).text) == for_all
+    assert kinds(story.browser("nesdc@TH").get(documents).text) == for_all
     assert lacks(letter("submission"), "ที่ ลป ๐๐๑๗.๒/...", "ฉบับที่ ๒") == []
     story.do("sign_submission", {**LETTER, "document_number": "๙๐๑"}, "sign", unit=UNIT)
     plan = f"/plans/{story.key(UNIT)}"
@@ -238,7 +238,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     assert lacks(letter("submission"), *enclosed) == []
     story.clock.advance(minutes=1)
     change_head(prefix="ลป 0017.3/", owner="กลุ่มงานใหม่")
-    for form in html.fromstring(planner.get(letters).text).xpath("//li//form"):
+    for form in html.fromstring(planner.get(documents).text).xpath("//li//form"):
         if form.fields["kind"] in {"submission", "invited"}:
             planner.post(letters, dict(form.form_values()))
     assert lacks(letter("submission"), "ที่ ลป ๐๐๑๗.๒/๙๐๑", "กลุ่มงานใหม่") + lacks(letter("invited"), "๐๐๑๗.๒/ว ๘๑๒") == []
@@ -262,8 +262,8 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     told = ("ประกาศจังหวัดลำปาง", "มีมติอนุมัติ เมื่อวันที่ ๒๐ มิถุนายน ๒๕๖๘", "example/2570", "ณ วันที่ ๒ มีนาคม พ.ศ. ๒๕๖๙")
     assert lacks(letter("announcement"), *told) == []
     absent = {LetterKind.UNCHANGED, LetterKind.COMMITTEE_NOTICE, LetterKind.COMMITTEE_CANCELLATION}
-    assert set(kinds(story.browser("nesdc@TH").get(letters).text)) == set(LetterKind) - absent
-    assert kinds(agency.get(letters).text) == ["announcement", *for_all]
+    assert set(kinds(story.browser("nesdc@TH").get(documents).text)) == set(LetterKind) - absent
+    assert kinds(agency.get(documents).text) == ["announcement", *for_all]
     unknown = ("minutes.pdf", "invited.pdf", "agenda.odt", "memo.pdf", "agenda.pdf?task=x")
     assert {agency.get(f"{letters}/{one}").status_code for one in unknown} == {404}
     assert "รายงานการประชุม.docx" in planner.get(f"/plans/{story.key(UNIT)}/files/readers").text

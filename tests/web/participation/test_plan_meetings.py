@@ -98,7 +98,7 @@ def test_signed_minutes_are_among_the_letters_with_the_code_of_the_book(office):
     sitting.sign()
 
     assert [are_final(edition) for edition in (1, 2, 3)] == [False, True, False]
-    listed = found(browser, f"/plans/{office.key}/letters", "//@data-letter-kind[starts-with(., 'committee')]")
+    listed = found(browser, f"/plans/{office.key}?tab=documents", "//@data-letter-kind[starts-with(., 'committee')]")
     assert listed == ["committee-minutes", "committee-notice"]
     (content,) = office.rows(PlanFile, PlanFile.role == "content")
     assert content.sha256[:20] in bare(docx_text(browser.get(f"/meetings/{sitting.id}/minutes?format=docx").data))

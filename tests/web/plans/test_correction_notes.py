@@ -45,7 +45,7 @@ def test_a_note_follows_a_signature_and_is_masked_in_public(office):
     assert governor.post(link, {"correction": " "}).status_code == 422
     assert governor.post(link, {"correction": f"{NOTE} โทร {PHONE}"}).status_code == 303
 
-    for url in (f"/tasks/{task.id}", f"{plan}?tab=documents", f"{plan}?tab=history", f"{plan}/letters"):
+    for url in (f"/tasks/{task.id}", f"{plan}?tab=documents", f"{plan}?tab=history"):
         assert NOTE in governor.get(url).text, url
     auditor = office.browser("auditor")
     for url in ("/audit", f"/processes/runs/{task.instance_id}"):

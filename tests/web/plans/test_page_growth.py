@@ -35,7 +35,7 @@ def collection_pages(product, unit, fiscal_year):
     key = f"{product.open_cycle([unit], fiscal_year=fiscal_year)}/{unit}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     task = product.task(key, "close_collection")
-    return [f"/plans/{key}", f"/plans/{key}?tab=tasks", f"/plans/{key}?tab=data", f"/tasks/{task.id}"]
+    return [f"/plans/{key}", f"/plans/{key}?tab=data", f"/tasks/{task.id}"]
 
 
 def test_more_offices_and_years_add_no_statements_to_a_plan_or_its_task(product):

@@ -56,7 +56,7 @@ def test_an_upload_makes_the_edition_and_the_page_shows_name_role_and_hash(draft
     page = browser.get(f"{LAMPANG}?tab=documents").text
     assert "เพิ่ม 1 ไฟล์ในฉบับที่ 1 แล้ว" in page
     assert THAI_NAME in page
-    assert hashlib.sha256(A_PDF).hexdigest() in as_(drafting, PLANNER).get(f"{LAMPANG}?tab=proof").text
+    assert hashlib.sha256(A_PDF).hexdigest() in as_(drafting, PLANNER).get(f"{LAMPANG}?tab=documents").text
     assert "เอกสารที่ต้องส่งยังขาด: แบบ จ.1 และแบบ จ.1-1, รายงานการประชุม, รายงานผลการสำรวจ" in words(page)
 
 

@@ -166,7 +166,7 @@ def test_the_present_stage_is_marked_among_stages_with_their_dates(drafting: Pro
 
 
 def test_who_may_not_do_the_task_is_not_led_to_it(drafting: Product) -> None:
-    assert "เปิดงาน" not in as_(drafting, "demo-th-nesdc").get(f"{LAMPANG}?tab=tasks").text
+    assert "เปิดงาน" not in as_(drafting, "demo-th-nesdc").get(f"{LAMPANG}").text
 
 
 @pytest.mark.parametrize(

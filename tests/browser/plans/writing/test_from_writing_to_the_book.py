@@ -136,7 +136,7 @@ def _the_cluster_joins(stage: Stage) -> None:
         side = PlanDrafters(product, f"{CYCLE}/{unit}", "province_strategy")
         offers.append(side.offer(side.write(name, area, baht)))
     stage.opens(desk, "cluster_office@NU1", f"/plans/{CLUSTER}/offers")
-    expect(desk.locator("[data-waiting]")).to_have_text("ข้อเสนอที่รอพิจารณา 3 โครงการ")
+    expect(desk.locator("[data-group=waiting] [data-proposal]")).to_have_count(3)
     assert_accessible(desk, "offers-received")
     for offer, outcome, reason in zip(
         offers, ("taken", "merged", "declined"), ("ไฟข้ามจังหวัด", "แนวเดียวกัน", "อยู่ในจังหวัดเดียว"), strict=True

@@ -63,7 +63,7 @@ def test_forms_are_printed_of_a_draft_awaited_when_sealed_and_checked_by_anybody
         paper = answer.data
     shown = anybody.get(check).text
     assert (hashlib.sha256(paper).hexdigest() in shown, "ลำปาง" in shown, "ฝายลับ" in shown) == (True, True, False)
-    assert hashlib.sha256(paper).hexdigest() in planner.get(f"{LAMPANG}?tab=proof").text
+    assert hashlib.sha256(paper).hexdigest() in planner.get(f"{LAMPANG}?tab=proof", follow_redirects=True).text
     with drafting.engine.reading() as read:
         of_edition = read.session.get_one(Edition, content.edition_id).hash
     thai = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")

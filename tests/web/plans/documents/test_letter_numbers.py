@@ -26,7 +26,7 @@ def plan(product, monkeypatch):
 
 
 def number_form(browser, plan, kind):
-    (form,) = html.fromstring(browser.get(f"{plan}/letters").text).xpath(f"//*[@data-letter-kind='{kind}']//form")
+    (form,) = html.fromstring(browser.get(f"{plan}?tab=documents").text).xpath(f"//*[@data-letter-kind='{kind}']//form")
     return lambda number: browser.post(form.action, {**form.fields, "number": number})
 
 

@@ -70,7 +70,7 @@ def test_staff_pages_give_the_source_and_the_real_dates_without_lateness(databas
             f"{plan}?tab=documents",
             f"{plan}?tab=history",
             f"{plan}?tab=dates",
-            f"{plan}/letters",
+            f"{plan}?tab=documents",
             f"/cycles/{nan.cycle}/decisions",
         ):
             assert {CIRCULAR in (page := read(planner, path)), WET in page} == {True}, path

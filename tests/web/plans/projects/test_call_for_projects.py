@@ -33,6 +33,7 @@ from workflows.plans.errors import PlanNotFound
 from workflows.plans.states import intake_key
 
 CALL = f"{LAMPANG}/call"
+PROPOSALS = f"{LAMPANG}/proposals"
 INTAKE = f"/plans/{intake_key(PLAN)}"
 OFFICE = "TH-52-AGRI"
 
@@ -41,7 +42,7 @@ def import_drafts(browser, *rows):
     data = {"file": (io.BytesIO(workbook(*rows)), "list.xlsx")}
     result = take(browser, browser.post(f"{INTAKE}/import", data, content_type="multipart/form-data").location)
     assert result.status_code == 200
-    return find_elements(browser.get(CALL), "//@data-draft-project")
+    return find_elements(browser.get(PROPOSALS), "//@data-draft-project")
 
 
 def test_a_proposal_counts_only_once_it_is_accepted_and_keeps_its_issue(drafting):
@@ -52,7 +53,8 @@ def test_a_proposal_counts_only_once_it_is_accepted_and_keeps_its_issue(drafting
     invitation = {"offices": AGRI, "due:day": "20", "due:month": "3", "due:year": "2569"}
     assert [planner.post(f"{CALL}/invite", invitation).status_code for _attempt in range(2)] == [303, 303]
     (task,) = engine.tasks(process_id="project-call")
-    assert f'"{CALL}"' in office.get(f"/tasks/{task.id}").text
+    assert f'"{PROPOSALS}"' in office.get(f"/tasks/{task.id}").text
+    assert office.get(f"{CALL}?page=2").location == f"{PROPOSALS}?drafts=2"
     plan(drafting, Item(uid="water", body=Issue(name="น้ำ")))
 
     (uid,) = import_drafts(office, ("ชื่อโครงการ", "ประเด็นการพัฒนา", "ปี 2571 (บาท)"), ("ฝาย", "น้ำ", 500_000))
@@ -67,7 +69,7 @@ def test_a_proposal_counts_only_once_it_is_accepted_and_keeps_its_issue(drafting
     assert INTAKE not in office.get("/tasks").text
     with engine.unit_of_work() as uow:
         commands.change(uow, PLAN, "water", Issue(name="แหล่งน้ำ"), revision=1)
-    assert not find_elements(office.get(CALL), "//input[@name='uid']")
+    assert not find_elements(office.get(PROPOSALS), "//input[@name='uid']")
     engine.complete(task.id, {}, actor)
 
     with engine.unit_of_work() as uow:
@@ -76,6 +78,28 @@ def test_a_proposal_counts_only_once_it_is_accepted_and_keeps_its_issue(drafting
     content = plan(drafting)
     assert content.money() == {2028: 50_000_000}
     assert [link.uid for link in content.every(Project)[0].body.links] == ["water"]
+
+
+def test_an_office_sends_and_finishes_in_one_step_and_finds_each_project_in_one_row(drafting):
+    engine, actor = drafting.engine, drafting.holder(AGRI).actor
+    planner, office = drafting.browser(PLANNER), drafting.browser(actor.id)
+    assert not texts_at(planner.get(LAMPANG), "//*[@data-call]")
+    with engine.unit_of_work() as uow:
+        invite(uow, PLAN, [AGRI], due=drafting.day(30))
+    with engine.unit_of_work(actor) as uow:
+        uids = [commands.add(uow, intake_key(PLAN), Project(name=name)).item.uid for name in ("ฝาย", "สระ")]
+
+    assert office.post(CALL, {"uid": uids[:1], "finish": "1"}).status_code == 422
+    assert not find_elements(planner.get(PROPOSALS), "//@data-proposal"), "a refusal sends nothing"
+    assert office.post(CALL, {"uid": uids, "finish": "1"}).location == PROPOSALS
+    assert not engine.tasks(process_id="project-call")
+    assert texts_at(planner.get(LAMPANG), "//*[@data-call]")[0].endswith(": 2")
+
+    with engine.unit_of_work(actor) as uow:
+        commands.change(uow, intake_key(PLAN), uids[0], Project(name="ฝายใหญ่"), revision=1)
+    listed = office.get(PROPOSALS)
+    assert find_elements(listed, "//@data-draft-project") == uids[:1]
+    assert texts_at(listed, "//*[@data-proposal]//a") == ["สระ"]
 
 
 def test_an_office_sees_only_its_drafts_and_can_only_revise_after_the_call(drafting):
@@ -88,7 +112,7 @@ def test_an_office_sees_only_its_drafts_and_can_only_revise_after_the_call(draft
     with engine.unit_of_work(actor) as uow:
         sent, late = (commands.add(uow, intake_key(PLAN), Project(name=name)).item.uid for name in ("ฝาย", "สระ"))
         send_drafts(uow, PLAN, [sent])
-    assert "ถนนลับ" not in office.get(CALL).text
+    assert "ถนนลับ" not in office.get(PROPOSALS).text
     assert office.get(f"{INTAKE}/projects/{foreign}").status_code == 404
     assert office.get(f"{INTAKE}/names").status_code == 403
     assert [browser.post(f"{CALL}/close", {}).status_code for browser in (office, planner)] == [403, 303]
@@ -105,7 +129,7 @@ def test_an_office_sees_only_its_drafts_and_can_only_revise_after_the_call(draft
         record_offer_answer(uow, PLAN, revision, OfferReply(outcome="taken", reason="ตรงกับแผน"))
     with engine.unit_of_work(actor) as uow:
         withdraw(uow, PLAN, revision, "ส่งผิด")
-    assert f'value="{sent}"' in office.get(CALL).text
+    assert f'value="{sent}"' in office.get(f"{LAMPANG}/offers/{revision}").text
     with engine.unit_of_work(actor) as uow:
         assert [send_drafts(uow, PLAN, [sent]) for _attempt in range(2)] == [1, 0]
 
@@ -169,7 +193,7 @@ def test_a_planner_imports_paper_proposals_into_an_intake_that_is_listed_nowhere
         ("ตลาด", "ชมรม", 900_000, "จังหวัดลำปาง"),
     )
     assert [texts_at(planner.get(page), "//main") for page in pages] == before
-    assert planner.get(INTAKE).location == CALL
+    assert planner.get(INTAKE).location == PROPOSALS
     assert planner.get(f"{INTAKE}/proposals").status_code == 404
     assert "ชมรม" in planner.get(f"{INTAKE}/names").text
 

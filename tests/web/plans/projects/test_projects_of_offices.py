@@ -54,10 +54,7 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     planner.post(f"{LAMPANG}/content/assign", DUE | {"uid": "i"})
     with drafting.engine.reading() as read:
         tasks = read.tasks.find(TaskFilter(process_id="plan-part"))
-    assert html.fromstring(office.get("/tasks").text).xpath("//*[@data-own-projects]/a/@href") == [
-        PROJECTS,
-        "/projects",
-    ]
+    assert html.fromstring(office.get("/tasks").text).xpath("//*[@data-own-projects]/a/@href") == [PROJECTS]
     assert f'"{PROJECTS}"' in office.get(f"/tasks/{tasks[0].id}").text
     assert html.fromstring(office.get("/projects").text).xpath("//*[@data-own-projects]/a/@href") == [PROJECTS]
     told, all_told = (

@@ -110,7 +110,7 @@ def test_without_a_key_documents_say_so_and_keep_their_bytes_until_regenerated(d
         uow.session.add(Letterhead(unit="TH-52", emblem=b"", at=uow.now, **texts))
         edition_hash = content_file(uow, LAMPANG, 1)[0].hash
 
-    for page, action in ((LETTERS, LETTERS), (papers, f"{papers}/book")):
+    for page, action in ((f"/plans/{LAMPANG}?tab=documents", LETTERS), (papers, f"{papers}/book")):
         (form,) = html.fromstring(planner.get(page).text).xpath(f"//form[@action='{action}']")
         planner.post(action, dict(form.fields))
     print_books(drafting)

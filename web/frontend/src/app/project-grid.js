@@ -68,7 +68,7 @@ function startTicks(form) {
   const selectAll = form.querySelector("[data-tick-all]");
   let previous = -1;
   if (!selectAll) return; // No proposal awaits an answer.
-  selectAll.hidden = false;
+  (selectAll.closest("label[hidden]") ?? selectAll).hidden = false;
   selectAll.checked = boxes.length > 0 && boxes.every((box) => box.checked);
   form.addEventListener("click", ({ target, shiftKey }) => {
     const index = boxes.indexOf(target);
