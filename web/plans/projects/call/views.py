@@ -58,10 +58,10 @@ def send_to_call(cycle: str, unit: str) -> Response | tuple[str, int]:
     saved = form.submit(send)
     if not saved:
         return render_proposals(cycle, unit, sending=form), form.status
-    if form.uids:
-        flash(_("Proposals sent: %(count)s", count=saved.result), "done")
     if form.finish and call.position:
-        flash(_("Your office has finished proposing. You can still revise what it has sent."), "done")
+        flash(_("Your office has sent all its proposals and finished its task."), "done")
+    else:
+        flash(_("Proposals sent: %(count)s", count=saved.result), "done")
     return _back_to_list(cycle, unit)
 
 
