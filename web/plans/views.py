@@ -40,14 +40,15 @@ from web.plans.plan_page.process_instances import list_plan_instances, select_in
 from web.plans.plan_page.status import describe_wait_due_date, describe_waiting_time
 from web.plans.plan_page.tabs import describe_replies, overview_views, plan_tabs
 from workflows.core.money import to_million_baht
+from workflows.plans.editions.lifecycle import find_documents
 from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, list_plans
+from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, cycles, list_plans, next_dues
 from workflows.plans.queries.listing import SKIPPED_STATES, without_side_tasks
 from workflows.plans.rules.steps import STAGE_NAMES
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import DocumentState, FileRole
+from workflows.plans.states import CycleState, DocumentState, FileRole
 
 LATE = "late"
 ARRIVED_OVERDUE = "came_late"
@@ -213,11 +214,15 @@ def read_plan_list(read: Reading, criteria: PlanListCriteria) -> PlanListView:
 @signed_in
 @describe_route(_l("List the plans you can access"), expect.ANY_USER)
 def index() -> str:
-    """List the plans that the user may see."""
+    """List the plans that the user may see, under headings that link to their cycles."""
     with reading() as read:
+        summaries = {cycle.code: cycle for cycle in cycles(read.session, visibility=sight())}
+        running = [code for code, cycle in summaries.items() if cycle.state == CycleState.ISSUED]
         return render_template(
             "plans/index.html",
             view=read_plan_list(read, PlanListCriteria.from_query(PlanListQuery())),
+            cycles=summaries,
+            next_dues=next_dues(read.session, running, now=read.now),
             states=STATES,
             may_open_cycle=may_open_cycle(read.session, current_user.actor.groups),
         )
@@ -229,7 +234,9 @@ def index() -> str:
 def plan(cycle: str, unit: str) -> str | AnyResponse:
     """Show a plan's status and the part of its page that the URL names."""
     with reading() as read:
-        document = visible_document(read, current_user, plan_key(cycle, unit))
+        key = plan_key(cycle, unit)
+        find_documents(read.session, [key, intake_key(key)])  # One statement loads the plan and its call for projects.
+        document = visible_document(read, current_user, key)
         view = PlanView(read, current_user, document)
         requested_tab = PlanQuery().tab
         if requested_tab == "tasks":

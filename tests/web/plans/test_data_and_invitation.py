@@ -304,9 +304,7 @@ def test_who_has_not_sent_is_named_and_an_upload_proposes_what_its_step_is_about
 
     owing = offices("ยังไม่ส่ง")
     assert sorted(texts_in(planner.get(f"/tasks/{task}").text, "//*[@data-owing]//li")) == owing != []
-    assert texts_in(planner.get(f"/plans/{key}").text, "//a[contains(@href, 'tab=data')]/*[@class='count']") == [
-        f"ส่งแล้ว 1/{len(owing) + 1}"
-    ]
+    assert texts_in(planner.get(f"/plans/{key}").text, "//*[@data-replies]/span") == [f"ส่งแล้ว 1/{len(owing) + 1}"]
     product.act(key, "close_collection", {})
     assert (offices("ยังไม่ส่ง"), offices("ไม่ได้ส่ง")) == ([], owing)
 

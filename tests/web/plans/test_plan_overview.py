@@ -72,16 +72,24 @@ def test_the_overview_shows_the_plan_only_to_those_who_may_read_its_edition(draf
         assert not reviewers.xpath("//*[@data-vision or @data-issue-money or @data-plan-book or @data-book] | //code")
 
 
-def test_each_of_the_five_tabs_leads_to_a_page_with_the_same_tabs(drafting):
+def test_each_tab_leads_to_a_page_with_the_same_tabs(drafting):
     write_plan(drafting)
     tabs = plan_page(drafting).xpath("//*[@id='page-tabs']/a/@href")
 
-    assert len(tabs) == 5
+    assert len(tabs) == 4
+    assert plan_page(drafting).xpath("//*[@data-more-actions]//a[contains(@href, 'tab=consultations')]")
     for url in tabs:
         page = html.fromstring(drafting.browser(PLANNER).get(url, follow_redirects=True).text)
         assert page.xpath("//*[@id='page-tabs']/a/@href") == tabs
         assert page.xpath("//*[@id='page-tabs']/a[@aria-current]/@href") == [url]
-        assert not page.find_class("hash")
+        assert not page.xpath("//*[@class='hash'][not(ancestor::details[not(@open)])]")
+
+
+def test_the_url_of_a_merged_view_leads_to_its_new_place(drafting):
+    planner, plan = drafting.browser(PLANNER), f"/plans/{LAMPANG}"
+    moves = {"?tab=tasks": "", "?tab=proof": "?tab=documents&open=proof#proof", "/letters": "?tab=documents#letters"}
+
+    assert {old: planner.get(plan + old).location.removeprefix(plan) for old in moves} == moves
 
 
 def test_an_overdue_side_task_takes_no_headline_on_the_page_or_in_the_list(drafting):

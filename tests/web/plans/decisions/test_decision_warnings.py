@@ -31,7 +31,7 @@ def test_amounts_left_out_doubles_and_a_skipped_signature_are_told_where_they_co
         planner.post(FINDINGS, {"finding": key_of(planner, code), "reason": "รอราคากลาง"})
     planner.post(FINDINGS, {"finding": key_of(planner, "duplicate"), "likeness": "same"})
     own = {
-        "projects": 3,
+        "projects": 2,
         "projects?q=ฝาย": 0,
         f"projects/{pond}": 1,
         f"projects/{pond}/remove": 1,

@@ -65,7 +65,7 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     assert texts_at(shown, "//*[@data-total]") == ["เมื่อนำเข้าตามที่แสดงนี้ แผนจะมี 2 โครงการ รวม 4,400,000 บาท"]
     assert texts_at(taken, "//*[@data-total]") == ["ขณะนี้แผนมี 2 โครงการ รวม 4,400,000 บาท"]
     listed = planner.get(f"{LAMPANG}/projects")
-    assert texts_at(listed, "//*[@id='by_year']//td") == ["2,600,000", "1,800,000", "0", "0", "0", "4,400,000"]
+    assert texts_at(listed, "//tfoot/tr/td[@data-sum]") == ["2,600,000", "1,800,000", "0", "0", "0", "4,400,000"]
 
     figures = workbook(("ตัวชี้วัด", "หน่วย", "2568", "2569"), ("พื้นที่ป่า", "ไร่", 12.5, 13))
     address = upload(planner, figures).location
