@@ -48,7 +48,7 @@ from workflows.plans.queries.listing import SKIPPED_STATES, without_side_tasks
 from workflows.plans.rules.steps import STAGE_NAMES
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import CycleState, DocumentState, FileRole
+from workflows.plans.states import CycleState, DocumentState, FileRole, intake_key
 
 LATE = "late"
 ARRIVED_OVERDUE = "came_late"
