@@ -13,6 +13,7 @@ from tests.support.plans.reviewing_bodies import fields_of
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.models import Decision, Document, Edition
+from workflows.plans.tracking.plan_status import pending_steps_by_plan
 
 NEW = "/action-plans/new"
 
@@ -100,7 +101,9 @@ def test_the_nation_opens_several_units_with_their_envelopes(office):
     documents = office.rows(Document)
     with office.engine.reading() as read:
         envelopes = {one.unit: basis_of(get_working_content(read.session, one)).envelope for one in documents}
+        waits = pending_steps_by_plan(read.session, documents, read.now)
     assert envelopes == {"NU2": 400_000_000_00, "TH-55": None}
+    assert {wait.stage for plan_waits in waits.values() for wait in plan_waits} == {"proposals"}, "no input is awaited"
 
 
 def test_a_resolution_is_refused_when_the_list_changed_after_its_page_was_opened(office):

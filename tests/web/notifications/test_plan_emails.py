@@ -238,7 +238,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     assert lacks(letter("submission"), *enclosed) == []
     story.clock.advance(minutes=1)
     change_head(prefix="ลป 0017.3/", owner="กลุ่มงานใหม่")
-    for form in html.fromstring(planner.get(documents).text).xpath("//li//form"):
+    for form in html.fromstring(planner.get(documents).text).xpath("//*[@id='letters']//li//form"):
         if form.fields["kind"] in {"submission", "invited"}:
             planner.post(letters, dict(form.form_values()))
     assert lacks(letter("submission"), "ที่ ลป ๐๐๑๗.๒/๙๐๑", "กลุ่มงานใหม่") + lacks(letter("invited"), "๐๐๑๗.๒/ว ๘๑๒") == []

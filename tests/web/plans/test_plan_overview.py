@@ -31,7 +31,7 @@ def plan_page(product, tab="", person=PLANNER):
 
 
 def test_a_detail_is_loaded_only_when_the_url_names_it(drafting):
-    tabs = ["documents", "tasks", "history", "consultations", "observations", "data", "diagram", "dates", "proof"]
+    tabs = ["documents", "history", "consultations", "observations", "data", "diagram", "dates"]
 
     for asked, shown in {"": [], "unknown": [], "all": tabs, **{tab: [tab] for tab in tabs}}.items():
         assert plan_page(drafting, asked).xpath("//*[@class='plan-part']/h2/@id") == [f"part-{tab}" for tab in shown]
@@ -66,7 +66,7 @@ def test_the_overview_shows_the_plan_only_to_those_who_may_read_its_edition(draf
     assert page.xpath("//*[@data-main-indicators]//svg/@aria-label") == ["ฝาย (2568: 40; 2575: 90)"]
     figures = [cell.split() for cell in texts(page, "//*[@data-main-indicators]//td")]
     assert [(words[0], words[-1]) for words in figures] == [("40", "2568"), ("90", "2575")]
-    for tab in ("", "chapters", "projects", "documents", "proof"):
+    for tab in ("", "chapters", "projects", "documents"):
         reviewers = plan_page(drafting, tab, "demo-th-nesdc")
         assert reviewers.xpath("//*[@id='page-tabs']")
         assert not reviewers.xpath("//*[@data-vision or @data-issue-money or @data-plan-book or @data-book] | //code")

@@ -224,10 +224,10 @@ def test_who_owes_data_is_named(drafting: Product) -> None:
 def test_a_cluster_names_the_provinces_whose_input_is_missing(drafting: Product) -> None:
     drafting.act(f"{CYCLE}/TH-52", "cluster_input", {"projects": "เส้นทางท่องเที่ยว\nป้องกันไฟป่า", "summary": "ร่วมกัน"})
 
-    page = words(as_(drafting, "demo-nu1-office").get(f"{NU1}?tab=data").text)
+    page, summary = (words(as_(drafting, "demo-nu1-office").get(url).text) for url in (f"{NU1}?tab=data", NU1))
 
     assert "ยังขาดข้อมูล 1 จังหวัด: ลำพูน" in page
-    assert "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำพูน ในขั้นตอน “ส่งข้อมูลให้กลุ่มจังหวัด (วันปิดรับ)”" in page
+    assert "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำพูน ในขั้นตอน “ส่งข้อมูลให้กลุ่มจังหวัด (วันปิดรับ)”" in summary
     assert "เส้นทางท่องเที่ยว" in page
 
 

@@ -43,7 +43,7 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     assert texts_at(shown, "//*[contains(@class, 'has-doubts')]/dt")[:2] == ["หน่วยงาน", "พ.ศ. 2571"]
     assert texts_at(planner.get(f"{address}?show=odd"), "//*[@data-line]/h2") == ["ถนนลาดยาง"]
     assert "4,300,000" in texts_at(shown, "//*[@data-read]")[0]
-    assert texts_at(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["0 โครงการ รวม 0 บาท"]
+    assert texts_at(planner.get(f"{LAMPANG}/projects"), "//*[@data-row-link]") == []
     with drafting.engine.unit_of_work(drafting.holder("province_strategy@TH-52").actor) as uow:
         commands.add(uow, PLAN, Project(name=weir[0]))
     assert "มีผู้แก้ไขแผนในระหว่างนี้" in take(planner, address, shown=shown).text

@@ -43,15 +43,15 @@ def test_the_tab_opens_on_the_first_text_and_pages_on_to_the_strategy(drafting, 
 
 
 @pytest.mark.parametrize("url", [DESK, EDITION])
-def test_the_views_have_the_header_of_the_overview(drafting, url):
+def test_the_views_have_the_header_of_the_overview_and_empty_ones_are_under_more(drafting, url):
     add_content_object(drafting, Issue(name="Water"))
     planner = writer_browser(drafting)
     header = "//*[@class='page-head']"
     expected = texts_at(planner.get(f"/plans/{LAMPANG}"), header)
 
-    text, remarks, checks, _changes = values(
-        planner.get(url, follow_redirects=True), "//*[@class='toolbar']/nav/a/@href"
-    )
+    opened = planner.get(url, follow_redirects=True)
+    text, checks = values(opened, "//*[@class='toolbar']/nav/a/@href")
+    (remarks,) = values(opened, "//*[@data-more-actions]//a[contains(@href, 'tab=observations')]/@href")
 
     for view in (text, remarks, checks):
         page = planner.get(view)
