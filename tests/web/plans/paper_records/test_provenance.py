@@ -233,7 +233,7 @@ def test_an_agencys_reply_is_judged_by_its_date_and_only_staff_get_the_link(nan,
     assert read(planner, path, "//*[@data-provenance]/a")
     assert not read(nan.browser("farmer"), path, "//*[@data-provenance]/a")
     assert [one.state for one in nan.rows(TaskDeadline, TaskDeadline.element_id == "return_data")] == [state]
-    assert bool(read(planner, path, '//*[@id="stage-data_returns"]/*[contains(@class, "is-late")]')) == (
+    assert bool(read(planner, f"/plans/{nan.key}", '//*[@id="stage-data_returns"]/*[contains(@class, "is-late")]')) == (
         state == "missed"
     )
 
