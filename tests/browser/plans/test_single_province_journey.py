@@ -127,9 +127,11 @@ def test_from_paper_records_to_the_announcement(sqlite_url, tmp_path, desk, phon
         planner.page.check("[name='v:notified']")
         planner.finish()
 
+        planner.go(plan)
+        expect(planner.page.locator("main")).to_contain_text("มีผลใช้ตั้งแต่")
         planner.go(f"{plan}?tab=history")
         planner.check("plan")
-        for fact in ("มีผลใช้ตั้งแต่", "นน 0017.2/901", "นน 0017.2/902", "นร 1112/501", "นร 1112/ว 777", NAMES["planner"]):
+        for fact in ("นน 0017.2/901", "นน 0017.2/902", "นร 1112/501", "นร 1112/ว 777", NAMES["planner"]):
             expect(planner.page.locator("main")).to_contain_text(fact)
         expect(planner.page.locator("main")).not_to_contain_text("ลงนามหนังสือเชิญประชุม")
         secretary.go("/p")
