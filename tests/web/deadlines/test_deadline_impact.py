@@ -212,7 +212,8 @@ def test_a_plan_lists_the_latest_safe_dates_of_open_and_remaining_steps(drafting
     assert dates["draft"] == "2026-04-07"
     assert "analysis" not in dates
     assert not page.xpath("//*[@data-past-pace]")
-    assert "Finish by 7 April 2026 at the latest" in element_texts(page, "//*[@data-outlook]")[0]
+    summary = fetch_page(english(drafting.app, PLANNER), f"/plans/{LAMPANG}")
+    assert "Finish by 7 April 2026 at the latest" in element_texts(summary, "//*[@data-outlook]")[0]
 
 
 @pytest.mark.parametrize(("days", "has_passed"), [(27, False), (28, True)])

@@ -80,7 +80,8 @@ def test_sealed_minutes_are_superseded_and_stay_as_they_were(product: Product) -
 
     def rows() -> list[str]:
         page = html.fromstring(planner.get(f"{address}?tab=documents").text)
-        return [" ".join(row.text_content().split()) for row in page.xpath("(//ul[@class='file-rows'])[last()]/li")]
+        files = page.xpath("(//*[@id='plan-documents']//ul[@class='file-rows'])[last()]/li")
+        return [" ".join(row.text_content().split()) for row in files]
 
     def offered() -> list[str]:
         page = html.fromstring(planner.get(f"{address}?tab=documents").text)

@@ -520,7 +520,7 @@ def render_page(
         wanted=upload_choice or view.default_upload_options(),
         refused_form=refused_form,
         refused_number=refused_number,
-        shows_evidence=tab == ALL_PARTS_TAB or PlanQuery().fold == EVIDENCE,
+        shows_evidence=PlanQuery().fold == EVIDENCE,
         problems=problems,
         # no success message for the documents section
         success_message="",

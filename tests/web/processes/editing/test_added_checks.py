@@ -214,7 +214,7 @@ def test_what_a_check_sends_back_in_its_own_words_needs_a_reason(product: Produc
         assert story.send(story.task("check", LAMPANG), {"v:outcome": back, "v:why": "แก้บทที่ 3"}).status_code == 303
         story.clock.advance(minutes=1)
 
-    plan = f"/plans/{story.key(LAMPANG)}?tab=history"
+    plan = f"/plans/{story.key(LAMPANG)}"
     (here,) = _texts(story.browser(PLANNER).get(plan).text, "//ol[@class='path']/li[@aria-current]")
     assert here.startswith("ตรวจข้อกฎหมาย")
     with product.engine.reading() as read:
