@@ -67,6 +67,7 @@ def test_list_and_every_part_are_accessible_quiet_and_within_the_width(
     with phone.expect_download() as download:
         phone.get_by_role("link", name="เล่มแผน.pdf").first.click()
     assert download.value.suggested_filename == "เล่มแผน (ร่างฉบับที่ 1).pdf"
+    phone.locator("[data-more-actions] > summary").click()
     phone.get_by_role("link", name="ผู้ที่อ่านไฟล์").click()
     expect(phone.get_by_text("ดาวน์โหลด ·")).to_be_visible()
     findings["readers"] = flaws(phone)

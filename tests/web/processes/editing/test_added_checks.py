@@ -242,7 +242,7 @@ def test_what_a_check_sends_back_in_its_own_words_needs_a_reason(product: Produc
     story.clock.advance(minutes=1)
     story.send(story.task("check", LAMPANG), {"v:outcome": "fine", "v:why": "ระวังงบผูกพัน"})
     assert _told(story, "plan_result")[GOVERNOR]["reason"] == "แก้บทที่ 3"
-    lines = _texts(story.browser(PLANNER).get(plan).text, "//ol[contains(@class, 'plan-history')]/li")
+    lines = _texts(story.browser(PLANNER).get(f"{plan}?tab=history").text, "//ol[contains(@class, 'plan-history')]/li")
     passed, returned, _first = (one for one in lines if one.startswith("ตรวจข้อกฎหมาย"))
     assert re.match("ตรวจข้อกฎหมาย ผ่าน “ระวังงบผูกพัน”.*ฉบับที่ 2", passed)
     assert re.match("ตรวจข้อกฎหมาย ส่งกลับแก้ไข “แก้บทที่ 3”.*ฉบับที่ 1", returned)
