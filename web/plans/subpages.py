@@ -88,7 +88,12 @@ SUBPAGES: Final = (
         locate=_named_or_own_plan,
     ),
     subpages(
-        Subpage("papers.letters", "submission invitation", names=(_l("Letters and minutes"),)),
+        Subpage(
+            "papers.letters",
+            "submission invitation",
+            names=(_l("Letters and minutes"),),
+            template="papers/_letters.html",
+        ),
         Subpage("papers.letterhead", "emblem หัวหนังสือ หัวกระดาษ", template="papers/letterhead.html"),
         view("plans.plan", _l("Open tasks")),
         Subpage("plans.plan", "timeline", title=_l("History"), arguments={"tab": "history"}),

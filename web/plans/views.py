@@ -24,7 +24,7 @@ from web.core.task_panels.briefing import Concern, Fact, Severity
 from web.core.text.areas import cluster_name, is_within, region_name
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.labels import pending_step_label
-from web.plans.plan_page.content_views import content_views
+from web.plans.content_views import content_views
 from web.plans.plan_page.header import plan_header
 from web.plans.plan_page.overview import edition_to_display, find_file
 from web.plans.plan_page.page import (

@@ -111,6 +111,13 @@ def find_open_call(read: Reading, plan: Document) -> CallView | None:
 
 
 @blueprint.app_template_global()
+def open_call(plan: Document) -> CallView | None:
+    """Return the user's call to a template that is rendered while the view is reading."""
+    with current_or_new_reading() as read:
+        return find_open_call(read, plan)
+
+
+@blueprint.app_template_global()
 def call_status(plan: Document) -> CallStatus | None:
     """Return what is open in a plan's call. The caller has checked that the user may read the working copy."""
     with current_or_new_reading() as read:

@@ -1,8 +1,8 @@
-"""The actions of a call for projects, whose buttons are on the list of proposals."""
+"""The list of proposals, and the actions of the call for projects, whose buttons it has."""
 
 from __future__ import annotations
 
-from flask import flash, redirect, url_for
+from flask import flash, make_response, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -18,6 +18,8 @@ from web.plans.projects.blueprint import blueprint
 from web.plans.projects.call.forms import InvitationForm, SendingForm
 from web.plans.projects.call.listing import render_proposals
 from web.plans.projects.call.page import require_call
+from web.plans.projects.cluster_offers.forms import ReplyForm
+from web.plans.projects.cluster_offers.views import mention_late_referral, received_url, writable_plan_key
 from workflows.plans.content.call.drafts import proposing_offices, send_drafts
 from workflows.plans.content.call.intake import get_calling_plan, open_intake
 from workflows.plans.content.call.invitations import (
@@ -27,6 +29,30 @@ from workflows.plans.content.call.invitations import (
     invitations_of,
     invite,
 )
+from workflows.plans.content.offers.answering import answer_together
+
+
+@blueprint.get("/proposals")
+@signed_in
+@describe_route(_l("Proposals from offices"), expect.PLAN_STAFF)
+def proposals(cycle: str, unit: str) -> str:
+    """List the proposals that a plan has received. An office sees only its own."""
+    return render_proposals(cycle, unit)
+
+
+@blueprint.post("/proposals")
+@signed_in
+@describe_route(_l("Answer the ticked proposals"), expect.DRAFT_EDITORS.checked)
+def answer_proposals(cycle: str, unit: str) -> Response:
+    """Give the ticked proposals the same answer. If one of them cannot get it, none does."""
+    key = writable_plan_key(cycle, unit)
+    form = ReplyForm()
+    saved = form.submit(lambda uow: answer_together(uow, key, dict(form.ticked), form.reply()))
+    if saved is None:
+        return make_response(render_proposals(cycle, unit, reply=form), form.status)
+    flash(_("Proposals answered: %(count)s", count=len(saved.result)), "done")
+    mention_late_referral(key, form, len(saved.result))
+    return redirect(received_url(cycle, unit), code=303)
 
 
 @blueprint.get("/call", endpoint="call")

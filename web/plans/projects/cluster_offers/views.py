@@ -23,8 +23,6 @@ from web.core.permissions.route_guards import background, signed_in
 from web.core.text.funders import FUNDER_LABELS
 from web.core.withdrawals.views import take_back
 from web.plans.projects.blueprint import blueprint
-from web.plans.projects.call.listing import render_proposals
-from web.plans.projects.call.page import find_open_call
 from web.plans.projects.cluster_offers.access import open_proposal
 from web.plans.projects.cluster_offers.duplicates import duplicates_of
 from web.plans.projects.cluster_offers.forms import ExplanationForm, OfferForm, ReplyForm
@@ -40,7 +38,7 @@ from web.plans.working_copy import load_workspace, plan_to_write, plan_url_argum
 from workflows.organization.geography import clusters
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.funders import Funder
-from workflows.plans.content.offers.answering import answer_together, record_offer_answer
+from workflows.plans.content.offers.answering import record_offer_answer
 from workflows.plans.content.offers.follow_up import acknowledge
 from workflows.plans.content.offers.marking import mark_funder, plan_to_mark
 from workflows.plans.content.offers.queries import OfferState, get_offer_holder, get_offer_with_history
@@ -115,30 +113,8 @@ def _offers_page(cycle: str, unit: str, form: OfferForm | None = None) -> str:
         return render_template("projects/offers_sent.html", space=space, form=form, **context)
 
 
-@blueprint.get("/proposals")
-@signed_in
-@describe_route(_l("Proposals from offices"), expect.PLAN_STAFF)
-def proposals(cycle: str, unit: str) -> str:
-    """List the proposals that a plan has received. An office sees only its own."""
-    return render_proposals(cycle, unit)
-
-
-@blueprint.post("/proposals")
-@signed_in
-@describe_route(_l("Answer the ticked proposals"), expect.DRAFT_EDITORS.checked)
-def answer_proposals(cycle: str, unit: str) -> Response:
-    """Give the ticked proposals the same answer. If one of them cannot get it, none does."""
-    key = _writable_plan_key(cycle, unit)
-    form = ReplyForm()
-    saved = form.submit(lambda uow: answer_together(uow, key, dict(form.ticked), form.reply()))
-    if saved is None:
-        return make_response(render_proposals(cycle, unit, reply=form), form.status)
-    flash(_("Proposals answered: %(count)s", count=len(saved.result)), "done")
-    _mention_late_referral(key, form, len(saved.result))
-    return redirect(_received_url(cycle, unit), code=303)
-
-
-def _mention_late_referral(plan_key: str, form: ReplyForm, count: int) -> None:
+def mention_late_referral(plan_key: str, form: ReplyForm, count: int) -> None:
+    """Tell the user if referred projects reached the cluster after its closing."""
     if form.outcome != OfferState.REFERRED or not form.to_cluster:
         return
     with reading() as read:
@@ -147,7 +123,8 @@ def _mention_late_referral(plan_key: str, form: ReplyForm, count: int) -> None:
             flash(_("Projects that were offered after the closing, as an addendum: %(count)s", count=count), "due")
 
 
-def _received_url(cycle: str, unit: str) -> str:
+def received_url(cycle: str, unit: str) -> str:
+    """Return the URL of the proposals that a plan has received."""
     return url_for("projects.offers" if unit in clusters() else "projects.proposals", cycle=cycle, unit=unit)
 
 
@@ -245,7 +222,6 @@ def _offer_page(
             "projects/offer.html",
             space=space,
             form=reply or ReplyForm.of(proposal),
-            project_call=find_open_call(read, space.document) if proposal.is_from_office else None,
             explanation=explanation or ExplanationForm(),
             **single_offer_context(read, space, proposal, shown_id, office),
         )
@@ -290,7 +266,7 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
 
     Returns to the list, or to the offer if parts of it remain in the project that contained it before.
     """
-    key = _writable_plan_key(cycle, unit)
+    key = writable_plan_key(cycle, unit)
     form = ReplyForm()
     saved = form.submit(lambda uow: record_offer_answer(uow, key, offer_id, form.reply()))
     if saved is None:
@@ -304,12 +280,12 @@ def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
         message = _("The sender is notified of the answer.")
     next_step_hint = _("On the project page, choose what it supports in this plan.")
     flash(f"{message} {next_step_hint}" if form.outcome == OfferState.TAKEN and unit in clusters() else message, "done")
-    _mention_late_referral(key, form, 1)
+    mention_late_referral(key, form, 1)
     if leftover_uid:
         return redirect(
             url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id, left=leftover_uid), code=303
         )
-    return redirect(_received_url(cycle, unit), code=303)
+    return redirect(received_url(cycle, unit), code=303)
 
 
 @blueprint.post("/offers/<int:offer_id>/withdraw")
@@ -329,6 +305,7 @@ def _external_partners(plan_key: str) -> list[str]:
         return exchange_partners(read.session, get_document(read.session, plan_key), read.now)
 
 
-def _writable_plan_key(cycle: str, unit: str) -> str:
+def writable_plan_key(cycle: str, unit: str) -> str:
+    """Return the key of a plan that the user may write."""
     with reading() as read:
         return plan_to_write(read, cycle, unit).plan_key
