@@ -24,7 +24,6 @@ from web.core.task_panels.briefing import Concern, Fact, Severity
 from web.core.text.areas import cluster_name, is_within, region_name
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.labels import pending_step_label
-from web.plans.content_views import content_views
 from web.plans.plan_page.header import plan_header
 from web.plans.plan_page.overview import edition_to_display, find_file
 from web.plans.plan_page.page import (
@@ -61,7 +60,6 @@ set_access_heading(blueprint, "plans")
 blueprint.add_app_template_global(plan_header)
 blueprint.add_app_template_global(plan_tabs)
 blueprint.add_app_template_global(overview_views)
-blueprint.add_app_template_global(content_views)
 blueprint.add_app_template_global(describe_replies)
 blueprint.add_app_template_global(Fact)
 blueprint.add_app_template_global(Concern)

@@ -7,6 +7,7 @@ from web.plans.writing import (  # noqa: F401
     actions,
     baselines,
     comments,
+    content_views,
     editor,
     images,
     member_projects,

@@ -16,6 +16,7 @@ from web.plans.plan_page.overview import find_file
 from web.plans.plan_page.tabs import count_open_remarks
 from web.plans.working_copy import Workspace, load_workspace
 from web.plans.writing.presence import others_at
+from web.plans.writing.views import blueprint
 from workflows.plans.content.checks.blocking_rules import check_content_file
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.storage.sealing import read_content_bytes
@@ -24,6 +25,7 @@ from workflows.plans.queries import PlanPage
 from workflows.plans.states import FileRole
 
 
+@blueprint.app_template_global()
 def content_views(head: PlanHeader, current: str, space: Workspace | None = None, file_id: int = 0) -> list[Link]:
     """Return the views of the working copy `space`, or of the edition whose content is the file `file_id`.
 
