@@ -13,6 +13,7 @@ from tests.support.plans.reviewing_bodies import fields_of
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.models import Decision, Document, Edition
+from workflows.plans.tracking.plan_status import pending_steps_by_plan
 
 NEW = "/action-plans/new"
 
@@ -83,12 +84,12 @@ def test_an_older_letterhead_form_keeps_a_colleagues_changes(office):
     planner = office.browser("planner")
     plan = planner.post(NEW, fields_of(planner.get(NEW), NEW)).location
     url = f"{plan}/letterhead"
-    form = fields_of(planner.get(f"{plan}/letters"), url)
+    form = fields_of(planner.get(f"{plan}/letterhead"), url)
     assert planner.post(url, form | {"prefix": "นน 0017.2/", "contact": "โทร 1"}).status_code == 303
     refused = planner.post(url, form | {"contact": "โทร 2"})
     assert (refused.status_code, "“โทร 1”" in refused.text) == (409, True)
     assert planner.post(url, fields_of(refused, url)).status_code == 303
-    saved = fields_of(planner.get(f"{plan}/letters"), url)
+    saved = fields_of(planner.get(f"{plan}/letterhead"), url)
     assert (saved["prefix"], saved["contact"].strip()) == ("นน 0017.2/", "โทร 2")
 
 
@@ -100,7 +101,9 @@ def test_the_nation_opens_several_units_with_their_envelopes(office):
     documents = office.rows(Document)
     with office.engine.reading() as read:
         envelopes = {one.unit: basis_of(get_working_content(read.session, one)).envelope for one in documents}
+        waits = pending_steps_by_plan(read.session, documents, read.now)
     assert envelopes == {"NU2": 400_000_000_00, "TH-55": None}
+    assert {wait.stage for plan_waits in waits.values() for wait in plan_waits} == {"proposals"}, "no input is awaited"
 
 
 def test_a_resolution_is_refused_when_the_list_changed_after_its_page_was_opened(office):

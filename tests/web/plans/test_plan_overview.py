@@ -31,7 +31,7 @@ def plan_page(product, tab="", person=PLANNER):
 
 
 def test_a_detail_is_loaded_only_when_the_url_names_it(drafting):
-    tabs = ["documents", "tasks", "history", "consultations", "observations", "data", "diagram", "dates", "proof"]
+    tabs = ["documents", "history", "consultations", "observations", "data", "diagram", "dates"]
 
     for asked, shown in {"": [], "unknown": [], "all": tabs, **{tab: [tab] for tab in tabs}}.items():
         assert plan_page(drafting, asked).xpath("//*[@class='plan-part']/h2/@id") == [f"part-{tab}" for tab in shown]
@@ -66,22 +66,30 @@ def test_the_overview_shows_the_plan_only_to_those_who_may_read_its_edition(draf
     assert page.xpath("//*[@data-main-indicators]//svg/@aria-label") == ["ฝาย (2568: 40; 2575: 90)"]
     figures = [cell.split() for cell in texts(page, "//*[@data-main-indicators]//td")]
     assert [(words[0], words[-1]) for words in figures] == [("40", "2568"), ("90", "2575")]
-    for tab in ("", "chapters", "projects", "documents", "proof"):
+    for tab in ("", "chapters", "projects", "documents"):
         reviewers = plan_page(drafting, tab, "demo-th-nesdc")
         assert reviewers.xpath("//*[@id='page-tabs']")
         assert not reviewers.xpath("//*[@data-vision or @data-issue-money or @data-plan-book or @data-book] | //code")
 
 
-def test_each_of_the_five_tabs_leads_to_a_page_with_the_same_tabs(drafting):
+def test_each_tab_leads_to_a_page_with_the_same_tabs(drafting):
     write_plan(drafting)
     tabs = plan_page(drafting).xpath("//*[@id='page-tabs']/a/@href")
 
-    assert len(tabs) == 5
+    assert len(tabs) == 4
+    assert plan_page(drafting).xpath("//*[@data-more-actions]//a[contains(@href, 'tab=consultations')]")
     for url in tabs:
         page = html.fromstring(drafting.browser(PLANNER).get(url, follow_redirects=True).text)
         assert page.xpath("//*[@id='page-tabs']/a/@href") == tabs
         assert page.xpath("//*[@id='page-tabs']/a[@aria-current]/@href") == [url]
-        assert not page.find_class("hash")
+        assert not page.xpath("//*[@class='hash'][not(ancestor::details[not(@open)])]")
+
+
+def test_the_url_of_a_merged_view_leads_to_its_new_place(drafting):
+    planner, plan = drafting.browser(PLANNER), f"/plans/{LAMPANG}"
+    moves = {"?tab=tasks": "", "?tab=proof": "?tab=documents&open=proof#proof", "/letters": "?tab=documents#letters"}
+
+    assert {old: planner.get(plan + old).location.removeprefix(plan) for old in moves} == moves
 
 
 def test_an_overdue_side_task_takes_no_headline_on_the_page_or_in_the_list(drafting):

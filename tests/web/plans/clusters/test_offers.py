@@ -253,7 +253,7 @@ def _late(cluster: PlanDrafters, lampang: PlanDrafters, lamphun: PlanDrafters, r
     task = f"/tasks/{product.task(CLUSTER, 'settle_addendum').id}"
     assert cluster.reads("//*[@data-late]//a/@href", late) == [task]
     assert fetch_texts(cluster.browser, task, "//*[@data-offers-waiting]//a") == ["ข้อเสนอที่รอพิจารณา 1 โครงการ"]
-    assert "2/2" in fetch_texts(cluster.browser, f"/plans/{CLUSTER}", "//nav//a[contains(@href, 'tab=data')]")[0]
+    assert "2/2" in fetch_texts(cluster.browser, f"/plans/{CLUSTER}", "//*[@data-replies]")[0]
     assert refuses(cluster.answer(late, "taken"), 422, "มาหลังปิดรับข้อมูล")
     product.act(CLUSTER, "settle_addendum", outcome="accept")
     assert (len(lampang.reads("//*[@data-admitted]")), "แจ้งผลเป็นรายโครงการ" in lampang.told()) == (1, True)
@@ -265,9 +265,8 @@ def _late(cluster: PlanDrafters, lampang: PlanDrafters, lamphun: PlanDrafters, r
     cluster.browser.post(
         remove := f"/plans/{CLUSTER}/projects/{made.uid}/remove", form_in(cluster.browser.get(remove), "/remove")
     )
-    assert (len(cluster.reads("//*[@data-gone]")), cluster.reads("//*[@data-waiting]")) == (
-        1,
-        ["ข้อเสนอที่รอพิจารณา 1 โครงการ"],
+    assert (
+        len(cluster.reads("//*[@data-gone]")) == len(cluster.reads("//*[@data-group='waiting']/*[@data-proposal]")) == 1
     )
     assert (lampang.reads(STATES)[1], cluster.reads("//header//@data-offer-state", late)) == ("gone", ["gone"])
 

@@ -195,7 +195,8 @@ def test_a_province_answers_offices_together_and_each_sees_only_its_own(product,
     assert "จังหวัดรับ" in agency.get("/notifications").text
 
     lampang.answer(market, "referred", funder="สำนักงานพาณิชย์จังหวัด")
-    assert fetch_texts(lampang.browser, PROPOSALS, "//@data-funding") == ["receiver", "receiver", "third_party"]
+    funding = [lampang.reads("//@data-funding", proposal) for proposal in (fire, road, market)]
+    assert funding == [["receiver"], ["receiver"], ["third_party"]]
     lampang.answer(market, "referred", to_cluster="1")
     assert cluster.reads("//@data-position") == ["proposed"]
     lampang.answer(market, "declined")
@@ -270,7 +271,8 @@ def test_a_declined_referral_is_work_for_the_province_and_a_project_without_mone
     cluster.answer(cluster.reads("//@data-proposal")[0], "declined", "ไม่ใช่งานร่วม")
     assert (disagreements(lampang), roles_with_tasks(product)) == (["funded_by_nobody"], ["province_strategy"])
     agency = product.browser(product.holder(AGENCY).actor.id)
-    assert fetch_texts(agency, PROPOSALS, "//@data-funding") == ["nobody", "nobody"]
+    records = fetch_texts(agency, PROPOSALS, "//*[@data-proposal]//a[@id]/@href")
+    assert [fetch_texts(agency, record, "//@data-funding") for record in records] == [["nobody"], ["nobody"]]
     page = f"{lampang.offers}/{proposal}"
     assert len(fetch_texts(agency, page, "//*[@data-act='relay']")) == 2
     assert fetch_texts(agency, page, "//@data-cluster-answer") == ["declined"]
