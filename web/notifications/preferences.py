@@ -55,7 +55,7 @@ NEW_TASKS: Final = {
     ),
     NewTaskTiming.MORNING: (
         _l("In the morning summary"),
-        _l("Tasks that are due today or late are still sent immediately."),
+        _l("Tasks that are late are still sent immediately."),
     ),
     NewTaskTiming.LIST: (_l("Only under “My work”"), _l("You check the system yourself.")),
 }

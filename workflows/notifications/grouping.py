@@ -91,7 +91,10 @@ def find_groups(session: Session, topics: Collection[Topic], now: dt.datetime) -
 
 
 def is_newest(*, unread: bool) -> ColumnElement[bool]:
-    """Return the condition that a notification is ungrouped, or is the newest (unread) one in its group."""
+    """Return the condition that a notification is ungrouped, or is the newest (unread) one in its group.
+
+    Earlier releases grouped new tasks. The bell lists each of those that is news, because it hides the others.
+    """
     other = aliased(Notification)
     newer = exists().where(
         other.person_id == _NOTIFICATION.person_id,
@@ -100,4 +103,4 @@ def is_newest(*, unread: bool) -> ColumnElement[bool]:
     )
     if unread:
         newer = newer.where(other.read_at.is_(None))
-    return or_(_NOTIFICATION.gathered_at.is_(None), ~newer)
+    return or_(_NOTIFICATION.gathered_at.is_(None), _is_kind(MessageKind.NEW_TASK), ~newer)

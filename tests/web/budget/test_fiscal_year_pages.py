@@ -11,8 +11,6 @@ from tests.support.budget.progress import report, request_now
 from tests.support.budget.year_end import SPENT, YearEndOffice
 from tests.support.pages.edit_forms import OpenForm
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.states import StatementKind
-from workflows.budget.ledger.typed.manual_entry import entry_rows
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
@@ -93,21 +91,6 @@ def test_a_shortfall_is_stated_once_and_another_project_can_cover_it(office):
     office.approve(*office.rows(ProjectChange))
 
     assert office.money() == {"paving": 7 * MILLION, "lights": 2 * MILLION, "weir": 3 * MILLION}
-
-
-def test_a_letters_full_amounts_follow_project_changes(office):
-    office.year_id = office.later.id
-    change = office.send(
-        ProjectEdit("road", budgets={"paving": 5 * MILLION}), ProjectEdit("market", budgets={"fair": MILLION})
-    )
-    office.approve(change)
-
-    with office.engine.reading() as read:
-        _statement, rows = entry_rows(read.session, office.year_id, StatementKind.ALLOTMENT)
-
-    assert [row.expected / MILLION for row in rows] == [5, 2, 4, 1]
-    assert [rows[0].rest(recorded * MILLION) / MILLION for recorded in (0, 6, 9)] == [5, -1, -1]
-    assert rows[1].rest(9 * MILLION) == 0
 
 
 def test_the_release_previews_only_what_has_changed(office):

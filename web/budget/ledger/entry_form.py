@@ -201,7 +201,7 @@ class EntryForm(Form):
 
     def _amount(self, row: EntryRow) -> int | None:
         if self.in_full and not self.typed[row.name]:
-            return row.rest(self._already_recorded(row)) or None
+            return max(0, (row.expected or 0) - self._already_recorded(row)) or None
         return self._amounts[row.name]
 
     def _already_recorded(self, row: EntryRow) -> int:

@@ -132,7 +132,7 @@ class ChangeForm(Form):
                 "and request this change from its page or release its leftover money first.",
                 **facts,
             )
-        elif self.sources and self._added_money(self.values) > 0:
+        elif self.sources and self._added_money(self.values) > 0 and not self.values.get("amount"):
             key = "source"
             message = _("%(missing)s baht are missing. Choose a project that can give them, or ask for less.", **facts)
         else:

@@ -74,7 +74,7 @@ HISTORY_KINDS: dict[str, LazyString] = {
     "instance_suspended": _l("Paused"),
     "instance_resumed": _l("Resumed"),
     "agendas_united": _l("Plans were put into one task"),
-    "instance_withdrawn": _l("Withdrawn"),
+    "instance_withdrawn": _l("Cancelled"),
     "cycle_joined": _l("Units have joined the cycle"),
     "instance_migrated": _l("Migrated to another process version"),
     "migration_undone": _l("Reverted to the previous version"),

@@ -123,7 +123,7 @@ def archive(measure_id: int) -> Response:
     archived = not ArchiveAction().restore
     with unit_of_work() as uow:
         archive_measure(uow.session, measure_id, actor=uow.actor, now=uow.now, archived=archived)
-    message = _("The measure was archived.") if archived else _("The measure was restored.")
+    message = _("The measure was archived.") if archived else _("The archiving is undone.")
     return _flash_and_redirect(message, url_for(".edit", measure_id=measure_id))
 
 

@@ -16,7 +16,7 @@ from web.core.composition import Reading, directory, present_user
 from web.core.permissions.partner_masking import hidden_office_label, hides_opinion_author, partner_mask_for
 from web.core.task_panels.registry import TaskSubject
 from web.core.text import labels
-from web.core.text.formatting import bangkok_date, join_with_and, long_date
+from web.core.text.formatting import bangkok_date, describe_received_overdue, join_with_and, long_date
 from web.core.text.translated_names import translated
 from web.notifications.messages.sentences import due_of
 from workflows.core.calendar import was_overdue_on_arrival
@@ -67,7 +67,7 @@ def describe_escalation(read: Reading, message: NotificationMessage, subject: Ta
         who = (
             hidden_office_label()
             if hides_opinion_author(task)
-            else directory().names_of(read.session, [author])[author]
+            else directory().names_of(read.session, [author]).get(author, "")
         )
         asked = _("%(who)s asks for time until %(date)s.", who=who, date=long_date(until))
         opening = [asked, cause, _("Nobody has answered.")]
@@ -80,13 +80,12 @@ def describe_escalation(read: Reading, message: NotificationMessage, subject: Ta
         task=f"“{name}”" + (f" ({subject.title})" if subject else ""),
         date=due_of(message.facts),
     )
+    office = translated(text(message.facts, "office")) or " – ".join(filter(None, (name, unit)))
+    days_late = max(number(message.facts, "working_days_late") or 0, 1)
     return Escalation(
-        subject=ngettext(
-            "%(num)d working day late: %(who)s",
-            "%(num)d working days late: %(who)s",
-            max(number(message.facts, "working_days_late") or 0, 1),
-            who=translated(text(message.facts, "office")) or " – ".join(filter(None, (name, unit))),
-        ),
+        subject=f"{describe_received_overdue(0)}: {office}"
+        if message.facts.get("came_late")
+        else ngettext("%(num)d working day late: %(who)s", "%(num)d working days late: %(who)s", days_late, who=office),
         opening=" ".join(filter(None, opening)),
         button=_("Open the request") if until else _("Open the task"),
         background=background,

@@ -68,6 +68,7 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
         )
     reported = [finding for finding in findings if finding.is_reported]
     if (shown_view := query.part) in {"text", "checks"}:
+        context["check_count"] = len({finding.cause for finding in reported})
         context["outline"] = Outline(content, query.chapter)
         context["findings"] = [FindingLink(finding, content) for finding in reported]
         return make_response(render_template("plans/text.html", shown_view=shown_view, name_of=name_of, **context))

@@ -26,17 +26,22 @@ from workflows.plans.states import FileRole
 
 
 @blueprint.app_template_global()
-def content_views(head: PlanHeader, current: str, space: Workspace | None = None, file_id: int = 0) -> list[Link]:
+def content_views(
+    head: PlanHeader, current: str, space: Workspace | None = None, file_id: int = 0, check_count: int | None = None
+) -> list[Link]:
     """Return the views of the working copy `space`, or of the edition whose content is the file `file_id`.
 
-    Without either, they lead to what the Content tab opens for the user.
+    Without either, they lead to what the Content tab opens for the user. A page that has checked its edition passes
+    `check_count`, so that the checks do not run twice.
     """
     with current_or_new_reading() as read:
         content_file = find_file(head.edition, FileRole.CONTENT)
         if head.reads_working_copy and not file_id:
             views = _working_copy_views(head.page, space or load_workspace(read, head.plan.cycle, head.plan.unit))
         elif file_id := file_id or (content_file.id if content_file else 0):
-            views = _edition_views(read, head.page, file_id)
+            views = _edition_views(
+                head.page, file_id, _count_causes(read, file_id) if check_count is None else check_count
+            )
         else:
             views = {"remarks": _remarks_view(head.page)}
     return [replace(view, is_current=code == current) for code, view in views.items()]
@@ -55,12 +60,12 @@ def _working_copy_views(page: PlanPage, space: Workspace) -> dict[str, Link]:
     }
 
 
-def _edition_views(read: Reading, page: PlanPage, file_id: int) -> dict[str, Link]:
+def _edition_views(page: PlanPage, file_id: int, check_count: int) -> dict[str, Link]:
     url = partial(url_for, cycle=page.summary.cycle, unit=page.summary.unit, file_id=file_id)
     return {
         "text": Link(_("Text"), url("plans.content.show", part="text")),
         "remarks": _remarks_view(page),
-        "checks": _counted_view(_("Checks"), url("plans.content.show", part="checks"), _count_causes(read, file_id)),
+        "checks": _counted_view(_("Checks"), url("plans.content.show", part="checks"), check_count),
         "changes": _changes_view(page, url("findings.compare")),
     }
 

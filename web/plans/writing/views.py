@@ -33,7 +33,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import clock_time
 from web.core.text.plan_content import KINDS
 from web.core.text.years import format_year, reader_year
-from web.plans.checks.display import remarks_at, unresolved_findings
+from web.plans.checks.display import remarks_at
 from web.plans.editions.object_descriptions import name_of
 from web.plans.editions.outline import Outline
 from web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
@@ -73,7 +73,6 @@ blueprint.add_app_template_global(content_edit_url)
 blueprint.add_app_template_global(commented_passages)
 blueprint.add_app_template_global(NewObjectForm)
 blueprint.add_app_template_global(remarks_at)
-blueprint.add_app_template_global(unresolved_findings)
 
 
 class WorkspaceQuery(Query):

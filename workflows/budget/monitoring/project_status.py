@@ -34,6 +34,11 @@ class ProjectStatus(StrEnum):
     DROPPED = "dropped"
 
     @property
+    def is_problem(self) -> bool:
+        """Whether the status itself says what is wrong with a running project."""
+        return self in {ProjectStatus.LATE, ProjectStatus.STALE, ProjectStatus.NO_CONTRACT}
+
+    @property
     def is_running(self) -> bool:
         """Whether the project has money and work to do. Only such a project has an expected end."""
         return self in {

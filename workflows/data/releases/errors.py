@@ -10,7 +10,7 @@ class NothingToRelease(DomainError):
 
     code = "data_release_empty"
     user_message = N_(
-        "No number would become public. Add values, include provisional figures, or restore an archived measure."
+        "No number would become public. Add values, include provisional figures, or undo the archiving of a measure."
     )
 
 

@@ -23,13 +23,13 @@ def preview(browser, *rows):
     return browser.get(upload(browser, workbook(*rows)).location)
 
 
-def test_the_sheet_comes_before_the_button_and_many_rows_are_folded(planner):
+def test_a_clean_file_shows_its_rows_once_and_folds_the_sheet(planner):
     page = preview(planner, HEADS, *ROWS)
 
     assert find_elements(page, "//@id[.='sheet' or .='take' or .='lines']") == ["sheet", "take", "lines"]
-    assert not find_elements(page, "//*[@id='lines'][@open]")
-    for link in find_elements(page, "//*[@id='lines']/nav/a/@href"):
-        assert find_elements(planner.get(link), "//*[@id='lines'][@open]")
+    assert find_elements(page, "//*[@id='lines'][@open]")
+    (link,) = find_elements(page, "//details[not(@open)]/*[@id='sheet']//a[contains(@href, 'sheet_edit')]/@href")[:1]
+    assert not find_elements(planner.get(link), "//details//*[@id='sheet']")
 
 
 def test_only_a_new_version_of_the_whole_list_lacks_projects(planner):

@@ -67,7 +67,7 @@ function startTicks(form) {
   const boxes = [...form.querySelectorAll("[name=uid]:not([data-singly])")];
   const selectAll = form.querySelector("[data-tick-all]");
   let previous = -1;
-  if (!selectAll) return; // No proposal awaits an answer.
+  if (!selectAll) return; // The list has nothing to tick.
   (selectAll.closest("label[hidden]") ?? selectAll).hidden = false;
   selectAll.checked = boxes.length > 0 && boxes.every((box) => box.checked);
   form.addEventListener("click", ({ target, shiftKey }) => {

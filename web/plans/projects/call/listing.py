@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any, Final
 
 from flask import render_template
@@ -14,7 +15,7 @@ from web.plans.projects.cluster_offers.access import open_proposals
 from web.plans.projects.cluster_offers.forms import ReplyForm
 from web.plans.projects.cluster_offers.page import received_offers_context
 from web.plans.projects.cluster_offers.table import TableQuery
-from workflows.plans.content.call.drafts import proposing_offices
+from workflows.plans.content.call.drafts import Draft, proposing_offices
 from workflows.plans.content.projects.summaries import summary_of
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.schedule.cycles import plan_key
@@ -28,23 +29,27 @@ def render_proposals(cycle: str, unit: str, reply: ReplyForm | None = None, send
         call = find_open_call(read, get_document(read.session, plan_key(cycle, unit)))
         space, office = open_proposals(read, cycle, unit, is_invited=bool(call and call.position))
         # An office's changed proposal is listed once, with the drafts that it has yet to send.
-        unsent = {draft.project.uid for draft in call.drafts if draft.is_unsent} if call and office else set()
+        drafts = _matching_drafts(call) if call else []
+        unsent = {draft.project.uid for draft in drafts} if office else set()
         return render_template(
             "projects/proposals.html",
             space=space,
             form=reply or ReplyForm(),
             **received_offers_context(read, space, office, unlisted_uids=unsent),
-            **(_call_context(read, call, sending) if call else {}),
+            **(_call_context(read, call, drafts, sending) if call else {}),
         )
 
 
-def _call_context(read: Reading, call: CallView, sending: SendingForm | None) -> dict[str, Any]:
+def _matching_drafts(call: CallView) -> list[Draft]:
     query = TableQuery()
-    drafts = [
-        draft
-        for draft in call.drafts
-        if draft.is_unsent and not (query.group or query.issue) and query.matches(draft.office, draft.project.body.name)
-    ]
+    if query.group or query.issue:
+        return []
+    return [draft for draft in call.drafts if draft.is_unsent and query.matches(draft.office, draft.project.body.name)]
+
+
+def _call_context(
+    read: Reading, call: CallView, drafts: Sequence[Draft], sending: SendingForm | None
+) -> dict[str, Any]:
     return {
         "project_call": call,
         "drafts": drafts,

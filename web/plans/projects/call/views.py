@@ -84,10 +84,10 @@ def send_to_call(cycle: str, unit: str) -> Response | tuple[str, int]:
     saved = form.submit(send)
     if not saved:
         return render_proposals(cycle, unit, sending=form), form.status
-    if form.finish and call.position:
-        flash(_("Your office has sent all its proposals and finished its task."), "done")
-    else:
-        flash(_("Proposals sent: %(count)s", count=saved.result), "done")
+    has_finished = form.finish and call.position
+    sent = _("Proposals sent: %(count)s", count=saved.result) if saved.result or not has_finished else ""
+    finished = _("Your office has finished proposing.") if has_finished else ""
+    flash(" · ".join(filter(None, (sent, finished))), "done")
     return _back_to_list(cycle, unit)
 
 

@@ -21,7 +21,7 @@ from web.core.task_forms import BoundForm, Control
 from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
-from web.processes.tasks.completion.remedies import describe_obstacle
+from web.processes.tasks.completion.remedies import describe_blocked_step
 from web.processes.tasks.page_sections.newer_drafts import NewerDraftUntold
 from web.processes.tasks.page_sections.required_files import (
     describe_duplicate_files,
@@ -96,7 +96,7 @@ def _describe_error(error: DomainError, form: BoundForm | None) -> list[str]:
         ]
     if error.code == "reason_required" and "why" in facts and "edition" in facts:
         return [explain_reason_required(error, form)]
-    return [obstacle] if (obstacle := describe_obstacle(error, form)) else _describe_general_error(error)
+    return [obstacle] if (obstacle := describe_blocked_step(error, form)) else _describe_general_error(error)
 
 
 def _describe_general_error(error: DomainError) -> list[str]:

@@ -25,7 +25,7 @@ from workflows.plans.content.checks.finding_types import Gap
 from workflows.plans.documents.models import PrintState
 
 
-def describe_obstacle(error: DomainError, form: BoundForm | None) -> str:
+def describe_blocked_step(error: DomainError, form: BoundForm | None) -> str:
     """Return a message that uses the error's facts, or an empty string if its general message says everything."""
     facts = error.facts
     message = ""

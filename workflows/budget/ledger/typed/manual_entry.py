@@ -8,19 +8,18 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.balances import YearPosition, load_year_position
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.errors import AlreadyRecorded, InvalidEntry, TotalMismatch
 from workflows.budget.ledger.follow_up import DOCUMENTS
 from workflows.budget.ledger.lines import AssignedLine
 from workflows.budget.ledger.models import LedgerStatement
 from workflows.budget.ledger.statements import NewLine, NewStatement
-from workflows.budget.ledger.states import Expense, MovementKind, ProjectState, ScreeningOutcome, StatementKind
+from workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome, StatementKind
 from workflows.budget.ledger.typed.repeated_letters import repeats_counted_letter
 from workflows.budget.ledger.years import activities_of
 from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
@@ -33,19 +32,14 @@ class EntryRow:
     """A row of the entry form, prefilled with a known line so that the user types only the amount."""
 
     line: NewLine
-    expected: int | None  # The amount at the previous stage. An allotment follows the project changes since then.
+    expected: int | None  # The amount at the previous stage.
     recorded: int | None = None  # The amount in the current statement of the same kind.
     activity_id: int | None = None  # Set if the row represents an activity.
-    moved: int = 0  # The part of `expected` that project changes have added, or taken if it is negative.
 
     @property
     def name(self) -> str:
         """A name for the row's input that stays the same when other rows change."""
         return "line-" + hashlib.sha256(self.line.key.encode()).hexdigest()[:12]
-
-    def rest(self, recorded: int) -> int:
-        """Return what brings a recorded amount to the full one. It takes back only what project changes have moved."""
-        return max(min(0, self.moved), (self.expected or 0) - recorded)
 
     def with_amount(self, amount: int) -> NewLine:
         """Return the line to record."""
@@ -103,8 +97,6 @@ def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[Led
         assigned.line.key: EntryRow(_copy_line(assigned), assigned.line.amount)
         for assigned in position.lines.get(earlier_stage, ())
     }
-    if kind == StatementKind.ALLOTMENT and position.basis and position.basis.kind == earlier_stage:
-        rows = _after_changes(rows, position, position.basis)
     recorded_lines = position.lines.get(kind, ())
     for activity in () if earlier_stage else activities_of(session, year_id).values():
         if activity.state == ProjectState.ACTIVE:
@@ -115,10 +107,7 @@ def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[Led
     for assigned in recorded_lines:
         paired = rows.get(assigned.line.key)
         rows[assigned.line.key] = EntryRow(
-            _copy_line(assigned),
-            paired.expected if paired else None,
-            assigned.line.amount,
-            moved=paired.moved if paired else 0,
+            _copy_line(assigned), paired.expected if paired else None, assigned.line.amount
         )
     return position.statements.get(kind), list(rows.values())
 
@@ -151,40 +140,6 @@ def ensure_counted_once(session: Session, previous: LedgerStatement, totals: New
     """Refuse a letter or a correction of an allotment if the current totals already count its number."""
     if totals.kind == StatementKind.ALLOTMENT and repeats_counted_letter(session, previous, totals):
         raise AlreadyRecorded(field="reference")
-
-
-def _after_changes(rows: dict[str, EntryRow], position: YearPosition, basis: LedgerStatement) -> dict[str, EntryRow]:
-    """Move the full amounts as project changes have moved the budgets. An activity without a line gets a row."""
-    gains = _gains_by_activity(position, basis)
-    changed = {}
-    for assigned in position.lines[basis.kind]:
-        moved = 0
-        for activity_id, portion in assigned.portions.items():
-            gain = max(gains[activity_id], -portion.amount)
-            gains[activity_id] -= gain
-            moved += gain
-        changed[assigned.line.key] = replace(
-            rows[assigned.line.key], expected=assigned.line.amount + moved, moved=moved
-        )
-    for activity_id, gain in gains.items():
-        if activity_id is not None and gain > 0:
-            line = NewLine(position.activity_names[activity_id], 0, key=f"activity-{activity_id}")
-            changed[line.key] = EntryRow(line, gain, activity_id=activity_id, moved=gain)
-    return changed
-
-
-def _gains_by_activity(position: YearPosition, basis: LedgerStatement) -> Counter[int | None]:
-    """Return what each activity has gained since a statement. Leftover money stays on its line until it is reused."""
-    gains: Counter[int | None] = Counter()
-    unused = position.leftover
-    for move in reversed(position.transfers):
-        if basis.includes(move):
-            continue
-        kept = min(unused, move.amount) if move.kind == MovementKind.RELEASE else 0
-        unused -= kept
-        gains[move.source_id] -= move.amount - kept
-        gains[move.target_id] += move.amount - kept
-    return gains
 
 
 def _copy_line(assigned: AssignedLine) -> NewLine:
