@@ -5,7 +5,6 @@ A stage is a group of steps that pages show as one phase, such as "Write the dra
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
@@ -17,7 +16,10 @@ from engine import Element, Process
 from web.core.text.escalation import lane_display_name, role_display_name
 from web.core.text.translated_names import translated
 from workflows.organization.assignees import candidate_groups_of
+from workflows.organization.roles import ROLES
 from workflows.processes.stages import DiagramStage, divide_into_stages
+from workflows.processes.stages.division import alongside_stages
+from workflows.processes.whole_process.roles import role_codes_of
 
 STAGE_LABELS: Final[Mapping[str, LazyString]] = {
     "work_plan": _l("Prepare"),
@@ -65,8 +67,14 @@ _COMPUTED_ROLES: Final[Mapping[str, LazyString]] = {
     "national_position": _l("National committee"),
 }
 """Labels for the variables with which the shipped diagrams assign tasks."""
-# Matches the role in a candidate group such as `governor@TH-52`.
-_ROLE: Final = re.compile(r"(\w+)@")
+_SHORT_ROLES: Final[Mapping[str, LazyString]] = {
+    "province_strategy": _l("Strategy group"),
+    "province_committee": _l("Committee"),
+    "cluster_committee": _l("Committee"),
+    "cluster_office": _l("Cluster office"),
+    "policy_committee": _l("National committee"),
+    "nesdc": _l("NESDC"),
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,22 +99,34 @@ class LabelledStage:
 
 def labelled_stages(process: Process) -> list[LabelledStage]:
     """Return the stages of a process, with those of the main path first."""
-    stages = []
-    alongside: set[str] = set()
-    for stage in divide_into_stages(process):
-        if stage.is_parallel or (stage.follows and alongside.issuperset(stage.follows)):
-            alongside.add(stage.code)
-        label = translated(stage.name) or str(STAGE_LABELS.get(stage.code, stage.code))
-        roles = {key: role for key in stage.elements if (role := _role(process.elements[key]))}
-        stages.append(LabelledStage(stage, label, roles, is_alongside=stage.code in alongside))
-    return sorted(stages, key=lambda stage: stage.is_alongside)
+    stages = divide_into_stages(process)
+    alongside = alongside_stages(stages)
+    labelled = []
+    for stage in stages:
+        roles = {key: role for key in stage.elements if (role := role_label(process.elements[key]))}
+        labelled.append(LabelledStage(stage, stage_label(stage), roles, is_alongside=stage.code in alongside))
+    return sorted(labelled, key=lambda stage: stage.is_alongside)
 
 
-def _role(element: Element) -> str:
+def stage_label(stage: DiagramStage) -> str:
+    """Return the name of a stage."""
+    return translated(stage.name) or str(STAGE_LABELS.get(stage.code, stage.code))
+
+
+def role_label(element: Element) -> str:
+    """Return in a few words who does a task, or an empty string for any other element."""
     if element.user_task is None:
         return ""
     expression = candidate_groups_of(element)
     groups = expression.text if expression else ""
-    if codes := _ROLE.findall(groups):
-        return " / ".join(map(role_display_name, dict.fromkeys(codes)))
+    if codes := role_codes_of(element):
+        return " / ".join(map(_short_role_name, codes))
     return str(_COMPUTED_ROLES.get(groups.partition(" ")[0]) or lane_display_name(element.lane or ""))
+
+
+def _short_role_name(code: str) -> str:
+    """Return the short name of a role, unless the office has renamed the role."""
+    name = role_display_name(code)
+    if code in _SHORT_ROLES and name in (ROLES[code].name_th, ROLES[code].name_en):
+        return str(_SHORT_ROLES[code])
+    return name

@@ -25,10 +25,10 @@ class PlanInstanceView:
     def __init__(self, read: Reading, instance: Instance) -> None:
         self._read = read
         self._instance = instance
-        self._process = read.deployments.process(instance.definition_id)
+        self.process = read.deployments.process(instance.definition_id)
         self.id = instance.id
         self.definition_id = instance.definition_id
-        self.name = translated(self._process.name or "") or instance.process_id
+        self.name = translated(self.process.name or "") or instance.process_id
         self.is_running = instance.state is InstanceState.ACTIVE
 
     @lazy_property
@@ -44,7 +44,7 @@ class PlanInstanceView:
     @property
     def stages(self) -> Sequence[LabelledStage]:
         """The stages of its diagram."""
-        return labelled_stages(self._process)
+        return labelled_stages(self.process)
 
 
 def list_plan_instances(read: Reading, document: Document) -> list[PlanInstanceView]:
@@ -63,8 +63,8 @@ def list_plan_instances(read: Reading, document: Document) -> list[PlanInstanceV
 
 
 def select_instance(instances: Sequence[PlanInstanceView], instance_id: str) -> PlanInstanceView | None:
-    """Return the instance with the requested ID, or else the plan's own instance."""
-    return next((instance for instance in instances if instance.id == instance_id), instances[0] if instances else None)
+    """Return the instance with the requested ID, or None if the page shows the whole process instead."""
+    return next((instance for instance in instances if instance.id == instance_id), None)
 
 
 def repair_url(read: Reading, document: Document) -> str:

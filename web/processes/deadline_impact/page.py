@@ -185,12 +185,12 @@ def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Pro
     )
 
 
-def deadline_warning(read: Reading, draft_id: int, problems: Sequence[Problem]) -> str:
+def deadline_warning(read: Reading, draft_id: int, problems: Sequence[Problem]) -> ImpactSummary | None:
     """Return the editor's one-line verdict by due dates, if a draft without errors endangers a deadline."""
     if any(problem.severity is Severity.ERROR for problem in problems):
-        return ""
+        return None
     verdict = _worst_verdict(draft_impact(read, draft_id).processes)
-    return verdict.text if verdict.level >= AttentionLevel.WARNING else ""
+    return verdict if verdict.level >= AttentionLevel.WARNING else None
 
 
 def due_date_verdict(read: Reading, bundles: Sequence[Bundle]) -> ImpactSummary:
@@ -208,7 +208,7 @@ def _worst_verdict(processes: Sequence[ProcessImpact]) -> ImpactSummary:
         return ImpactSummary(AttentionLevel.UNCHANGED, _("This draft changes no milestone date."))
     summary = summarise_comparison(worst.comparisons[0])
     sentences = (summary.text, _describe_scope(_unit_rows(worst)), summary.advice)
-    return ImpactSummary(summary.level, " ".join(filter(None, sentences)))
+    return ImpactSummary(summary.level, " ".join(filter(None, sentences)), step_id=summary.step_id)
 
 
 def _unit_rows(process: ProcessImpact) -> list[UnitRow]:

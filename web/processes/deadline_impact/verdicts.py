@@ -22,6 +22,7 @@ from workflows.deadlines.impact.results import (
     MilestoneVerdict,
     NoScheduleReason,
     ScheduleComparison,
+    StepDates,
 )
 
 # The code of the milestone at which a plan is submitted for national review.
@@ -45,6 +46,7 @@ class ImpactSummary:
     text: str
     milestone: Milestone | None = None
     advice: str = ""
+    step_id: str = ""  # the step that the advice is to shorten
 
 
 def summarise_comparison(comparison: ScheduleComparison) -> ImpactSummary:
@@ -53,9 +55,10 @@ def summarise_comparison(comparison: ScheduleComparison) -> ImpactSummary:
     if missed := _main_milestone(
         change for change in changed if change.verdict in {MilestoneVerdict.NEWLY_MISSED, MilestoneVerdict.LATER}
     ):
-        return ImpactSummary(
-            AttentionLevel.MISSED, _describe_missed(missed), missed.after, _advise_on_duration(comparison)
-        )
+        cause = _delaying_step(comparison)
+        advice = _advise_on_duration(comparison, cause) if cause else ""
+        step_id = cause.element_id if cause else ""
+        return ImpactSummary(AttentionLevel.MISSED, _describe_missed(missed), missed.after, advice, step_id)
     if skipped := _main_milestone(change for change in changed if change.after is None):
         text = _("With this draft, plans no longer reach “%(name)s”.", name=translated(skipped.name))
         return ImpactSummary(AttentionLevel.WARNING, text)
@@ -117,19 +120,22 @@ def _step_without_days(milestone: Milestone) -> str:
     return last.name if last.source is DurationSource.FIXED_DATE and not last.days else ""
 
 
-def _advise_on_duration(comparison: ScheduleComparison) -> str:
-    """Return advice on how long a step may take, if it is the only new or longer step that causes the delay."""
+def _delaying_step(comparison: ScheduleComparison) -> StepDates | None:
+    """Return the new or longer step that causes a delay, if there is only one."""
     before = comparison.before
     if before is None or any(milestone.missed for milestone in before.milestones):
-        return ""
+        return None
     previous_days = {
         (step.process_id, step.element_id): step.days for step in before.steps if step.source is DurationSource.PERIOD
     }
     late = [step for step in comparison.after.steps if step.source is DurationSource.PERIOD and (step.slack or 0) < 0]
     new = [step for step in late if (step.process_id, step.element_id) not in previous_days]
     causes = new or [step for step in late if step.days > previous_days[step.process_id, step.element_id]]
-    if len(causes) != 1:
-        return ""
+    return causes[0] if len(causes) == 1 else None
+
+
+def _advise_on_duration(comparison: ScheduleComparison, cause: StepDates) -> str:
+    """Return advice on how long the step that causes a delay may take."""
     # A milestone's own task, such as the signature, keeps one day if it had any.
     had_slack = (
         change.after
@@ -137,8 +143,8 @@ def _advise_on_duration(comparison: ScheduleComparison) -> str:
         if change.after and (change.before is None or change.before.slack)
     )
     slacks = [milestone.slack - 1 for milestone in had_slack if milestone.missed and _step_without_days(milestone)]
-    name = translated(causes[0].name)
-    max_days = causes[0].days + min([causes[0].slack or 0, *slacks])
+    name = translated(cause.name)
+    max_days = cause.days + min([cause.slack or 0, *slacks])
     if max_days <= 0:
         return str(_("The calendar leaves no time for “%(name)s” at this place.", name=name))
     text: str = ngettext(

@@ -7,8 +7,10 @@ from dataclasses import dataclass
 
 from engine import Bundle, DiagramSteps, InstanceState, Process, ProcessDefinition
 from web.core.composition import Reading
+from web.core.display.whole_process import ProcessMap
 from web.processes.changes.diagram import ChangeDescription
 from web.processes.changes.versions import changed_ids_by_kind, changes_between
+from web.processes.changes.whole_process import map_of_draft
 from web.processes.text.choices import load_picker_choices
 from web.processes.text.expressions.known_values import KnownValues
 from web.processes.text.step_rows import StepRow, build_step_rows
@@ -33,6 +35,7 @@ class AffectedProcess:
     versions_in_use: Sequence[VersionUsage]  # Versions of this process whose running instances stay on them.
     calling_versions: Sequence[VersionUsage]  # Versions of other processes, which will call the new version.
     steps: Sequence[StepRow]  # All steps, for a new process that has no version to compare with.
+    map: ProcessMap
 
     @property
     def marks(self) -> dict[str, list[str]]:
@@ -47,7 +50,7 @@ def affected_processes(read: Reading, bundles: Sequence[Bundle]) -> list[Affecte
         (VersionUsage(read.deployments.get(version), counts[version]), read.deployments.process(version))
         for version in sorted(counts, reverse=True)
     ]
-    return [_affected_process(read, bundle, versions) for bundle in bundles]
+    return [_affected_process(read, bundle, bundles, versions) for bundle in bundles]
 
 
 def older_versions_in_use(read: Reading, versions: Sequence[ProcessDefinition]) -> list[VersionUsage]:
@@ -69,7 +72,7 @@ def count_running_instances(read: Reading, process_id: str | None = None) -> Map
 
 
 def _affected_process(
-    read: Reading, bundle: Bundle, versions: Sequence[tuple[VersionUsage, Process]]
+    read: Reading, bundle: Bundle, bundles: Sequence[Bundle], versions: Sequence[tuple[VersionUsage, Process]]
 ) -> AffectedProcess:
     key = bundle.process.id
     deployed = read.deployments.find(process_id=key, limit=1)
@@ -82,6 +85,7 @@ def _affected_process(
         versions_in_use=[usage for usage, process in versions if process.id == key],
         calling_versions=[usage for usage, process in versions if _calls_latest_version(process, key)],
         steps=_build_all_step_rows(read, bundle) if newest is None else (),
+        map=map_of_draft(read, bundle.process, bundles),
     )
 
 

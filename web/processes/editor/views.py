@@ -17,6 +17,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import (
+    Bundle,
     DeploymentRejected,
     Draft,
     DraftChanged,
@@ -33,7 +34,7 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.display.stages import labelled_stages
 from web.core.forms.people_picker import Offices
 from web.core.http.request_limits import takes_files
-from web.core.inputs import Code
+from web.core.inputs import Code, OneOf
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.installation_scope import serves_one_province
@@ -49,6 +50,7 @@ from web.processes.editor.building_blocks import READY_BLOCKS, blocks_for_editor
 from web.processes.editor.diagram_submission import DiagramSubmission, read_original_diagram, read_submitted_files
 from web.processes.editor.function_help import describe_functions
 from web.processes.editor.quick_fixes import with_remedies
+from web.processes.editor.whole_view import render_whole_view
 from web.processes.inputs import StepQuery
 from web.processes.text.choices import load_picker_choices
 from web.processes.text.diagrams import diagrams_in, element_names_in, lane_names
@@ -66,6 +68,7 @@ from workflows.organization.positions.lane_roles import with_current_lane_names
 from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES
 from workflows.organization.translations.sources import source_texts
 from workflows.processes.definitions import building_block_files
+from workflows.processes.stages.marks import declares_stages
 from workflows.simulation.test_runs.scenarios import copy_scenarios
 
 _LINKED_PAGES: Final = ("form", "forms", "decision", "decisions")
@@ -125,6 +128,7 @@ class EditorQuery(StepQuery):
     """What the editor opens at first."""
 
     finding = Code()
+    view = OneOf(("whole", "diagram", "tools"), default="")
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/edit")
@@ -132,8 +136,6 @@ class EditorQuery(StepQuery):
 @describe_route(_l("Diagram editor"), expect.RECORD_ADMINS)
 def edit_draft(draft_id: int) -> str:
     """Open a draft in the diagram editor."""
-    from web.processes.deadline_impact.page import deadline_warning
-
     query = EditorQuery()
     with reading() as read:
         draft = read.drafts.get(draft_id)
@@ -169,9 +171,9 @@ def edit_draft(draft_id: int) -> str:
             "finding": query.finding,  # The finding that the user wants to fix.
             "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _LINKED_PAGES},
             "problems": with_remedies(grouped_findings(read, problems, files)),
-            "deadline": deadline_warning(read, draft_id, problems),
+            **_deadline_problem(read, draft_id, problems),
             "lanes": _describe_lanes(read, draft_id, files),
-            "stages": _stage_buttons(read, draft_id, file),
+            "stages": _stage_buttons(bundles, file),
             "xml": with_current_lane_names(files[file], current_role_names()).decode("utf-8", "replace"),
         }
         return render_template(
@@ -183,7 +185,8 @@ def edit_draft(draft_id: int) -> str:
             pieces=ready_blocks_for(next((bundle.process for bundle in bundles if bundle.file == file), None)),
             is_for_all=draft.process_id in PLANNING_PROCESSES and not serves_one_province(),
             comments=load_draft_comments(read, draft_id),
-            base=read.deployments.get(draft.base_id) if draft.base_id else None,
+            whole=render_whole_view(read, draft_id, bundles, file),
+            view=query.view or _first_view(query, bundles, file),
         )
 
 
@@ -193,7 +196,6 @@ def edit_draft(draft_id: int) -> str:
 @describe_route(_l("Save the diagram"), expect.RECORD_ADMINS)
 def save_draft(draft_id: int) -> tuple[Response, int]:
     """Save the diagram, merged with others' changes. If both changed the same step, ask the user first."""
-    from web.processes.deadline_impact.page import deadline_warning
     from workflows.processes.step_edits import unused_forms
 
     revision, files = read_submitted_files()
@@ -236,16 +238,19 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
     merged = current_files[file].decode() if file in files and current_files[file] != files[file] else None
     with reading() as read:
         findings = with_remedies(grouped_findings(read, problems, current_files))
-        deadline = deadline_warning(read, draft_id, problems)
-        stages = _stage_buttons(read, draft_id, file)
+        deadline = _deadline_problem(read, draft_id, problems)
+        bundles = read.drafts.bundles(draft_id)
+        stages = _stage_buttons(bundles, file)
+        whole = render_whole_view(read, draft_id, bundles, file)
     return jsonify(
         revision=draft.revision,
         problems=findings,
-        deadline=deadline,
         known=variables,
         lanes=lanes,
         merged=merged,
         stages=stages,
+        whole=whole,
+        **deadline,
     ), 200
 
 
@@ -313,10 +318,24 @@ def diagram_translations(diagram: bytes) -> dict[str, str]:
     return {text: english for files in bundles for text in source_texts(files) if (english := translated(text)) != text}
 
 
-def _stage_buttons(read: Reading, draft_id: int, file: str) -> str:
+def _first_view(query: EditorQuery, bundles: Sequence[Bundle], file: str) -> str:
+    """Return the view on which the editor opens. A link to a step or a finding needs the properties panel."""
+    if query.step or query.finding:
+        return "tools"
+    return "whole" if any(declares_stages(bundle.process) for bundle in bundles if bundle.file == file) else "diagram"
+
+
+def _deadline_problem(read: Reading, draft_id: int, problems: Sequence[Problem]) -> dict[str, str]:
+    """Return the warning about deadlines, and the step whose due date causes it. Either can be empty."""
+    from web.processes.deadline_impact.page import deadline_warning
+
+    warning = deadline_warning(read, draft_id, problems)
+    return {"deadline": warning.text if warning else "", "deadline_step": warning.step_id if warning else ""}
+
+
+def _stage_buttons(bundles: Sequence[Bundle], file: str) -> str:
     """Render the buttons for the diagram's stages, which are groups of consecutive steps."""
-    bundles = (bundle for bundle in read.drafts.bundles(draft_id) if file in bundle.files)
-    stages = [stage for bundle in bundles for stage in labelled_stages(bundle.process)]
+    stages = [stage for bundle in bundles if file in bundle.files for stage in labelled_stages(bundle.process)]
     return render_template("processes/_stage_buttons.html", stages=stages)
 
 

@@ -9,8 +9,9 @@ from web.core.record_forms import Form, LongText
 
 
 class StageQuery(Query):
-    """The stage to show, and which of its cases are listed."""
+    """The view and the stage to show, and which of its cases are listed."""
 
+    view = Code()  # "whole" or "diagram"; the default depends on the process
     stage = Code()
     call = Parameter(str)
     step = Code()

@@ -16,6 +16,7 @@ from web.processes.blueprint import blueprint
 from web.processes.versions.forms import StageQuery, VersionHistoryQuery
 from web.processes.versions.header import read_header
 from web.processes.versions.stage_page import FILTERS, StagedDiagram, StagePage
+from web.processes.versions.whole_page import WholePage, opens_whole
 
 _HISTORY_PARAMETERS: Final = ("state", "after", "versions_after")
 
@@ -24,15 +25,18 @@ _HISTORY_PARAMETERS: Final = ("state", "after", "versions_after")
 @requires_admin_or_auditor
 @describe_route(_l("A version of a process"), expect.RECORD_ADMINS_AND_AUDITORS)
 def version(definition_id: int) -> str | Response:
-    """Show the stages of a version, and one stage beside its cases."""
+    """Show the whole process, or the diagram of one stage beside its cases."""
     history: dict[str, Any] = {
         name: value for name in _HISTORY_PARAMETERS if (value := getattr(VersionHistoryQuery(), name)) is not None
     }
     if history:
         return redirect(url_for("processes.history", definition_id=definition_id, **history), code=303)
     with reading() as read:
+        definition = read.deployments.get(definition_id)
+        header = read_header(read, definition)
+        if opens_whole(read.deployments.process(definition_id), StageQuery()):
+            return render_template("processes/whole.html", page=WholePage(read, definition), header=header)
         page = StagePage(read, definition_id, StageQuery())
-        header = read_header(read, page.main_diagram.definition)
         return render_template("processes/version.html", page=page, header=header, now=read.now)
 
 
@@ -42,11 +46,18 @@ def version(definition_id: int) -> str | Response:
 @describe_route(_l("Current steps of a version's running cases"), expect.RECORD_ADMINS_AND_AUDITORS)
 def standing(definition_id: int) -> Response:
     """Answer the page's poll with the current counts and cases, or with 204 if they are unchanged."""
+    query = StageQuery()
     with reading() as read:
-        page = StagePage(read, definition_id, StageQuery())
-        if StageQuery().seen == page.fingerprint:
+        page: WholePage | StagePage
+        if query.view == "whole":
+            page = WholePage(read, read.deployments.get(definition_id))
+            template = "processes/_whole_standing.html"
+        else:
+            page = StagePage(read, definition_id, query)
+            template = "processes/_standing.html"
+        if query.seen == page.fingerprint:
             return make_response("", 204)
-        return make_response(render_template("processes/_standing.html", page=page, now=read.now, is_poll=True))
+        return make_response(render_template(template, page=page, now=read.now, is_poll=True))
 
 
 @blueprint.get("/processes/<int:definition_id>/steps/<element_id>")

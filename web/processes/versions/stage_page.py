@@ -13,21 +13,17 @@ from typing import Any, Final
 from flask import abort, url_for
 from flask_babel import ngettext
 
-from engine import Element, ElementKind, ProcessDefinition, StepCount
+from engine import ElementKind, ProcessDefinition, StepCount
 from web.core.composition import Reading
 from web.core.display.instance_labels import element_names
 from web.core.display.stages import LabelledStage, labelled_stages
 from web.core.pagination import offset_page
-from web.core.text.translated_names import translated
 from web.processes.text.instance_rows import INSTANCES_PER_PAGE
 from web.processes.versions.forms import StageQuery
 from workflows.processes.stages.calls import called_processes, sole_call_activity
 
 FILTERS: Final = ("", "late", "stuck")
 _NO_CASES: Final = StepCount(0, 0, 0)
-_MAIN_STEP_KINDS: Final = frozenset(
-    {ElementKind.USER_TASK, ElementKind.MANUAL_TASK, ElementKind.RECEIVE_TASK, ElementKind.CALL_ACTIVITY}
-)
 _LISTENERS: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT})
 
 
@@ -40,21 +36,6 @@ class StagedDiagram:
         self.names = element_names(self.process)
         self.stages = labelled_stages(self.process)
         self.stage_codes = {key: stage.code for stage in self.stages for key in stage.stage.elements}
-
-    def main_steps(self, stage: LabelledStage) -> list[Element]:
-        """Return the steps that explain a stage. Automatic steps count only if it has no others."""
-        elements = [self.process.elements[key] for key in stage.stage.elements]
-        return [step for step in elements if step.kind in _MAIN_STEP_KINDS] or [step for step in elements if step.name]
-
-    def condition(self, step: Element) -> str:
-        """Return the gateway's question and answer for a step that only one conditional branch leads to."""
-        if len(step.incoming) != 1:
-            return ""
-        flow = self.process.flows[step.incoming[0]]
-        if flow.condition is None or not flow.name:
-            return ""
-        names = (self.process.elements[flow.source].name, flow.name)
-        return " → ".join(translated(name) for name in names if name)
 
 
 class StagePage:

@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from web.core.composition import Reading, reading
+from web.core.display.whole_process import ProcessMap, process_map
 from web.simulation.demo.people import ADMINISTRATOR, CLUSTER_PLANNER, GOVERNOR, LATE_OFFICER, MINISTRY, PLANNER
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.plans.models import Document
@@ -31,6 +32,12 @@ def tour() -> list[Stop]:
     """Return the stops in the reader's language. The start page gives the first three a card each."""
     with reading() as read:
         return [*_planning_stops(read), *_budget_stops(read)]
+
+
+def statutory_process() -> ProcessMap:
+    """Return the provincial plan's process in the version that is in force."""
+    with reading() as read:
+        return process_map(read, read.deployments.process(read.deployments.latest("provincial-plan").id))
 
 
 def waiting_conversation_url(read: Reading) -> str:

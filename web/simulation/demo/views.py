@@ -34,7 +34,7 @@ from web.organization.accounts.authentication.sign_in import is_demo_visitor
 from web.simulation.demo.english_pages import translate_response
 from web.simulation.demo.fast_forward import FastForward
 from web.simulation.demo.people import LATE_OFFICER, TOUR_PEOPLE, set_language
-from web.simulation.demo.tour import tour, waiting_conversation_url
+from web.simulation.demo.tour import statutory_process, tour, waiting_conversation_url
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Notification
 from workflows.organization.models import Person
@@ -119,7 +119,7 @@ def _split_links(text: str) -> list[Span]:
 def install_demo(app: Flask) -> None:
     """Register the demo tools on an application whose engine runs on the demo clock."""
     app.register_blueprint(blueprint)
-    app.jinja_env.globals.update(demo_toolbar=_toolbar, demo_tour=tour)
+    app.jinja_env.globals.update(demo_toolbar=_toolbar, demo_tour=tour, demo_process=statutory_process)
     app.after_request(translate_response)
     install_search_translation(app, translate_text)
 

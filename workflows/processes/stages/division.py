@@ -8,7 +8,7 @@ order, to the IDs of the elements that lead to it.
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from itertools import takewhile
 from typing import Final
@@ -76,6 +76,15 @@ def divide_into_stages(process: Process) -> tuple[DiagramStage, ...]:
             )
         )
     return tuple(stages)
+
+
+def alongside_stages(stages: Iterable[DiagramStage]) -> set[str]:
+    """Return the codes of the stages that are on a branch beside the main path."""
+    alongside: set[str] = set()
+    for stage in stages:
+        if stage.is_parallel or (stage.follows and alongside.issuperset(stage.follows)):
+            alongside.add(stage.code)
+    return alongside
 
 
 def _find_stage_starts(process: Process, order: Mapping[str, list[str]]) -> tuple[dict[str, str], dict[str, str]]:

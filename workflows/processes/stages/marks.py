@@ -64,6 +64,11 @@ def overview_code(calendar_stage: str) -> str:
     return _MERGED_STAGES.get(calendar_stage, calendar_stage)
 
 
+def declares_stages(process: Process) -> bool:
+    """Return whether any element of a diagram is marked as the beginning of a stage."""
+    return any(find_stage_marks(process, process.elements))
+
+
 def find_stage_marks(process: Process, order: Iterable[str]) -> tuple[dict[str, str], dict[str, str]]:
     """Return the codes of built-in stages and the names of custom stages, each by element ID.
 

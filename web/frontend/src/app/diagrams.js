@@ -45,6 +45,7 @@ function revealInDiagrams(event) {
   const button = event.target.closest?.("button[data-look], button[data-highlight]");
   const diagrams = button?.closest("section").querySelectorAll("[data-diagram]") ?? [];
   for (const diagram of diagrams) {
+    diagram.closest("details")?.setAttribute("open", "");
     const action = button.dataset.highlight ? "highlight" : "look";
     diagram.dataset[action] = button.dataset[action];
     diagram.dispatchEvent(new Event(`diagram-${action}`));

@@ -41,6 +41,7 @@ import { startTabs } from "./tabs.js";
 import { startTaskDetails } from "./task-details.js";
 import { startUnsent } from "./unsent.js";
 import { startUploads } from "./uploads.js";
+import { startWholeProcess } from "./whole-process.js";
 import { startWholeWords } from "./whole-words.js";
 
 document.addEventListener("htmx:configRequest", (event) => {
@@ -84,6 +85,7 @@ startKeyboard();
 startSearch();
 startUploads(htmx);
 startTabs();
+startWholeProcess();
 startContentRows();
 startTaskDetails();
 startPush();

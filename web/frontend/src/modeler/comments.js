@@ -43,7 +43,10 @@ export function startComments({ modeler, place: container, dialog, saved }) {
     }
   }
 
-  button.addEventListener("click", () => open(stepOf(modeler.get("selection").get()[0])));
+  button.addEventListener("click", () => {
+    button.closest("details").open = false;
+    open(stepOf(modeler.get("selection").get()[0]));
+  });
   list.addEventListener("submit", async (event) => {
     event.preventDefault();
     event.stopPropagation();

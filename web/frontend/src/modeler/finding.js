@@ -1,4 +1,4 @@
-// Searches for steps by name, from the toolbar button or with Ctrl+F anywhere on the page.
+// Searches for steps by name, from the More menu or with Ctrl+F anywhere on the page.
 import { getLabel, isLabel } from "bpmn-js/lib/util/LabelUtil";
 import { is } from "bpmn-js/lib/util/ModelUtil";
 import { translated } from "../viewer/names.js";
@@ -27,7 +27,10 @@ export function findSteps(modeler) {
   modeler.on(["searchPad.preselected", "searchPad.selected"], (_event, shape) => zoomTo(modeler, shape));
   const field = box.querySelector("input");
   field.addEventListener("input", () => field.dispatchEvent(new KeyboardEvent("keyup", { key: "Process", bubbles: true }))); // pasted, or typed on a phone
-  const open = () => (pad.isOpen() ? field.select() : pad.open());
+  const open = () => {
+    modeler.get("eventBus").fire("editor.reveal");
+    return pad.isOpen() ? field.select() : pad.open();
+  };
   const onKey = (event) => {
     if (event.code !== "KeyF" || !(event.ctrlKey || event.metaKey) || event.altKey || event.shiftKey || document.querySelector("dialog[open]")) return;
     event.preventDefault();

@@ -1,12 +1,12 @@
-// Shows the server's validation findings on the shapes and in a list, with buttons that open the field or
-// apply a fix.
+// Shows the server's validation findings on the shapes and in the editor's one list of problems, with buttons that open
+// the field or apply a fix.
 import { stuckPaths } from "./stuck-path.js";
 
 const ACTION_LABELS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Remove", draw: "Fix it", clean: "Fix it", mend: "Fix it", files: "Go to the files", law: "Cite the legal change" };
 const DRAW_LABELS = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Add an end event", start: "Add a start event", "way out": "End instead of looping", twin: "Merge the two", dissolve: "Remove", outcome: "Draw its path", gather: "Connect that path here too" };
 
 /**
- * Return `show(problems, file, deadline)`. `mend` applies a fix; it is omitted for a read-only draft,
+ * Return `show(checked, file, strays)`. `mend` applies a fix; it is omitted for a read-only draft,
  * which has no buttons.
  */
 export function startFindings({ modeler, place: container, mend, draft, files }) {
@@ -16,7 +16,9 @@ export function startFindings({ modeler, place: container, mend, draft, files })
   const overlays = modeler.get("overlays");
   const translate = modeler.get("translate");
   const stuck = stuckPaths(modeler);
+  const box = container.querySelector("[data-problems]");
   let marked = [];
+  let shownCount;
 
   function renderFinding(problem, isInThisFile) {
     const item = document.createElement("li");
@@ -81,20 +83,33 @@ export function startFindings({ modeler, place: container, mend, draft, files })
     return item;
   }
 
-  return (findings, file, deadline) => {
+  function renderDeadline(text, stepId) {
+    const item = Object.assign(document.createElement("li"), { className: "finding" });
+    const step = mend && shapes.get(stepId);
+    const remedy = Object.assign(document.createElement(step ? "button" : "a"), { className: "btn btn-sm btn-quiet", textContent: box.dataset[step ? "changeDeadline" : "seeImpact"] });
+    if (step) remedy.addEventListener("click", () => modeler.get("eventBus").fire("step.edit", { element: step }));
+    else remedy.href = draft;
+    item.dataset.deadlineWarning = "";
+    item.append(Object.assign(document.createElement("div"), { textContent: text }), remedy);
+    return item;
+  }
+
+  // Counts a step's problems on its card in the whole process.
+  function markCards(stepIds) {
+    for (const card of container.querySelectorAll("[data-map-step]")) {
+      card.querySelector(".finding-badge")?.remove();
+      const number = stepIds.filter((id) => id === card.dataset.mapStep).length;
+      if (number) card.append(Object.assign(document.createElement("span"), { className: "finding-badge", textContent: number, title: box.querySelector("[data-some]").textContent }));
+    }
+  }
+
+  return ({ problems: findings, deadline, deadline_step: deadlineStep }, file, strays) => {
     const hints = findings.filter((finding) => finding.is_hint);
     const problems = findings.filter((finding) => !finding.is_hint);
-    const warning = container.querySelector("[data-deadline-warning]");
-    warning.querySelector("p").textContent = deadline;
-    warning.hidden = !deadline;
     for (const id of marked) for (const name of ["is-refused", "is-remarked"]) if (shapes.get(id)) canvas.removeMarker(id, name);
     overlays.remove({ type: "finding" });
     marked = [];
     stuck.draw(problems, file);
-    const blockingCount = problems.filter(({ refuses }) => refuses).length;
-    count.textContent = String(problems.length);
-    count.hidden = hints.length > 0 && !problems.length;
-    count.className = blockingCount ? "chip chip-late" : problems.length ? "chip chip-due" : "chip chip-done";
     for (const problem of problems) {
       const shape = problem.file === file ? shapes.get(problem.element_id) : undefined;
       if (!shape || shape === canvas.getRootElement()) continue;
@@ -102,8 +117,17 @@ export function startFindings({ modeler, place: container, mend, draft, files })
       canvas.addMarker(shape.id, problem.refuses ? "is-refused" : "is-remarked");
       overlays.add(shape.id, "finding", { position: { top: -10, right: 12 }, html: badge(problem) });
     }
-    if (!findings.length && !deadline) return void list.replaceChildren(Object.assign(document.createElement("li"), { textContent: translate("nothing to fix") }));
-    list.replaceChildren(...hints.map(renderHint), ...problems.map((problem) => renderFinding(problem, problem.file === file || !problem.file)));
+    const items = [...problems.map((problem) => renderFinding(problem, problem.file === file || !problem.file)), ...(deadline ? [renderDeadline(deadline, deadlineStep)] : []), ...strays];
+    list.replaceChildren(...hints.map(renderHint), ...items);
+    markCards([...marked, deadlineStep, ...strays.map(({ dataset }) => dataset.stray)]);
+    const isBlocked = problems.some(({ refuses }) => refuses);
+    count.textContent = String(items.length);
+    box.dataset.problems = isBlocked ? "blocking" : items.length ? "warning" : hints.length ? "hint" : "none";
+    // The list opens for a new problem. At first it covers the whole process only for one that blocks the draft.
+    const isNew = shownCount === undefined ? isBlocked || container.dataset.view !== "whole" : items.length > shownCount;
+    if (isNew || hints.length) box.open = true;
+    if (!list.children.length) box.open = false;
+    shownCount = items.length;
   };
 }
 

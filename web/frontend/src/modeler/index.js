@@ -7,13 +7,13 @@ import zeebe from "zeebe-bpmn-moddle/resources/zeebe.json";
 import "../compat/sets.js";
 import { completeStyles } from "../compat/styles.js";
 import { addTranslations } from "../viewer/names.js";
-import { startStages } from "../viewer/stages.js";
 import { thaiLabels } from "../viewer/thai-labels.js";
 import { betweenModule } from "./between.js";
 import { startComments } from "./comments.js";
 import { markFixedSteps } from "./contract.js";
 import { startFindings } from "./findings.js";
 import { laneDrawingModule } from "./lane-drawing.js";
+import { keepLaneNamesInView } from "./lane-names.js";
 import { startLanes } from "./lanes.js";
 import { createFixer } from "./mending.js";
 import { paletteModule } from "./palette.js";
@@ -21,11 +21,13 @@ import { panelModule } from "./panel.js";
 import { startPieces } from "./pieces.js";
 import saanphaen from "./saanphaen.json";
 import { startSaving } from "./saving.js";
+import { startStepTools } from "./step-buttons.js";
 import { startStepEdits } from "./step-edits.js";
 import { thaiKeys } from "./thai-keys.js";
 import { startTools } from "./tools.js";
 import { startUndoMessages } from "./undone.js";
-import { paletteWidth, openView, zoomTo } from "./view.js";
+import { openView, showShape, zoomTo } from "./view.js";
+import { startViews } from "./views.js";
 import { translateHeading, translateLibraryTexts, untranslated, wordsModule } from "./words.js";
 
 const container = document.querySelector("[data-editor]");
@@ -60,17 +62,18 @@ async function start() {
   const { warnings } = await modeler.importXML(settings.xml);
   if (warnings.length) console.warn("the diagram was read with remarks", warnings);
   // These controls would cover shapes if they stayed on the canvas.
-  container.querySelector("[data-dock]").append(container.querySelector(".djs-context-pad-parent"));
-  const showStages = startStageButtons(modeler);
-  showStages(settings.stages);
-  openView(modeler);
+  container.querySelector("[data-dock]").prepend(container.querySelector(".djs-context-pad-parent"));
+  const views = startViews(modeler, container);
+  const showMap = startMap(modeler);
+  views.showStages(settings.stages);
+  views.open();
+  keepLaneNamesInView(modeler);
   markFixedSteps(modeler, settings.contract);
 
   const { save, copy, meanwhile, edit, draft, files } = container.dataset;
   let mend;
   let saved = () => {};
   const showLanes = startLanes({ modeler, place: container, roles: settings.choices.roles, editable: settings.editable, shared: settings.shared, levels: settings.levels });
-  showLanes(settings.lanes);
   if (settings.editable) {
     const { bring: addForms, again: saveAgain, ...saving } = startSaving({
       modeler,
@@ -78,11 +81,11 @@ async function start() {
       addresses: { save, copy, meanwhile, edit },
       state: container.querySelector("[data-save-state]"),
       conflict: document.querySelector("#draft-conflict"),
-      onChecked: ({ problems, deadline, known, lanes, stages }) => {
-        showStages(stages);
-        showLanes(lanes);
-        showFindings(problems, settings.file, deadline);
-        container.querySelector("[data-step-list][open]")?.dispatchEvent(new Event("diagram-kept")); // reloads the step list
+      onChecked: (checked) => {
+        const { known, lanes, stages, whole } = checked;
+        views.showStages(stages);
+        showMap(whole);
+        showFindings(checked, settings.file, showLanes(lanes));
         if (JSON.stringify(known) === JSON.stringify(settings.known)) return;
         Object.assign(settings.known, known); // the variables available to conditions have changed
         modeler.get("eventBus").fire("propertiesPanel.providersChanged");
@@ -97,9 +100,9 @@ async function start() {
       openView(modeler);
       if (modeler.get("canvas").viewbox().inner.height > modeler.get("canvas").viewbox().height) modeler.get("canvas").scrollToElement(lane);
     });
-  }
+  } else startStepTools(modeler, () => ({}));
   const showFindings = startFindings({ modeler, place: container, mend, draft, files });
-  showFindings(settings.problems, settings.file, settings.deadline);
+  showFindings(settings, settings.file, showLanes(settings.lanes));
   startTools(modeler, container, settings.file);
   startComments({ modeler, place: container, dialog: document.querySelector("#draft-comments"), saved });
   startUndoMessages(modeler, container.querySelector("[data-undone]"), settings.file);
@@ -112,17 +115,16 @@ async function start() {
   window.saanphaenEditor = { modeler, untranslated, mend };
 }
 
-/** Return a function that replaces the stage buttons with those that the server has rendered. */
-function startStageButtons(modeler) {
-  const buttons = container.querySelector("[data-stages]");
-  const stages = startStages(modeler, buttons, { fades: false, left: () => paletteWidth(modeler.get("canvas")) });
-  container.querySelector("[data-editor-act=fit]").addEventListener("click", stages.leave);
-  let currentHtml;
-  return (html) => {
-    if (html === currentHtml) return;
-    buttons.innerHTML = currentHtml = html;
-    stages.mark();
-  };
+/** Start the whole process, and return a function that replaces it. A step without a dialog is shown in the diagram. */
+function startMap(modeler) {
+  const map = container.querySelector("[data-map]");
+  map.addEventListener("click", ({ target }) => {
+    const element = modeler.get("elementRegistry").get(target.closest("[data-open-step]")?.dataset.openStep ?? "");
+    if (!element || modeler.get("eventBus").fire("map.step", { element }) === false) return;
+    showShape(modeler, element.id);
+    modeler.get("canvas").focus();
+  });
+  return (html) => void (map.innerHTML = html);
 }
 
 // Selects a step, for example on return from its form or table. The panel reacts only after its first layout.
@@ -139,6 +141,7 @@ function selectStep(modeler, step, onSelected) {
 
 // Highlights a finding and opens its field. A fix that would change the diagram only has its button focused.
 function openFinding(container, problem, mend) {
+  container.querySelector("[data-problems]").open = true;
   const listItem = container.querySelector(`[data-finding="${problem.mark}"]`);
   listItem.classList.add("is-wanted");
   listItem.scrollIntoView({ block: "nearest" });

@@ -11,10 +11,10 @@ const depth = (lane) => (lane?.$parent ? depth(lane.$parent) + 1 : 0);
 /** Return the innermost lane that contains a step. */
 export const laneOf = (shape) => [...(getBusinessObject(shape).lanes ?? [])].sort((first, second) => depth(first) - depth(second)).at(-1);
 
-/** Return `show(lanes)`, which displays the lane owners and mismatches reported by the server. */
+/** Return `show(lanes)`, which marks the mismatches that the server reports and returns their list items. */
 export function startLanes({ modeler, place: container, roles, editable, shared, levels }) {
   const [shapes, overlays, translate] = ["elementRegistry", "overlays", "translate"].map((name) => modeler.get(name));
-  const [offer, list] = ["[data-lane-offer]", "[data-strays]"].map((name) => container.querySelector(name));
+  const offer = container.querySelector("[data-lane-offer]");
   const nameOf = (role) => roles.find(({ value }) => value === role)?.label ?? role;
   const lanesByTask = () => new Map(shapes.filter((shape) => is(shape, "bpmn:UserTask")).map((shape) => [shape, laneOf(shape)]));
   let owners = {};
@@ -57,6 +57,7 @@ export function startLanes({ modeler, place: container, roles, editable, shared,
   function renderMismatch({ id, lane, text }) {
     const [item, message] = ["li", "div"].map((tag) => document.createElement(tag));
     [item.className, message.textContent] = ["finding", text];
+    item.dataset.stray = id;
     item.append(message, button(translate("See it in the diagram"), () => showShape(modeler, id)));
     const owner = owners[lane];
     if (editable) item.append(button(translate("Assign to {role}", { role: nameOf(owner.role) }), () => assignSteps([shapes.get(id)].filter(Boolean), owner)));
@@ -68,7 +69,7 @@ export function startLanes({ modeler, place: container, roles, editable, shared,
   return (lanes) => {
     owners = lanes.owners;
     overlays.remove({ type: "stray" });
-    list.replaceChildren(...lanes.strays.filter(({ id }) => shapes.get(id)).map(renderMismatch));
+    return lanes.strays.filter(({ id }) => shapes.get(id)).map(renderMismatch);
   };
 }
 

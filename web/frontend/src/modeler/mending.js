@@ -26,6 +26,7 @@ export function createFixer(modeler, again) {
   const { draw, partners, whole: asOneCommand } = createRedrawFixes(modeler, flows);
 
   const revealShape = (shape) => {
+    service("eventBus").fire("editor.reveal", { tools: true });
     service("selection").select(shape === root() ? null : shape);
     if (shape === root()) return;
     zoomTo(modeler, shape);

@@ -11,6 +11,7 @@ export function startPieces(modeler, container, pieces, addForms) {
       const before = findPredecessor(modeler);
       button.closest("details").open = false;
       const bus = modeler.get("eventBus");
+      bus.fire("editor.reveal");
       const onPlaced = () => {
         if (before) connectPiece(modeler.get("modeling"), before, piece);
         addForms(forms);

@@ -5,6 +5,8 @@ import { addTranslations } from "../viewer/names.js";
 import { extensionOf } from "./extensions.js";
 import { startHistory } from "./history.js";
 import { postDiagram } from "./saving.js";
+import { startArrowPluses, startStepTools } from "./step-buttons.js";
+import { startStepPlaces } from "./step-places.js";
 import { showShape } from "./view.js";
 import { flowsIn, flowsOut } from "./ways.js";
 
@@ -16,6 +18,7 @@ const leavesGap = (shape) => is(shape, "bpmn:Activity") && flowsIn(shape).length
 const isJoin = (shape) => isAny(shape, ["bpmn:ParallelGateway", "bpmn:InclusiveGateway", "bpmn:ComplexGateway"]) && flowsIn(shape).length > 1;
 const workOf = (shape) => extensionOf(shape, "zeebe:TaskDefinition")?.get("type");
 export const isNotice = (shape) => workOf(shape) === "saanphaen.notify";
+const hasDialog = (shape) => is(shape, "bpmn:UserTask") || isNotice(shape);
 const lacksTotal = (flow) =>
   is(flow.source, "bpmn:ExclusiveGateway") && /\bplan_total\b/.test(flow.businessObject.conditionExpression?.body ?? "") && flowsIn(flow.source).some(({ source }) => workOf(source) !== PLAN_FACTS);
 
@@ -23,7 +26,11 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
   const result = document.querySelector("[data-step-result]");
   const { dialog, open: openDialog, readReply, showError } = startStepDialog(settings.file, (fields) => edit(fields));
   const replace = startHistory(modeler, saving.changeForms);
+  const map = container.querySelector("[data-map]");
+  const shapes = modeler.get("elementRegistry");
+  const places = startStepPlaces(map, dialog, (request) => open(request));
   let busy = false;
+  let openRequest;
 
   const showMessage = ({ html, message }) => {
     Object.assign(result.querySelector("[data-step-message]"), html ? { innerHTML: html } : { textContent: message ?? "" });
@@ -38,11 +45,25 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
       await work(fields);
     } finally {
       busy = container.inert = false;
-      if (!dialog.open) modeler.get("canvas").focus();
+      if (!dialog.open) returnFocus(fields.step);
     }
   };
 
-  const open = exclusively(async (fields) => showMessage({ message: await openDialog(fields) }));
+  const returnFocus = (step) => {
+    if (container.dataset.view !== "whole") return modeler.get("canvas").focus();
+    return (map.querySelector(`[data-open-step="${CSS.escape(step)}"]`) ?? container.querySelector("h1")).focus();
+  };
+
+  const open = exclusively(async (request) => {
+    const message = await openDialog(request);
+    if (!message) openRequest = request;
+    if (!dialog.open) return showMessage({ message });
+    places.show(openRequest);
+    const isChange = openRequest.act === "change";
+    dialog.querySelector("[data-show-step]").hidden = !isChange;
+    dialog.querySelector("[data-remove-step]").hidden = !(isChange && leavesGap(shapes.get(openRequest.step)));
+    return message ? showError({ message }) : showMessage({});
+  });
   const edit = exclusively(async (fields) => {
     const reply = await saving.paused(async () => {
       const { xml } = await modeler.saveXML({ format: true });
@@ -57,8 +78,10 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
     });
     if (reply.message) return dialog.open ? showError(reply) : showMessage(reply);
     dialog.close();
-    showShape(modeler, reply.step);
-    saving.saved();
+    showShape(modeler, reply.step, false);
+    const saved = saving.saved();
+    if (container.dataset.view === "whole") await saved; // which brings the new view of the whole process
+    fields.step = reply.step;
     return showMessage(reply);
   });
   const remove = (shape) => void edit({ act: "remove", step: shape.id });
@@ -71,7 +94,7 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
     getContextPadEntries: (shape) => (entries) => {
       if (!isStep(shape)) return entries;
       const inserts = {};
-      if (is(shape, "bpmn:UserTask") || isNotice(shape)) inserts["step.change"] = insertEntry("change", shape);
+      if (hasDialog(shape)) inserts["step.change"] = insertEntry("change", shape);
       if (flowsIn(shape).length && !isJoin(shape)) inserts["insert.before"] = insertEntry("before", shape);
       if (entries["append.append-task"] && !is(shape, "bpmn:Gateway") && flowsOut(shape).length <= 1) {
         inserts["insert.after"] = insertEntry("after", shape);
@@ -93,7 +116,37 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
   modeler.on("commandStack.element.updateModdleProperties.postExecuted", ({ context: { element } }) => {
     if (lacksTotal(element) && settings.choices.work.some(({ value }) => value === PLAN_FACTS)) setTimeout(() => edit({ act: "total", step: element.id }));
   });
-  container.querySelector("[data-canvas]").append(result);
+  startArrowPluses(modeler, open);
+  startStepTools(modeler, (shape) => ({
+    change: hasDialog(shape) && (() => open({ act: "change", step: shape.id })),
+    after: isStep(shape) && !is(shape, "bpmn:EndEvent") && !flowsOut(shape).length && (() => open({ act: "after", step: shape.id })),
+    remove: leavesGap(shape) && (() => remove(shape)),
+  }));
+
+  // A new step goes after the selected one, or else to the likeliest place in the chosen stage or in the process.
+  function placeForNewStep(button) {
+    const isOnCanvas = container.dataset.view !== "whole";
+    const [selected] = isOnCanvas ? modeler.get("selection").get() : [];
+    if (is(selected, "bpmn:Activity") && flowsOut(selected).length <= 1) return { act: "after", step: selected.id };
+    const shownStage = isOnCanvas ? container.querySelector("[data-stage][aria-pressed=true]")?.id.slice("show-".length) : undefined;
+    const start = shapes.find(({ type }) => type === "bpmn:StartEvent");
+    return places.suggest(button.closest("[data-map-stage]")?.dataset.mapStage ?? shownStage) ?? places.suggest() ?? { act: "after", step: start?.id ?? "" };
+  }
+  container.addEventListener("click", ({ target }) => {
+    const button = target.closest("[data-add-step]");
+    if (button) open(placeForNewStep(button));
+  });
+  modeler.on("map.step", ({ element }) => {
+    if (!hasDialog(element)) return undefined;
+    open({ act: "change", step: element.id });
+    return false;
+  });
+  dialog.addEventListener("close", () => busy || returnFocus(openRequest.step));
+  dialog.querySelector("[data-remove-step]").addEventListener("click", () => remove(shapes.get(openRequest.step)));
+  dialog.querySelector("[data-show-step]").addEventListener("click", () => {
+    dialog.close();
+    showShape(modeler, openRequest.step);
+  });
   result.querySelector("button").addEventListener("click", () => showMessage({}));
   modeler.on("commandStack.changed", () => showMessage({}));
 }

@@ -1,25 +1,28 @@
-// The editor's toolbar: undo, zoom, full window, search, export and print.
+// The editor's tools: undo, zoom, search, export and print.
 import { findSteps } from "./finding.js";
-import { isBusy, resized, showShape, showWhole } from "./view.js";
+import { resized, showWhole } from "./view.js";
 
 export function startTools(modeler, container, file) {
   const stack = modeler.get("commandStack");
   const stem = file.replace(/\.[^.]+$/, "");
-  const fullWindowButton = container.querySelector('[data-editor-act="window"]');
+  const showsWholeProcess = () => container.dataset.view === "whole";
+  const onDiagram = (action) => () => {
+    modeler.get("eventBus").fire("editor.reveal");
+    action();
+  };
   new ResizeObserver(() => resized(modeler)).observe(modeler.get("canvas").getContainer()); // the canvas caches its size
   const actions = {
-    window: () => toggleFullWindow(container, fullWindowButton),
     find: findSteps(modeler),
-    lane: () => modeler.get("laneDrawing").add(),
+    lane: onDiagram(() => modeler.get("laneDrawing").add()),
     undo: () => stack.undo(),
     redo: () => stack.redo(),
-    fit: () => showWhole(modeler),
+    fit: onDiagram(() => showWhole(modeler)),
     in: () => modeler.get("zoomScroll").stepZoom(1),
     out: () => modeler.get("zoomScroll").stepZoom(-1),
     bpmn: async () => download((await modeler.saveXML({ format: true })).xml, "application/xml", file),
     svg: async () => download(await svgWithFonts(modeler), "image/svg+xml", `${stem}.svg`),
     png: async () => (await renderToCanvas(modeler)).toBlob((blob) => download(blob, "image/png", `${stem}.png`), "image/png"),
-    print: async () => printPicture(await renderToCanvas(modeler)),
+    print: async () => (showsWholeProcess() ? window.print() : printPicture(await renderToCanvas(modeler))),
   };
   for (const button of container.querySelectorAll("[data-editor-act]")) {
     button.addEventListener("click", () => {
@@ -27,24 +30,11 @@ export function startTools(modeler, container, file) {
       actions[button.dataset.editorAct]();
     });
   }
-  const isInteracting = () => isBusy(modeler) || modeler.get("searchPad").isOpen() || document.querySelector("dialog[open], .menu[open], .bio-properties-panel-popup");
-  document.addEventListener("keydown", ({ key }) => key === "Escape" && container.hasAttribute("data-whole") && !isInteracting() && actions.window(), true);
-  container.querySelector("[data-step-list]").addEventListener("click", (event) => {
-    const line = event.target.closest("#step-list > li");
-    if (!line || event.ctrlKey || event.metaKey) return;
-    event.preventDefault();
-    event.stopPropagation();
-    showShape(modeler, line.id.slice("step-".length));
+  // The canvas has these keys itself, but cannot take the focus while the whole process is shown.
+  document.addEventListener("keydown", (event) => {
+    const action = { KeyZ: event.shiftKey ? "redo" : "undo", KeyY: "redo" }[event.code];
+    if (action && (event.ctrlKey || event.metaKey) && showsWholeProcess() && !document.querySelector("dialog[open]")) actions[action]();
   });
-  const markSelectedSteps = () => {
-    const selected = modeler.get("selection").get().map(({ id }) => `step-${id}`);
-    for (const line of container.querySelectorAll("#step-list > li")) {
-      if (selected.includes(line.id)) line.setAttribute("aria-current", "true");
-      else line.removeAttribute("aria-current");
-    }
-  };
-  modeler.on("selection.changed", markSelectedSteps);
-  container.addEventListener("htmx:afterSettle", markSelectedSteps);
   const refresh = () => {
     container.querySelector('[data-editor-act="undo"]').disabled = !stack.canUndo();
     container.querySelector('[data-editor-act="redo"]').disabled = !stack.canRedo();
@@ -106,15 +96,4 @@ function printPicture(picture) {
   document.body.append(picture);
   window.addEventListener("afterprint", () => picture.remove(), { once: true });
   window.print();
-}
-
-// Toggles full-window mode, and makes the covered content inert so that the keyboard cannot reach it.
-function toggleFullWindow(container, button) {
-  const isFullWindow = container.toggleAttribute("data-whole");
-  button.setAttribute("aria-pressed", String(isFullWindow));
-  for (let part = container; part !== document.body; part = part.parentElement) {
-    for (const other of part.parentElement.children) {
-      if (other !== part && !other.matches("dialog, .bio-properties-panel-popup")) other.inert = isFullWindow;
-    }
-  }
 }

@@ -29,8 +29,9 @@ export function openView(modeler) {
 }
 
 /** Centre a shape or flow beside the palette at a readable zoom. If it does not fit, show its label. */
-export function zoomTo(modeler, shape) {
+export function zoomTo(modeler, shape, reveals = true) {
   const canvas = modeler.get("canvas");
+  if (reveals) modeler.get("eventBus").fire("editor.reveal");
   canvas.scrollToElement(shape); // opens the collapsed sub-process that contains it
   const { outer } = canvas.viewbox();
   const scale = Math.max(READABLE_ZOOM, canvas.zoom());
@@ -58,12 +59,12 @@ export function resized(modeler) {
   if (shape && canvas.viewbox().x !== x) besidePalette(modeler, shape);
 }
 
-/** Select a shape and scroll it into view, even inside a collapsed sub-process. */
-export function showShape(modeler, id) {
+/** Select a shape and scroll it into view, even inside a collapsed sub-process. `reveals` also leaves the whole process for the diagram. */
+export function showShape(modeler, id, reveals = true) {
   const shape = modeler.get("elementRegistry").get(id);
   if (!shape?.parent) return;
   const canvas = modeler.get("canvas");
-  zoomTo(modeler, shape);
+  zoomTo(modeler, shape, reveals);
   modeler.get("selection").select(shape);
   canvas.getContainer().scrollIntoView({ block: "nearest" });
 }

@@ -20,7 +20,7 @@ function readFields(form) {
   /** @type {Record<string, string[]>} */
   const fields = {};
   for (const control of findAll(form, CONTROLS)) {
-    if (control.closest("[hidden]") || (control.type === "checkbox" && !control.checked)) continue;
+    if (!control.name || control.closest("[hidden]") || (control.type === "checkbox" && !control.checked)) continue;
     fields[control.name] = [...(fields[control.name] ?? []), control.value];
   }
   return fields;
@@ -153,7 +153,7 @@ export function startStepDialog(file, onSubmit) {
     const [submit] = findAll(form, "[type=submit]");
     submit.textContent = submit.dataset[request.act === "change" ? "changeLabel" : "insertLabel"] ?? "";
     arrange(form);
-    dialog.showModal();
+    if (!dialog.open) dialog.showModal();
     findAll(form, "[name=name]")[0]?.focus();
     return "";
   }

@@ -34,7 +34,7 @@ export function zoomTo(canvas, elements, focus, { smallestFit = SMALLEST_ZOOM, l
   if (!outer.width || !outer.height) return;
   const all = boundsOf([focus, ...elements.filter((element) => canvas.findRoot(element) === root)]);
   const fitting = Math.min((outer.width - left) / (all.x[1] - all.x[0]), outer.height / (all.y[1] - all.y[0]));
-  const zoom = fitting < smallestFit ? SMALLEST_ZOOM : Math.min(fitting, largest);
+  const zoom = fitting < smallestFit ? Math.max(SMALLEST_ZOOM, smallestFit) : Math.min(fitting, largest);
   const [width, height, centre] = [outer.width / zoom, outer.height / zoom, boundsOf([focus])];
   canvas.viewbox({ x: startOf(all.x, centre.x, width - left / zoom) - left / zoom, y: startOf(all.y, centre.y, height), width, height });
 }

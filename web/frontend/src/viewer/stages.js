@@ -8,15 +8,17 @@ const ARROW_GAP = 10;
 const TITLE_HEIGHT = 42; // A task this close to the top of a sub-process has its role below it.
 const dataOf = (control) => JSON.parse(control.dataset.stage);
 
-/** Connect the stage controls in `holder` to a diagram. `left` returns the width that a palette covers. */
-export function startStages(viewer, holder, { fades = true, left = () => 0 } = {}) {
+/** Connect the stage controls in `holder` to a diagram. `left` returns the width that a palette covers, and `onChange` gets the current control. */
+export function startStages(viewer, holder, { smallestFit: usualFit = SMALLEST_FIT, left = () => 0, onChange = (_control) => {} } = {}) {
   const [canvas, registry] = [viewer.get("canvas"), viewer.get("elementRegistry")];
   const controls = () => [...holder.querySelectorAll("[data-stage]")];
   let current;
 
   function mark() {
+    if (current && !current.control.isConnected) current.control = controls().find(({ id }) => id === current.control.id);
+    if (!current?.control) current = undefined;
     for (const button of holder.querySelectorAll("button[data-stage]")) button.setAttribute("aria-pressed", button.id === current?.control.id);
-    if (!fades) return;
+    onChange(current?.control);
     const ids = new Set(current && dataOf(current.control).elements);
     for (const element of registry.filter(({ businessObject }) => businessObject.$instanceOf("bpmn:FlowElement"))) {
       const { id, source, target } = element.labelTarget ?? element;
@@ -25,7 +27,7 @@ export function startStages(viewer, holder, { fades = true, left = () => 0 } = {
     }
   }
 
-  function show(control, focusId, smallestFit = SMALLEST_FIT) {
+  function show(control, focusId, smallestFit = usualFit) {
     const shapes = shapesOf(registry, dataOf(control).elements);
     if (!shapes.length) return false;
     current = { control, focusId };
@@ -51,6 +53,13 @@ export function startStages(viewer, holder, { fades = true, left = () => 0 } = {
     },
     /** Fit the stage to a canvas of another size. Paper cannot scroll, so it gets the whole stage. */
     refit: (isPrinted) => current && show(current.control, current.focusId, isPrinted ? 0 : SMALLEST_FIT),
+    /** Make the stage of an element the current one, without moving the view. */
+    follow(id) {
+      const control = controls().find((candidate) => dataOf(candidate).elements.includes(id));
+      if (!current || !control || control === current.control) return;
+      current = { control, focusId: id };
+      mark();
+    },
     leave() {
       current = undefined;
       mark();

@@ -1,0 +1,126 @@
+"""The whole process shows each person's step once, in an order that the diagram allows."""
+
+from __future__ import annotations
+
+import random
+from contextlib import suppress
+from itertools import combinations, pairwise
+
+import pytest
+
+from engine import ChangeRefused, DiagramSteps
+from tests.support.engine.bpmn import process
+from workflows.core.process_ids import SHIPPED
+from workflows.install import CONTRACTS
+from workflows.processes.contracts import shipped_process
+from workflows.processes.definitions import bundle
+from workflows.processes.deploy_rules.paths import ProcessGraph
+from workflows.processes.step_edits import UNIT, Condition, NewStep, StepEditRefused, insert_step, remove_step
+from workflows.processes.whole_process import derive_whole_process
+
+ONLY_IN_LAMPANG = (Condition(UNIT, "in", ("TH-52",)),)
+
+
+def parse(xml):
+    return DiagramSteps(xml).parsed().processes[0]
+
+
+def whole(diagram, find=shipped_process):
+    return derive_whole_process(diagram, find, CONTRACTS)
+
+
+def by_id(view):
+    return {step.element.id: step for step in view.steps}
+
+
+def assert_true_to_the_diagram(diagram):
+    view = whole(diagram)
+    own = [step for step in view.steps if not step.calls]
+    tasks = [element.id for element in diagram.elements.values() if element.user_task]
+    assert sorted(step.element.id for step in own if step.element.user_task) == sorted(tasks)
+
+    graph = ProcessGraph(diagram)
+    order = list(dict.fromkeys(step.own_id for step in view.steps))
+    reached_without = {step: graph.reachable(graph.edges_leaving(step)) for step in order}
+    reached = graph.reachable()
+    for earlier, later in combinations(order, 2):
+        assert earlier in reached_without[later] or earlier not in reached, f"{earlier} can only come after {later}"
+    for column in view.columns:
+        for above, below in pairwise(column.steps):
+            if below.follows_previous and above.own_id != below.own_id:
+                others = {edge for step in order if step != above.own_id for edge in graph.edges_leaving(step)}
+                assert below.own_id in graph.reachable(others, above.own_id)
+
+
+def edit_at_random(files, file, chance):
+    """Return the files after an edit that the step dialog offers. A refused edit changes nothing."""
+    elements = parse(files[file]).elements.values()
+    step = chance.choice([element.id for element in elements if element.user_task or element.call])
+    kind = chance.choice(("approval", "approval", "task", "notice", "remove"))
+    new = NewStep(
+        f"ขั้นตอน {chance.random()}",
+        role="governor",
+        approval=kind == "approval",
+        notice="แจ้ง" if kind == "notice" else None,
+        only_if=chance.choice(((), ONLY_IN_LAMPANG)),
+    )
+    with suppress(ChangeRefused, StepEditRefused):
+        if kind == "remove":
+            return remove_step(files, file, step).files
+        return insert_step(files, file, new, **{chance.choice(("before", "after")): step}).files
+    return files
+
+
+@pytest.mark.parametrize(
+    ("process_id", "seed"), [("provincial-plan", 1), ("provincial-plan", 2), ("consultation", 3), ("action-plan", 4)]
+)
+def test_random_dialog_edits_keep_each_step_once_and_in_order(process_id, seed):
+    chance = random.Random(seed)
+    file = f"{process_id}.bpmn"
+    files = bundle(process_id)
+    versions = set()
+
+    for _ in range(8):
+        files = edit_at_random(files, file, chance)
+        versions.add(files[file])
+        assert_true_to_the_diagram(parse(files[file]))
+
+    assert len(versions) > 4
+
+
+def test_every_shipped_process_is_shown_as_its_diagram_runs():
+    for process_id in SHIPPED:
+        assert_true_to_the_diagram(shipped_process(process_id))
+
+
+def test_the_provincial_plan_says_who_signs_and_where_a_return_goes():
+    view = whole(shipped_process("provincial-plan"))
+    steps = by_id(view)
+
+    signature = steps["sign_submission"]
+    assert (signature.is_decided_by_leader, signature.must_stay, signature.is_conditional) == (True, True, False)
+    assert [target.id for target in signature.returns_to] == ["amend"]
+    assert (steps["amend"].is_conditional, steps["survey"].must_stay) == (True, False)
+    assert (steps["close_collection"].is_parallel, steps["close_collection"].follows_previous) == (True, False)
+    assert (len(steps), steps["sign_invitation"].calls) == (26, ("consult",))
+    assert [column.stage.code for column in view.columns if column.is_alongside] == ["cluster_inputs"]
+
+
+@pytest.mark.parametrize("place", [{"before": "sign_submission"}, {"before": "amend"}])
+def test_an_added_step_stands_before_the_step_that_it_was_put_before(place):
+    new = NewStep("ตรวจ", role="governor", only_if=ONLY_IN_LAMPANG)
+    edit = insert_step(bundle("provincial-plan"), "provincial-plan.bpmn", new, **place)
+
+    steps = by_id(whole(parse(edit.files["provincial-plan.bpmn"])))
+
+    assert steps[edit.step].is_conditional
+    assert list(steps).index(edit.step) < list(steps).index(place["before"])
+
+
+@pytest.mark.parametrize("called", ["own", "unknown", "provincial-plan"])
+def test_a_call_to_itself_or_to_an_unknown_or_long_process_is_one_step(called):
+    diagram = parse(process("own").start().user_task("ask").call("call", called).end().xml())
+
+    view = whole(diagram, lambda process_id: shipped_process(process_id) if process_id in SHIPPED else None)
+
+    assert (list(by_id(view)), view.has_stages) == (["ask", "call"], False)

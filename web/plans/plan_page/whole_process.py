@@ -1,0 +1,84 @@
+"""Marks on the whole process what a plan has done, who has the work now, and when the rest is expected."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from flask_babel import gettext as _
+from flask_babel import ngettext
+
+from web.core.composition import Reading
+from web.core.display.whole_process import Note, ProcessMap, StageColumn, StepCard, process_map
+from web.core.text.formatting import short_date
+from web.plans.plan_page.process_instances import PlanInstanceView
+from workflows.plans.queries.path import StageState
+from workflows.plans.states import StepState
+
+if TYPE_CHECKING:
+    from web.plans.plan_page.page import PlanView
+    from web.plans.plan_page.status import Wait
+    from workflows.plans.queries.path import StepView
+    from workflows.plans.queries.phases import Phase
+
+
+def map_of_plan(read: Reading, view: PlanView, instances: Sequence[PlanInstanceView]) -> ProcessMap:
+    """Return the map of a plan's process. `instances` are the plan's own, then those that it called, newest first."""
+    own, *called = instances
+    plan_map = process_map(read, own.process, (instance.process for instance in reversed(called)))
+    tasks: dict[tuple[str, str], list[StepView]] = {}
+    for task in view.page.steps:
+        tasks.setdefault((task.process_id, task.element_id), []).append(task)
+    waits = {wait.deadline_task_id: wait for wait in view.waits}
+    positions = {instance.process.id: instance.current_position for instance in (*called[:1], own)}
+    phases = {phase.code: phase for phase in view.phases}
+    reopened_at: dt.datetime | None = None
+    for column in plan_map.columns:
+        if column.code in phases and not column.is_alongside:
+            _mark_stage(column, phases[column.code])
+        for card in column.cards:
+            element = card.step.element
+            step_tasks = tasks.get((card.step.process.id, element.id), [])
+            position = positions.get(card.step.process.id)
+            if wait := next((waits[task.task_id] for task in step_tasks if task.task_id in waits), None):
+                _mark_open(card, wait)
+                reopened_at = reopened_at or (None if wait.is_side else wait.since)
+            elif position and element.id in position.skipped:
+                card.notes.append(Note(position.skipped[element.id], "due"))
+            elif position and element.id in position.here:
+                card.state = "current"
+            elif element.user_task is not None:
+                _mark_done(card, step_tasks, None if column.is_alongside else reopened_at)
+            elif position and element.id in position.done and column.state == StageState.DONE:
+                card.state = "done"
+    return plan_map
+
+
+def _mark_stage(column: StageColumn, phase: Phase) -> None:
+    column.state = phase.state
+    if phase.date is None:
+        notes = {StageState.SKIPPED: _("not needed"), StageState.LEFT_OUT: _("skipped")}
+        column.note = notes.get(phase.state, "")
+    elif phase.state is StageState.DONE:
+        column.note = short_date(phase.date)
+    else:
+        column.note = _("by %(date)s", date=short_date(phase.date))
+
+
+def _mark_open(card: StepCard, wait: Wait) -> None:
+    card.state = "late" if wait.is_late else "current"
+    if wait.holder:
+        card.notes.append(Note(wait.holder))
+    if wait.is_late:
+        days = ngettext("%(num)d working day late", "%(num)d working days late", wait.late_days)
+        card.notes.append(Note(days, "late"))
+    elif wait.due:
+        card.notes.append(Note(_("by %(date)s", date=short_date(wait.due)), "active"))
+
+
+def _mark_done(card: StepCard, tasks: Sequence[StepView], reopened_at: dt.datetime | None) -> None:
+    """Mark a step as done, unless it was done before a return opened an earlier step at `reopened_at`."""
+    finished = [task.done_at for task in tasks if task.state == StepState.DONE and task.done_at]
+    if finished and (reopened_at is None or max(finished) > reopened_at):
+        card.state = "done"

@@ -1,0 +1,65 @@
+"""Builds the first view of a process's page: the whole process, with the number of cases at each step."""
+
+from __future__ import annotations
+
+import hashlib
+from functools import partial
+
+from flask import url_for
+from flask_babel import ngettext
+
+from engine import Process, ProcessDefinition, StepCount
+from web.core.composition import Reading
+from web.core.display.whole_process import Note, process_map
+from web.processes.versions.forms import StageQuery
+from workflows.processes.stages import divide_into_stages
+from workflows.processes.stages.marks import declares_stages
+
+
+def opens_whole(process: Process, query: StageQuery) -> bool:
+    """Return whether a URL asks for the whole process. A process without stages opens on its diagram."""
+    if query.view:
+        return query.view == "whole"
+    return declares_stages(process) and not (query.stage or query.call or query.step or query.only or query.cases)
+
+
+class WholePage:
+    """The map of a version. Each stage and step links to its diagram and its cases."""
+
+    def __init__(self, read: Reading, definition: ProcessDefinition) -> None:
+        self.definition = definition
+        process = read.deployments.process(definition.id)
+        self.map = process_map(read, process)
+        overview = read.standings.overview(definition.id)
+        self.total = overview.total()
+        stage_of = {key: stage.code for stage in divide_into_stages(process) for key in stage.elements}
+        steps = [card.step for card in self.map.cards]
+        counts = {"": overview.count({step.own_id: step.own_id for step in steps})}
+        for call in {step.own_id for step in steps if step.calls}.intersection(counts[""]):
+            called = {(*step.calls, step.element.id)[1] for step in steps if step.calls[:1] == (call,)}
+            counts[call] = read.standings.overview(definition.id, inside=call).count({key: key for key in called})
+        url = partial(url_for, "processes.version", definition_id=definition.id)
+        for column in self.map.columns:
+            column.url = url(stage=column.code)
+        for card in self.map.cards:
+            # A step of a more deeply called process is counted at, and leads to, the call in the first one.
+            call, element_id = (*(card.step.calls or ("",)), card.step.element.id)[:2]
+            card.url = url(stage=stage_of[card.step.own_id], call=call, step=element_id)
+            if count := counts.get(call, {}).get(element_id):
+                card.state = "late" if count.late or count.stuck else ""
+                card.notes = _count_notes(count)
+
+    @property
+    def fingerprint(self) -> str:
+        """A hash that changes whenever a count changes."""
+        state = (self.total, [card.notes for card in self.map.cards])
+        return hashlib.sha256(repr(state).encode()).hexdigest()[:16]
+
+
+def _count_notes(count: StepCount) -> list[Note]:
+    notes = (
+        (count.runs, Note(ngettext("%(num)d running", "%(num)d running", count.runs), "active")),
+        (count.late, Note(ngettext("%(num)d late", "%(num)d late", count.late), "late")),
+        (count.stuck, Note(ngettext("%(num)d stuck", "%(num)d stuck", count.stuck), "late")),
+    )
+    return [note for number, note in notes if number]

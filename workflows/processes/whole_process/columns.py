@@ -1,0 +1,199 @@
+"""Arranges the steps that people do in columns by stage, and replaces each call with the called process's steps."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from engine import Element, ElementKind, Process
+from workflows.core.job_types import NOTIFY
+from workflows.processes.contracts import Contract, Required
+from workflows.processes.deploy_rules.required_steps import laws_by_step
+from workflows.processes.stages import DiagramStage, divide_into_stages
+from workflows.processes.stages.calls import called_processes
+from workflows.processes.stages.division import alongside_stages
+from workflows.processes.stages.marks import declares_stages
+from workflows.processes.whole_process.roles import is_leaders_task
+from workflows.processes.whole_process.routes import Routes
+
+MAX_CALLED_STEPS: Final = 20
+"""A called process with more steps than this would not fit in a column, so its call is shown as one step."""
+MAX_CALL_DEPTH: Final = 3
+_PEOPLES_STEPS: Final = frozenset({ElementKind.USER_TASK, ElementKind.MANUAL_TASK, ElementKind.CALL_ACTIVITY})
+
+FindProcess = Callable[[str], Process | None]
+
+
+@dataclass(frozen=True, slots=True)
+class ShownStep:
+    """A step of the process, or of a process that it calls."""
+
+    process: Process
+    element: Element
+    calls: tuple[str, ...]  #: The call activities through which it is reached, outermost first.
+    is_conditional: bool  #: Whether it is off the usual path.
+    must_stay: bool  #: Whether the law or the application requires it.
+    returns_to: tuple[Element, ...]  #: The steps to which it can send the work back.
+    follows_previous: bool  #: Whether the step above it in its column leads straight to it.
+    is_parallel: bool  #: Whether it runs at the same time as the step above it.
+
+    @property
+    def is_decided_by_leader(self) -> bool:
+        """Whether a governor, a cluster's head or a committee acts."""
+        return is_leaders_task(self.element)
+
+    @property
+    def own_id(self) -> str:
+        """The element of the outermost process that is, or calls, this step."""
+        return self.calls[0] if self.calls else self.element.id
+
+
+@dataclass(frozen=True, slots=True)
+class Column:
+    """The steps of one stage. A process without stages has a single column, whose `stage` is None."""
+
+    stage: DiagramStage | None
+    steps: tuple[ShownStep, ...]
+    is_alongside: bool  #: Whether the stage is on a branch beside the main path.
+
+
+@dataclass(frozen=True, slots=True)
+class WholeProcess:
+    """The columns of a process, with those of the main path first."""
+
+    process: Process
+    columns: tuple[Column, ...]
+
+    @property
+    def has_stages(self) -> bool:
+        """Whether the diagram declares stages."""
+        return self.columns[0].stage is not None
+
+    @property
+    def steps(self) -> list[ShownStep]:
+        """All steps, column by column."""
+        return [step for column in self.columns for step in column.steps]
+
+
+def derive_whole_process(process: Process, find: FindProcess, contracts: Mapping[str, Contract]) -> WholeProcess:
+    """Return the whole process. `find` returns a called process by its ID, and is asked once for each.
+
+    A call is shown as one step if its process is unknown, calls itself, is nested too deeply, or has no steps or more
+    than `MAX_CALLED_STEPS`. So is a call that starts many cases, such as the plans of a cycle.
+    """
+    called_steps: dict[str, Sequence[ShownStep]] = {process.id: ()}
+
+    def steps_of(process_id: str, depth: int) -> Sequence[ShownStep]:
+        if process_id not in called_steps and depth <= MAX_CALL_DEPTH:
+            called_steps[process_id] = ()
+            if called := find(process_id):
+                steps = _Arrangement(called, contracts, lambda key: steps_of(key, depth + 1)).as_one_column()
+                called_steps[process_id] = steps if len(steps) <= MAX_CALLED_STEPS else ()
+        return called_steps.get(process_id, ())
+
+    return _Arrangement(process, contracts, lambda key: steps_of(key, 1)).whole_process()
+
+
+class _Arrangement:
+    """The analysis of one diagram, from which its columns are built."""
+
+    def __init__(
+        self, process: Process, contracts: Mapping[str, Contract], steps_of: Callable[[str], Sequence[ShownStep]]
+    ) -> None:
+        self._process = process
+        self._routes = Routes(process)
+        calls = called_processes(process).items()
+        self._called_steps = {call: steps_of(key) for call, key in calls if not process.elements[call].multi_instance}
+        self._required = _required_steps(process, contracts.get(process.id, Contract(process.id)))
+        stages = divide_into_stages(process) if declares_stages(process) else ()
+        self._alongside = alongside_stages(stages)
+        self._stages = sorted(stages, key=lambda stage: stage.code in self._alongside)
+        self._usual = self._routes.usual_path({stage.elements[0] for stage in stages})
+        groups = [stage.elements for stage in self._stages] or [tuple(self._routes.position)]
+        self._column_of = {key: index for index, group in enumerate(groups) for key in _shown_elements(process, group)}
+        self._keep_order()
+
+    def whole_process(self) -> WholeProcess:
+        stages: Sequence[DiagramStage | None] = self._stages or [None]
+        columns = (
+            Column(
+                stage, tuple(self._steps(self._elements_in(index))), stage is not None and stage.code in self._alongside
+            )
+            for index, stage in enumerate(stages)
+        )
+        return WholeProcess(self._process, tuple(columns))
+
+    def as_one_column(self) -> list[ShownStep]:
+        return list(self._steps(key for index in range(len(self._stages) or 1) for key in self._elements_in(index)))
+
+    def _keep_order(self) -> None:
+        """Move a step to an earlier column if it comes before a step there. A return to rework is no such order."""
+        routes = self._routes
+        for step in self._column_of:
+            following = (other for other in self._column_of if routes.leads_to(step, other))
+            self._column_of[step] = min(
+                self._column_of[other] for other in following if routes.is_rework(step) == routes.is_rework(other)
+            )
+
+    def _elements_in(self, column: int) -> list[str]:
+        element_ids = (key for key, index in self._column_of.items() if index == column)
+        return sorted(element_ids, key=lambda key: (self._routes.is_rework(key), self._routes.position[key]))
+
+    def _steps(self, element_ids: Iterable[str]) -> Iterator[ShownStep]:
+        previous = ""
+        for element_id in element_ids:
+            step = self._step(element_id, previous)
+            called = self._called_steps.get(element_id)
+            yield from _in_place_of(step, called) if called else [step]
+            previous = element_id
+
+    def _step(self, element_id: str, previous: str) -> ShownStep:
+        routes = self._routes
+        element = self._process.elements[element_id]
+        returns = routes.return_targets(element_id, self._column_of) if element.user_task else []
+        onward = routes.next_steps(previous, self._column_of) if previous else set()
+        # The last step shown of a called process is not the last one of every case if it is conditional.
+        is_previous_certain = not any(step.is_conditional for step in self._called_steps.get(previous, ())[-1:])
+        return ShownStep(
+            process=self._process,
+            element=element,
+            calls=(),
+            is_conditional=element_id not in self._usual,
+            must_stay=element_id in self._required,
+            returns_to=tuple(self._process.elements[key] for key in returns),
+            follows_previous=element_id in onward
+            and is_previous_certain
+            and routes.is_rework(previous) == routes.is_rework(element_id),
+            is_parallel=bool(previous) and routes.are_parallel(previous, element_id),
+        )
+
+
+def _in_place_of(call: ShownStep, called: Sequence[ShownStep]) -> list[ShownStep]:
+    """Return the steps of a called process as they stand in the caller's column."""
+    first, *others = (
+        replace(step, calls=(call.element.id, *step.calls), is_conditional=step.is_conditional or call.is_conditional)
+        for step in called
+    )
+    return [replace(first, follows_previous=call.follows_previous, is_parallel=call.is_parallel), *others]
+
+
+def _shown_elements(process: Process, element_ids: Sequence[str]) -> list[str]:
+    """Return people's steps, notices and waits for others. Without any, return automatic steps, or else events."""
+    elements = [process.elements[key] for key in element_ids]
+    shown = [element.id for element in elements if _is_shown(process, element)]
+    named = [element for element in elements if element.name and not element.kind.endswith("Gateway")]
+    automatic = [element.id for element in named if not element.kind.endswith("Event")]
+    return shown or automatic or [element.id for element in named]
+
+
+def _is_shown(process: Process, element: Element) -> bool:
+    if element.kind is ElementKind.RECEIVE_TASK:
+        sources = (process.elements.get(process.flows[flow].source) for flow in element.incoming)
+        return not any(source and source.kind is ElementKind.EVENT_BASED_GATEWAY for source in sources)
+    return element.kind in _PEOPLES_STEPS or (element.work is not None and element.work.type.text == NOTIFY)
+
+
+def _required_steps(process: Process, contract: Contract) -> set[str]:
+    actions = [requirement.action for requirement in contract.requirements if isinstance(requirement, Required)]
+    return {*laws_by_step(process), *(key for key in process.elements if contract.action_at(process, key) in actions)}
