@@ -12,6 +12,7 @@ from flask_babel import ngettext
 from web.core.composition import Reading
 from web.core.display.whole_process import Note, ProcessMap, StageColumn, StepCard, process_map
 from web.core.text.formatting import short_date
+from web.core.text.labels import word_of
 from web.plans.plan_page.process_instances import PlanInstanceView
 from workflows.plans.queries.path import StageState
 from workflows.plans.states import StepState
@@ -58,8 +59,14 @@ def map_of_plan(read: Reading, view: PlanView, instances: Sequence[PlanInstanceV
 def _mark_stage(column: StageColumn, phase: Phase) -> None:
     column.state = phase.state
     if phase.date is None:
-        notes = {StageState.SKIPPED: _("not needed"), StageState.LEFT_OUT: _("skipped")}
-        column.note = notes.get(phase.state, "")
+        notes = {
+            StageState.CURRENT: _("current step"),
+            StageState.DONE: _("done"),
+            StageState.SKIPPED: _("not needed"),
+            StageState.LEFT_OUT: _("skipped"),
+            StageState.REJECTED: word_of("", "reject", ""),
+        }
+        column.note = notes.get(phase.state) or _("to come")
     elif phase.state is StageState.DONE:
         column.note = short_date(phase.date)
     else:

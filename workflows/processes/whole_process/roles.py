@@ -12,7 +12,7 @@ from workflows.organization.roles import DECIDING_ROLES
 # Matches the role in a candidate group such as `governor@TH-52`.
 _ROLE: Final = re.compile(r"(\w+)@")
 _LEADER_VARIABLES: Final = frozenset(
-    {"convener", "signer", "committee_position", "regional_position", "national_position"}
+    {"convener", "signer", "committee_position", "committee_secretary", "regional_position", "national_position"}
 )
 """The variables with which the shipped diagrams assign a task to one of the deciding roles."""
 

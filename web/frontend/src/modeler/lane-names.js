@@ -9,7 +9,7 @@ export function keepLaneNamesInView(modeler) {
   const canvas = modeler.get("canvas");
   const layer = Object.assign(document.createElement("div"), { className: "lane-names" });
   layer.setAttribute("aria-hidden", "true");
-  canvas.getContainer().append(layer);
+  canvas.getContainer().querySelector(":scope > svg").after(layer);
 
   function draw() {
     const view = canvas.viewbox();
