@@ -13,7 +13,7 @@ from urllib.parse import urljoin
 from PIL import Image
 from playwright.sync_api import expect, sync_playwright
 
-from tests.support.pages.browser import launch, select_element
+from tests.support.pages.browser import launch
 from tests.support.pages.demo_controls import click, complete_first_task, open_sample_proposal
 from tests.support.simulation.demo import running_demo
 
@@ -96,8 +96,7 @@ def change_process(page):
     start_at(page, PROCESS_STOP)
     page.locator("main .btn-primary:visible").first.click()
     page.wait_for_selector("[data-editor][data-state=ready]")
-    select_element(page, "sign_submission")
-    page.locator("[data-action='insert.before']").dispatch_event("click")
+    page.locator(".window-bar [data-add-step]").click()
     dialog = page.locator("#step-dialog")
     dialog.locator("[name=role]").select_option("province_office_head")
     dialog.locator("[name=due_kind]").select_option("working-days")

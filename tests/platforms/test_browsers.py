@@ -44,11 +44,13 @@ def test_work_an_inbox(visitor):
 
 def test_change_a_diagram(visitor):
     start_at(visitor, "Change a diagram")
-    visitor.find("[data-diagram][data-state=ready] .djs-shape")
+    visitor.find("[data-map-step=plan_meeting]")
     visitor.follow("Change this process")
     visitor.find("[data-editor][data-state=ready]")
     visitor.photograph("editor-1280")
+    visitor.click("a[data-show-view=diagram]")
     visitor.click_shape("[data-canvas] .djs-shape[data-element-id=plan_meeting] .djs-hit")
+    visitor.click("[data-step-act=tools]")
     visitor.find(".bio-properties-panel-header-label", "Set the meeting date and invitees")
     visitor.fill("[data-entry-id=due-days] input", "9")
     assert visitor.run("return document.documentElement.scrollHeight <= innerHeight"), "The editor must fit its window."
@@ -79,6 +81,7 @@ def test_watch_a_deadline_escalate(visitor):
 
 def test_a_diagram_is_drawn_and_wraps_thai_between_words(visitor):
     start_at(visitor, "Change a diagram", "th")
+    visitor.follow(selector=".view-switch a[href$='view=diagram']")
     visitor.run("arguments[0].scrollIntoView({behavior: 'instant'})", visitor.find("[data-diagram]"))
     label = visitor.find("[data-diagram][data-state=ready] [data-element-id=plan_meeting] .djs-label")
     photograph_both_widths(visitor, "diagram")

@@ -33,7 +33,7 @@ def test_new_criteria_go_from_the_editor_to_an_override(desk, tmp_path):
         open_as(desk, office, "admin", f"{plan}/criteria")
         press(desk, "main a[href^='/processes/']")
         press(desk, "form[action='/processes/drafts'] button")
-        draft = desk.url.removesuffix("/edit")
+        draft = desk.url.partition("/edit")[0]
         desk.goto(f"{draft}/decision?decision=saanphaen-eligibility")
         desk.fill("[name='cell:small_project:in_amount']", "5,000,000")
         desk.fill("[name='cell:small_project:out_blocks']", "ใช่")

@@ -8,8 +8,8 @@ from playwright.sync_api import Page, expect
 
 from engine import DiagramSteps
 from tests.support.engine.bpmn import process
-from tests.support.pages.browser import assert_accessible, select_element, sign_in
-from tests.support.pages.diagram_editor import LATIN, MIDDLE, NOT_OURS, has_room
+from tests.support.pages.browser import assert_accessible, sign_in
+from tests.support.pages.diagram_editor import LATIN, MIDDLE, NOT_OURS, has_room, open_more
 from tests.support.web import DECIDE_FORM, GOVERNOR, PLANNERS, Office
 
 IMPACT = "กระทบเรื่องที่กำลังดำเนินการ 3 เรื่อง"
@@ -20,16 +20,6 @@ APPEND = """(type) => {
   modeler.get("selection").select(step);
 }"""
 FLOW = """() => window.saanphaenEditor.modeler.get("elementRegistry").get("write").outgoing[0].id"""
-
-
-def _with_nothing_selected_the_side_tells_what_the_process_is(desk: Page) -> None:
-    side = desk.locator(".editor-findings")
-    expect(side.get_by_role("heading", name="จัดทำแผน")).to_be_visible()
-    expect(side).to_contain_text("เริ่มจากรุ่นที่ 2")
-    expect(side).to_contain_text("ไม่มีสิ่งที่ต้องแก้")
-    expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_visible()
-    select_element(desk, "write")
-    expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_hidden()
 
 
 def _what_is_drawn_is_checked_at_once(page: Page) -> None:
@@ -101,7 +91,9 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     desk.goto(f"{address}/processes/{version}")
     desk.get_by_role("button", name="แก้ไขกระบวนการนี้").click()
     desk.wait_for_selector("[data-editor][data-state=ready]")
-    _with_nothing_selected_the_side_tells_what_the_process_is(desk)
+    expect(desk.locator("[data-problems]")).to_contain_text("ไม่มีสิ่งที่ต้องแก้", use_inner_text=True)
+    open_more(desk)
+    desk.get_by_role("button", name="รูปทรงและคุณสมบัติ").click()
     _what_is_drawn_is_checked_at_once(desk)
     _draw_a_step(desk)  # and the check finds nothing to mend
     expect(desk.locator(".finding.is-refusing")).to_have_count(0)
@@ -110,7 +102,7 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     _start, write, check, _sign, _end = kept
     assert [[way.target for way in step.ways] for step in (write, check)] == [[check.id], ["sign"]]
     assert (check.settings["role"], check.settings["due"]) == ('="governor@" + unit', '="working-days:5"')
-    desk.goto(desk.url.removesuffix("/edit"))
+    desk.goto(desk.url.partition("/edit")[0])
     draft = desk.url
     expect(desk.get_by_text("เพิ่มขั้นตอน “ตรวจทาน”")).to_be_visible()
     _try_out(desk)

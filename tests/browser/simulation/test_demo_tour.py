@@ -71,17 +71,18 @@ def consolidate(page, engine):
 def follow_the_process(page):
     click(page, "Follow the process")
     expect(page.locator("h1")).to_contain_text("provincial development plan")
-    expect(page.locator("main")).to_contain_text("Consultation")
+    expect(page.locator("main")).to_contain_text("Sign the invitation")
 
 
 def change_a_diagram(page, engine):
     click(page, "Change a diagram")
     click(page, "Change this process")
     page.wait_for_selector("[data-editor][data-state=ready]")
-    page.locator("[data-canvas] .djs-shape[data-element-id=plan_meeting]").first.click()
-    expect(page.locator(".bio-properties-panel-header-label")).to_have_text("Set the meeting date and invitees")
-    page.locator("[data-entry-id=due-days] input").fill("9")
-    page.locator("[data-editor] a.btn-primary").click()
+    page.get_by_role("button", name="Set the meeting date and invitees").click()
+    page.locator("#step-dialog [name=due]").fill("9")
+    page.get_by_role("button", name="Change the step").click()
+    expect(page.locator("[data-map-step=plan_meeting]")).to_have_attribute("data-state", "changed", timeout=20_000)
+    click(page, "Finish editing", "link")
     page.locator("[name='v:note']").fill("More time to plan the meeting")
     page.locator("form[action$=propose] button[type=submit]").click()
     expect(page.locator("form[action$=propose]")).to_have_count(0)

@@ -185,9 +185,9 @@ def open_detail(page: Page, name: str) -> Locator:
     return detail
 
 
-def open_editor(page: Page, address: str, draft: int) -> None:
-    """Open the editor of a draft, and wait until one can draw."""
-    page.goto(f"{address}/processes/drafts/{draft}/edit")
+def open_editor(page: Page, address: str, draft: int, view: str = "tools") -> None:
+    """Open the editor of a draft, and wait until one can draw. An empty `view` is the one that users get first."""
+    page.goto(f"{address}/processes/drafts/{draft}/edit?view={view}")
     page.wait_for_selector("[data-editor][data-state=ready]")
 
 
@@ -200,12 +200,12 @@ def select_element(page: Page, element: str) -> None:
     page.evaluate(script, element)
 
 
-def edit_new_draft(page: Page, address: str, office: Office, files: Mapping[str, bytes]) -> int:
+def edit_new_draft(page: Page, address: str, office: Office, files: Mapping[str, bytes], view: str = "tools") -> int:
     """Open the editor of a draft with these files as an administrator; returns the draft's number."""
     with office.engine.unit_of_work(SYSTEM) as uow:
         draft = uow.drafts.create(files).id
     sign_in(page, address, "ผู้ดูแลระบบ")
-    open_editor(page, address, draft)
+    open_editor(page, address, draft, view)
     return draft
 
 

@@ -50,6 +50,17 @@ def new_draft_in_english(page, address, office, files):
     return draft
 
 
+def open_more(page: Page) -> None:
+    """Open the editor's More menu."""
+    page.locator("[data-more-actions] > summary").click()
+
+
+def choose_stage(page: Page, name: str) -> None:
+    """Choose a stage, or the whole diagram, from the menu beside the editor's views."""
+    page.locator(".editor-stages > summary").click()
+    page.locator(".editor-stages").get_by_role("button", name=name).click()
+
+
 def has_room(page: Page) -> bool:
     """Say whether each step of the row ends before the next begins."""
     return all(end < begin for (_, end), (begin, _) in itertools.pairwise(page.evaluate(ROW)))

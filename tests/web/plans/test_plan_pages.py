@@ -8,6 +8,7 @@ import re
 from html import unescape
 
 import pytest
+from lxml import html
 from sqlalchemy import select, update
 
 from engine import SYSTEM
@@ -253,10 +254,14 @@ def test_an_addendum_is_told_from_input_in_time(drafting: Product) -> None:
     assert "หลังวันปิดรับข้อมูล" in page
 
 
-def test_the_diagram_shows_the_tokens_and_the_same_as_a_list(drafting: Product) -> None:
+def test_the_diagram_opens_on_the_whole_process_and_shows_the_tokens_also_as_a_list(drafting: Product) -> None:
     browser = as_(drafting, PLANNER)
 
-    page = browser.get(f"{LAMPANG}?tab=diagram").text
+    whole = html.fromstring(browser.get(f"{LAMPANG}?tab=diagram").text)
+    assert whole.xpath("//li[@data-state='current']/@data-map-step") == ["draft", "cluster_input"]
+    assert {"work_plan", "survey"} <= set(whole.xpath("//li[@data-state='done']/@data-map-step"))
+    assert whole.xpath("//*[@data-map-stage='submission']/div/small/text()")[0].startswith("ภายใน")
+    page = browser.get(whole.xpath("//a[contains(@href, 'run=')]/@href")[0]).text
     diagram = re.search(r'data-diagram="([^"]+)" data-tokens="([^"]+)"', page)
 
     assert diagram

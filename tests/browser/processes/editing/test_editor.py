@@ -10,6 +10,7 @@ from playwright.sync_api import Page, expect
 from engine import SYSTEM, DiagramSteps, InstanceState, validate, with_layout
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import edit_new_draft, overflow, select_element, sign_in, violations
+from tests.support.pages.diagram_editor import open_more
 from tests.support.processes.building_block_runs import play_pieces
 from tests.support.web import PLANNERS, Office
 from web.processes.drafts.views import new_diagram
@@ -41,7 +42,7 @@ def test_a_ready_piece_is_put_behind_the_beginning_and_could_run_at_once(
 ) -> None:
     draft = edit_new_draft(desk, address, office, new_diagram("ทดสอบ"))
 
-    desk.get_by_text("ชุดพร้อมใช้").click()
+    open_more(desk)
     desk.locator(f"[data-piece={name}]").click()
     canvas = desk.locator("[data-canvas]").bounding_box()
     assert canvas is not None

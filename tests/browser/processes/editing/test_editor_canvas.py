@@ -6,6 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.pages.browser import assert_accessible, edit_new_draft
+from tests.support.pages.diagram_editor import choose_stage
 from tests.support.web import Office
 from workflows.processes.definitions import bundle
 
@@ -22,16 +23,16 @@ def test_an_administrator_edits_the_plan_without_scrolling_the_page(desk: Page, 
     edit_new_draft(desk, address, office, bundle("provincial-plan"))
     canvas, findings = desk.locator("[data-canvas]").bounding_box(), desk.locator("[data-findings] > .finding")
     before = findings.count()
-    expect(desk.locator(".rail")).to_be_visible()
-    assert canvas["width"] * canvas["height"] > 1280 * 800 * 0.43
-    assert (desk.evaluate(ZOOM), desk.evaluate("() => document.documentElement.scrollHeight")) == (1, 800)
+    assert canvas["width"] * canvas["height"] > 1280 * 800 * 0.6
+    assert desk.evaluate(ZOOM) >= 0.8
+    assert desk.evaluate("() => document.documentElement.scrollHeight") == 800
     expect(desk.locator("#findings-title")).to_be_in_viewport(ratio=1)
 
-    desk.locator("[data-editor-act=fit]").click()
+    choose_stage(desk, "ทั้งแผนภาพ")
     desk.keyboard.press("Control+f")
     desk.keyboard.insert_text("ยกร่างแผน")
     desk.keyboard.press("Enter")
-    for visible in ('.selected[data-element-id="draft"]', "#findings-title", ".editor-leaving .btn-primary"):
+    for visible in ('.selected[data-element-id="draft"]', "#findings-title", "[data-finish]"):
         expect(desk.locator(visible)).to_be_in_viewport(ratio=0.99)
     assert desk.evaluate(ZOOM) == 1
 
@@ -55,7 +56,7 @@ def test_an_administrator_edits_the_plan_without_scrolling_the_page(desk: Page, 
     desk.locator("[data-editor-act=undo]").click()
     expect(days).to_have_value("21")
 
-    desk.locator("#show-submission").click()
+    choose_stage(desk, "ลงนามส่งแผน")
     desk.locator("[data-canvas] .bjs-container [data-element-id=sign_submission]").click()
     desk.locator("[data-entry-id=due-kind] select").select_option("working-days")
     expect(days).to_be_in_viewport(ratio=1)

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from engine import SYSTEM, with_layout
 from tests.support.engine.bpmn import process
-from tests.support.pages.browser import edit_new_draft, open_editor, select_element, violations
+from tests.support.pages.browser import open_editor, select_element, violations
 from tests.support.pages.diagram_editor import new_draft_in_english
 from tests.support.web import PLANNERS
 from web.processes.drafts.views import new_diagram
@@ -19,11 +19,7 @@ FORM = {"note.form": b'{"id": "note", "type": "default", "components": []}'}
 
 
 def test_an_empty_canvas_shows_a_hint_until_the_first_step_is_drawn(desk, address, office):
-    edit_new_draft(desk, address, office, new_diagram("ขอใช้รถ"))
-    expect(desk.locator("[data-first-step]")).to_contain_text("กระบวนการนี้ยังไม่มีขั้นตอน")
-    with desk.expect_navigation():
-        desk.get_by_role("button", name="English").first.click()
-    desk.wait_for_selector("[data-editor][data-state=ready]")
+    open_editor(desk, address, new_draft_in_english(desk, address, office, new_diagram("ขอใช้รถ")), view="")
 
     expect(desk.locator("[data-first-step]")).to_contain_text("click the start circle")
     expect(desk.locator(".finding, .finding-badge")).to_have_count(0)
@@ -37,7 +33,7 @@ def test_an_empty_canvas_shows_a_hint_until_the_first_step_is_drawn(desk, addres
     desk.get_by_role("button", name="Insert the step").click()
 
     expect(desk.locator("[data-first-step]")).to_have_count(0)
-    expect(desk.locator("[data-findings-count]")).to_be_visible()
+    expect(desk.locator("[data-problems] > summary")).to_be_visible()
 
 
 def test_open_the_field_reaches_a_due_date_expression_from_another_task(desk, address, product):

@@ -9,6 +9,7 @@ from lxml import etree
 from playwright.sync_api import Page, expect
 
 from tests.support.pages.browser import click_to_sign_in, edit_new_draft, open_detail, select_element, wait_until
+from tests.support.pages.diagram_editor import open_more
 from tests.support.web import Office
 from workflows.processes.definitions import bundle
 
@@ -41,7 +42,7 @@ COVERING = """() => {
 
 
 def _taken(editor: Page, kind: str) -> bytes:
-    editor.get_by_text("ดาวน์โหลด", exact=True).click()
+    open_more(editor)
     with editor.expect_download() as taken:
         editor.get_by_role("button", name=f"(.{kind})").click()
     return taken.value.path().read_bytes()
@@ -49,10 +50,10 @@ def _taken(editor: Page, kind: str) -> bytes:
 
 def _the_drawing_opens_beside_the_palette_and_is_taken_along_as_svg_and_png_and_printed_alone(editor: Page) -> None:
     palette = editor.locator(".djs-palette").bounding_box()
-    pool = editor.locator('[data-element-id="pool-provincial-plan"] .djs-visual > rect').first.bounding_box()
+    start = editor.locator('.djs-shape[data-element-id="received"]').bounding_box()
     assert palette is not None
-    assert pool is not None
-    assert pool["x"] > palette["x"] + palette["width"]
+    assert start is not None
+    assert start["x"] > palette["x"] + palette["width"]
 
     drawing = etree.fromstring(_taken(editor, "svg"))
     assert "ยกร่างแผน" in "".join(drawing.itertext())
@@ -63,7 +64,7 @@ def _the_drawing_opens_beside_the_palette_and_is_taken_along_as_svg_and_png_and_
     assert min(struct.unpack(">II", picture[16:24])) > 500
 
     editor.evaluate("() => { window.print = () => { document.documentElement.dataset.printing = ''; }; }")
-    editor.get_by_text("ดาวน์โหลด", exact=True).click()
+    open_more(editor)
     editor.get_by_role("button", name="พิมพ์", exact=True).click()
     expect(editor.locator("html[data-printing]")).to_have_count(1)
     editor.emulate_media(media="print")
@@ -72,17 +73,12 @@ def _the_drawing_opens_beside_the_palette_and_is_taken_along_as_svg_and_png_and_
     editor.emulate_media(media="screen")
 
 
-def _findings_have_the_panel_until_a_step_is_selected_and_keys_work_on_a_thai_keyboard(editor: Page) -> None:
-    findings, panel = editor.locator(".editor-findings"), editor.locator(".editor-panel")
-    before = findings.bounding_box()
+def _a_selected_step_fills_the_panel_and_keys_work_on_a_thai_keyboard(editor: Page) -> None:
+    panel = editor.locator(".editor-panel")
 
     editor.evaluate(SELECT)
 
     expect(panel.get_by_label("ชื่อ", exact=True)).to_have_value("สำรวจความคิดเห็นประชาชน")
-    after = findings.bounding_box()
-    assert before is not None
-    assert after is not None
-    assert before["height"] > 2 * after["height"]
 
     editor.evaluate(SELECT)
     editor.keyboard.press("Delete")
@@ -109,6 +105,7 @@ def _the_mark_of_bpmn_io_is_uncovered_and_the_drawing_has_its_room_in_every_widt
 
 
 def _neither_many_findings_nor_the_tools_of_a_step_take_the_room_of_drawing_and_mark(editor: Page) -> None:
+    editor.locator("[data-problems]").evaluate("list => list.open = true")
     editor.locator("[data-findings]").evaluate(
         "list => list.append(...Array.from({ length: 30 }, () => Object.assign(document.createElement('li'), { textContent: 'x' })))"
     )
@@ -126,7 +123,7 @@ def test_the_tools_of_the_editor_at_the_plan_of_a_province(desk: Page, address: 
     edit_new_draft(desk, address, office, bundle("provincial-plan"))
 
     _the_drawing_opens_beside_the_palette_and_is_taken_along_as_svg_and_png_and_printed_alone(desk)
-    _findings_have_the_panel_until_a_step_is_selected_and_keys_work_on_a_thai_keyboard(desk)
+    _a_selected_step_fills_the_panel_and_keys_work_on_a_thai_keyboard(desk)
     select_element(desk, "")
     _the_mark_of_bpmn_io_is_uncovered_and_the_drawing_has_its_room_in_every_width(desk)
     desk.set_viewport_size({"width": 1280, "height": 800})

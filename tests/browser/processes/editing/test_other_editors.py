@@ -11,6 +11,7 @@ from playwright.sync_api import Page, expect
 from engine import InstanceState, Rehearsal, validate
 from tests.support.engine.camunda_modeler import DIAGRAM, FORM
 from tests.support.pages.browser import sign_in
+from tests.support.pages.diagram_editor import open_more
 from tests.support.web import Office
 from workflows.install import rules
 
@@ -38,7 +39,7 @@ def test_what_the_camunda_modeler_wrote_is_opened_run_and_taken_along_whole(
     desk.get_by_role("button", name="เปิดเป็นร่าง").click()
     desk.wait_for_selector("[data-editor][data-state=ready]")
 
-    desk.get_by_text("ดาวน์โหลด", exact=True).click()
+    open_more(desk)
     with desk.expect_download() as taken:
         desk.get_by_role("button", name=".bpmn").click()
     assert _held(taken.value.path().read_text("utf-8")) == _held(DIAGRAM)

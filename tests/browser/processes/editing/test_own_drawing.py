@@ -7,6 +7,7 @@ from playwright.sync_api import Page, expect
 
 from engine import DiagramSteps, validate
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, edit_new_draft
+from tests.support.pages.diagram_editor import choose_stage, open_more
 from tests.support.web import Office
 from web.processes.drafts.views import new_diagram
 
@@ -57,17 +58,17 @@ def test_a_new_process_gets_a_start_by_time_and_lanes(desk: Page, address: str, 
     _starts_by_time(desk)
     for width in (1920, 1100):  # the window is made smaller while the editor is open
         desk.set_viewport_size({"width": width, "height": 800})
-        desk.get_by_role("button", name="ทั้งแผนภาพ").click()
+        choose_stage(desk, "ทั้งแผนภาพ")
         assert _left_of_start(desk) > 0
 
     desk.locator(".djs-palette").get_by_label("เพิ่มแถวผู้รับผิดชอบ").click()
     expect(whose).to_be_focused()
     whose.select_option("governor")
-    desk.locator(".menu:has([data-piece]) summary").click()
+    open_more(desk)
     desk.locator(".menu[open]").get_by_text("เพิ่มแถวผู้รับผิดชอบ").click()
     expect(whose).to_have_value("")
     whose.select_option("province_committee")
-    desk.get_by_role("button", name="ทั้งแผนภาพ").click()
+    choose_stage(desk, "ทั้งแผนภาพ")
     assert _left_of_start(desk) > 0
     assert_accessible(desk, "lanes")
 

@@ -8,7 +8,8 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from engine import SYSTEM, DiagramSteps
-from tests.support.pages.browser import ConsoleErrors, edit_new_draft, violations
+from tests.support.pages.browser import ConsoleErrors, edit_new_draft, select_element, violations
+from tests.support.pages.diagram_editor import open_more
 from tests.support.web import Office
 from workflows.processes.definitions import bundle
 
@@ -64,24 +65,20 @@ def _drag(page: Page, step: str, lane: str) -> None:
 
 
 def _the_canvas(desk: Page) -> None:
-    """The first picture has letters; the window is taken; a step is found, and chosen in the list; menus lie on top."""
-    desk.get_by_text("ดาวน์โหลด", exact=True).click()
-    assert desk.locator(".editor .menu[open] .menu-panel").evaluate(ON_TOP)
+    """The first picture has letters; a step is found; menus lie on top."""
+    open_more(desk)
+    assert desk.locator("[data-editor] .menu[open] .menu-panel").evaluate(ON_TOP)
     with desk.expect_download() as taken:
         desk.get_by_role("button", name="(.png)").click()
     assert desk.evaluate(DARK_IN_A_STEP, base64.b64encode(taken.value.path().read_bytes()).decode()) > 100
 
-    desk.get_by_role("button", name="เต็มหน้าต่าง").click()
-    assert desk.locator("[data-editor]").bounding_box() == {"x": 0, "y": 0, "width": 1280, "height": 800}
-    desk.locator("[data-step-list] summary").click()
-    desk.locator("#step-announce a").click()
-    expect(desk.locator('.selected[data-element-id="announce"]')).to_be_in_viewport()
+    select_element(desk, "announce")
     desk.evaluate(MENU_OVER_PANEL)
     assert desk.locator(".djs-popup").evaluate(ON_TOP)
     desk.keyboard.press("Escape")
 
     for ask, typed, step in (
-        (desk.locator("[data-editor]").get_by_role("button", name="ค้นหา").click, "ประกาศแผน", "announce"),
+        (lambda: _find_from_the_menu(desk), "ประกาศแผน", "announce"),
         (lambda: _control_f_in_thai(desk), "ยกร่างแผน", "draft"),
         (lambda: desk.keyboard.press("Control+f"), "สำรวจ", "survey"),
     ):
@@ -97,6 +94,11 @@ def _the_canvas(desk: Page) -> None:
         assert found["x"] > palette["x"] + palette["width"]
 
 
+def _find_from_the_menu(desk: Page) -> None:
+    open_more(desk)
+    desk.get_by_role("button", name="ค้นหาขั้นตอน").click()
+
+
 def _control_f_in_thai(desk: Page) -> None:
     session = desk.context.new_cdp_session(desk)
     for kind in ("rawKeyDown", "keyUp"):
@@ -109,7 +111,7 @@ def test_roles_come_from_results_follow_lanes_and_are_renamed(desk: Page, addres
     assert admin.post("/processes/roles/governor", renamed).status_code == 303
     draft = edit_new_draft(desk, address, office, bundle("provincial-plan"))
     expect(desk.locator('.djs-element[data-element-id="lane_governor"]').first).to_have_text("ผู้บริหารสูงสุด")
-    complaints, state, strays = ConsoleErrors(desk), desk.locator("[data-save-state]"), desk.locator("[data-strays] li")
+    complaints, state, strays = ConsoleErrors(desk), desk.locator("[data-save-state]"), desk.locator("[data-stray]")
     expect(strays).to_have_count(0)
     _the_canvas(desk)
 
@@ -139,6 +141,7 @@ def test_roles_come_from_results_follow_lanes_and_are_renamed(desk: Page, addres
     expect(desk.get_by_label("กรณี “ต้องทบทวน”").locator("option:checked")).to_have_text("ผู้บริหารสูงสุด")
     assert "สำรวจของอีกฝ่าย" in admin.get("/processes/roles/governor").text  # among what uses the role
 
+    open_more(desk)
     desk.locator("[data-open-comments]").click()
     desk.get_by_label("ความเห็นใหม่").fill("ใครควรทำ")
     desk.get_by_role("button", name="บันทึกความเห็น").click()

@@ -23,13 +23,13 @@ def saved_draft(desk, engine, draft, diagram):
     return state, {step.name: step for step in DiagramSteps(files[diagram]).steps()}, set(files)
 
 
-def test_a_legal_review_with_a_new_role_is_proposed_within_15_clicks(desk, address, product):
+def test_a_legal_review_with_a_new_role_is_proposed_within_12_clicks(desk, address, product):
     admin = product.holder("system_admin@TH").actor
     with product.engine.unit_of_work(admin) as uow:
         in_force = uow.deployments.find(process_id="provincial-plan")[0]
         draft = uow.drafts.create(bundle("provincial-plan"), base_id=in_force.id).id
     sign_in(desk, address, person=admin.id)
-    open_editor(desk, address, draft)
+    open_editor(desk, address, draft, view="")
     clicks = []
 
     def click(target, text=""):
@@ -39,11 +39,10 @@ def test_a_legal_review_with_a_new_role_is_proposed_within_15_clicks(desk, addre
             target.fill(text)
 
     dialog = desk.locator("#step-dialog")
-    click(desk.locator("[data-editor-act='find']"))
-    expect(desk.locator(".djs-search-input input")).to_be_focused()
-    desk.keyboard.type("ลงนามส่งแผน")
-    click(desk.locator(".djs-search-result").first)
-    click(desk.locator("[data-action='insert.before']"))
+    expect(desk.locator("[data-map-step=sign_submission]")).to_contain_text("ผู้ว่าราชการจังหวัด")
+    expect(desk.locator("[data-map-step=sign_submission] .map-return")).to_be_in_viewport()
+    click(desk.locator(".window-bar").get_by_role("button", name="เพิ่มขั้นตอน"))
+    expect(dialog.get_by_label("ตำแหน่งที่แทรก")).to_have_value("before:sign_submission")
     click(dialog.get_by_label("ชื่อขั้นตอนใหม่"), REVIEW)
     dialog.get_by_label("บทบาท", exact=True).select_option(label="เพิ่มบทบาท …")
     clicks += ["open the list", "choose from it"]
@@ -54,16 +53,21 @@ def test_a_legal_review_with_a_new_role_is_proposed_within_15_clicks(desk, addre
     click(dialog.get_by_role("button", name="แทรกขั้นตอน"))
     expect(desk.locator("[data-step-result]")).to_contain_text("ยังไม่มีผู้ทำหน้าที่ “นิติกร”", timeout=20_000)
     expect(desk.locator("[data-deadline-warning]")).to_contain_text(f"“{REVIEW}” ใช้เวลาได้ไม่เกิน", timeout=20_000)
+    expect(desk.locator("[data-map-step][data-state=added]")).to_contain_text("นิติกร")
     assert_accessible(desk, "step-inserted")
+    desk.get_by_role("button", name="แก้ไขกำหนดเวลา").click()
+    expect(dialog.get_by_label("กี่วัน")).to_have_value("10")
+    desk.keyboard.press("Escape")
     click(desk.get_by_role("link", name="วาดเสร็จแล้ว"))
     click(desk.locator("[name='v:note']"), "เพิ่มการตรวจสอบทางกฎหมาย")
     click(desk.get_by_role("button", name="เสนอให้ผู้ดูแลระบบอีกคนพิจารณา"))
     desk.locator("blockquote.note").wait_for()
+    expect(desk.locator("[data-map-step][data-state=added]")).to_contain_text(REVIEW)
     assert_accessible(desk, "step-proposed")
 
     state, steps, _files = saved_draft(desk, product.engine, draft, "provincial-plan.bpmn")
     assert (state, steps[REVIEW].lane, steps[REVIEW].settings["due"]) == ("proposed", "นิติกร", '="working-days:10"')
-    assert len(clicks) <= 15
+    assert len(clicks) <= 12
 
 
 def test_each_edit_is_one_undo_and_earlier_changes_can_still_be_undone(desk, address, office):

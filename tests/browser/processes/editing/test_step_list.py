@@ -9,7 +9,6 @@ from playwright.sync_api import Page, expect
 
 from engine import SYSTEM, DiagramSteps, Step
 from tests.support.pages.browser import HOME, ConsoleErrors, open_editor, overflow, sign_in, violations
-from tests.support.pages.diagram_editor import RENAME
 from tests.support.web import Office
 
 pytestmark = pytest.mark.browser
@@ -98,24 +97,35 @@ def test_a_step_is_added_named_and_assigned_by_keyboard(
     assert complaints.serious() == []
 
 
-def test_the_list_stands_beside_the_diagram_follows_it_and_leads_to_each_step(
-    office: Office, address: str, desk: Page
+def test_a_phone_adds_moves_and_removes_a_step_from_the_whole_process(
+    office: Office, address: str, phone: Page
 ) -> None:
     with office.engine.unit_of_work(SYSTEM) as uow:
         draft = uow.drafts.begin_from(uow.deployments.latest("plan").id, title="ร่างใหม่").id
-    sign_in(desk, address, "ผู้ดูแล ระบบ")
-    open_editor(desk, address, draft)
-    steps = desk.locator("[data-step-list]").get_by_role("heading")
+    sign_in(phone, address, "ผู้ดูแล ระบบ")
+    open_editor(phone, address, draft, view="")
+    names = phone.locator(".map-name")
+    dialog = phone.locator("#step-dialog")
 
-    desk.get_by_text("ขั้นตอนเป็นรายการ").press("Enter")
-    expect(steps.nth(1)).to_have_text("2. ยกร่างแผน")
-    desk.evaluate(RENAME, ["draft", "ร่างแผนฉบับแรก"])
-    expect(steps.nth(1)).to_have_text("2. ร่างแผนฉบับแรก")
-    assert violations(desk) == []
-    steps.nth(1).get_by_role("link").press("Enter")
+    phone.get_by_role("button", name="เพิ่มขั้นตอน").press("Enter")
+    dialog.get_by_label("ชื่อขั้นตอนใหม่").fill("ตรวจร่าง")
+    dialog.get_by_label("บทบาท", exact=True).select_option("governor")
+    with phone.expect_response(
+        lambda response: (
+            "preview=1" in (response.request.post_data or "") and "step=draft" in response.request.post_data
+        )
+    ):
+        dialog.get_by_label("ตำแหน่งที่แทรก").select_option("after:draft")
+    dialog.get_by_role("button", name="แทรกขั้นตอน").click()
+    expect(names).to_have_text(["ยกร่างแผน", "ตรวจร่าง", "พิจารณาแผน"], timeout=20_000)
+    expect(names.nth(1)).to_be_focused()
+    assert violations(phone) == []
 
-    expect(desk.locator('.selected[data-element-id="draft"]')).to_be_in_viewport()
-    expect(desk.locator("[data-panel]").get_by_label("ชื่อ", exact=True)).to_have_value("ร่างแผนฉบับแรก")
+    phone.keyboard.press("Enter")
+    dialog.get_by_role("button", name="นำขั้นตอนออก").click()
+    expect(names).to_have_count(2, timeout=20_000)
+    phone.get_by_role("button", name="เลิกทำ").click()
+    expect(names).to_have_count(3, timeout=20_000)
 
 
 def test_the_text_for_another_legal_basis_comes_and_goes_with_that_choice(

@@ -45,7 +45,8 @@ def test_each_number_leads_to_those_plans(office: Office, admin: Browser) -> Non
         "draft": [("2", address), ("เกินกำหนด 1", f"{address}&only=late")],
         "decide": [("1", f"/processes/{version}?stage=decide&call=&step=decide")],
     }
-    assert f'href="{address}"' in unescape(page), "the link also exists without JavaScript"
+    (card,) = html.fromstring(admin.get(f"/processes/{version}?view=whole").text).xpath("//*[@data-map-step='draft']")
+    assert (card.xpath("a/@href"), card.xpath("*[@data-tone]/text()")) == ([address], ["ดำเนินการ 2", "เกินกำหนด 1"])
     assert admin.get(f"/processes/{version}/steps/draft?only=late").location == f"{address}&only=late"
     assert admin.get(f"/processes/{version}?state=active").location == f"/processes/{version}/history?state=active"
     assert set(runs_in(admin.get(f"/processes/{version}?cases=all").text)) == {late, in_time, further.instance_id}
@@ -78,9 +79,10 @@ def test_the_plans_at_a_step_come_in_pages(office: Office, admin: Browser) -> No
     assert runs_in(first) + runs_in(admin.get(unescape(following[1])).text) == runs[::-1]
 
 
-def test_the_table_asks_again_and_is_answered_only_when_something_has_changed(office: Office, admin: Browser) -> None:
+@pytest.mark.parametrize("view", ["diagram", "whole"])
+def test_the_page_asks_again_and_is_answered_only_after_a_change(office: Office, admin: Browser, view: str) -> None:
     task = office.start()
-    page = admin.get(f"/processes/{newest(office)}").text
+    page = admin.get(f"/processes/{newest(office)}?view={view}").text
     asks = re.search(r'hx-get="(/processes/\d+/standing[^"]+)"', page)
     assert asks is not None
 
@@ -89,7 +91,8 @@ def test_the_table_asks_again_and_is_answered_only_when_something_has_changed(of
     changed = admin.get(unescape(asks[1]))
 
     assert (same.status_code, same.data) == (204, b"")
-    assert list(tokens(changed.text)) == ["decide"]
+    counted = html.fromstring(changed.text).xpath("//*[*/@data-tone]/@data-map-step")
+    assert (counted if view == "whole" else list(tokens(changed.text))) == ["decide"]
 
 
 def test_a_plan_becomes_late_without_anybody_touching_it(office: Office, admin: Browser) -> None:
