@@ -57,3 +57,16 @@ def test_on_a_way_back_it_comes_on_the_side_to_which_that_leads(desk: Page, addr
     first, (begin, end) = desk.evaluate(BEHIND, "amend")
 
     assert begin < end < first
+
+
+def test_a_stage_opens_readably_with_its_lanes_named_and_a_plus_on_its_arrows(
+    desk: Page, address: str, office: Office
+) -> None:
+    edit_new_draft(desk, address, office, bundle("provincial-plan"), view="")
+
+    desk.locator("[data-show-stage=submission]").click()
+
+    expect(desk.locator(".djs-shape[data-element-id=sign_submission]")).to_be_in_viewport(ratio=1)
+    expect(desk.locator(".lane-names").get_by_text("ผู้ว่าราชการจังหวัด")).to_be_in_viewport()
+    desk.locator("[data-container-id=committee_decided_to_sign_submission] .arrow-plus").click()
+    expect(desk.get_by_label("ตำแหน่งที่แทรก")).to_have_value("before:sign_submission")

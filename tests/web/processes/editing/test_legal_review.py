@@ -5,6 +5,7 @@ import re
 import sys
 
 import pytest
+from lxml import html
 from sqlalchemy import text
 
 from engine import SYSTEM, NotAuthorized, downgrade
@@ -22,7 +23,7 @@ from workflows.organization.staff_import.applying import load_register_snapshot
 from workflows.organization.staffing.added_roles import add_role
 from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step
+from workflows.processes.step_edits import NewStep, insert_step, remove_step
 
 VACANT = "ยังไม่มีผู้ทำหน้าที่ “นิติกร”"
 
@@ -124,6 +125,19 @@ def test_a_step_in_a_consultation_goes_to_the_role_if_the_level_has_it(product, 
 
     assert story.task(edit.step, LAMPANG).candidate_groups == (f"{doer}@{LAMPANG}",)
     assert REVIEW in product.browser(FIRST, ADMIN).get(f"/plans/{story.key(LAMPANG)}").text
+
+
+def test_the_page_of_a_draft_keeps_a_removed_step_in_its_place(product):
+    draft = new_draft(product, remove_step(PLAN, FILE, "analysis").files)
+
+    page = html.fromstring(product.browser(FIRST, ADMIN).get(f"/processes/drafts/{draft}").text)
+
+    cards = page.xpath("//*[@data-map-stage='data_returns']//li")
+    assert [(card.get("data-map-step"), card.get("data-state")) for card in cards[1:]] == [
+        ("close_collection", None),
+        ("analysis", "removed"),
+        ("survey", None),
+    ]
 
 
 def test_a_returned_draft_shows_why_and_one_province_is_not_warned_about_others(product):
