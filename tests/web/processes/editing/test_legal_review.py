@@ -75,7 +75,11 @@ def test_a_legal_officer_returns_a_plan_and_then_approves_it(product, tmp_path):
     assert story.send(task, {"v:outcome": "return", "v:comment": "อ้างมาตราผิด"}).status_code == 303
     assert "อ้างมาตราผิด" in story.page(story.task("amend", LAMPANG)).text
     add(story, "แผน.pdf", text="สอง")
+    story.clock.advance(minutes=1)
     story.do("amend", {"edition": 2, "substance_changed": False}, unit=LAMPANG, comment="แก้แล้ว")
+    whole = html.fromstring(officer.get(f"/plans/{story.key(LAMPANG)}?tab=diagram").text)
+    states = {card.get("data-map-step"): card.get("data-state") for card in whole.xpath("//*[@data-map-step]")}
+    assert [states[step] for step in ("draft", "committee_resolution", edit.step)] == ["done", "current", None]
     story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
     assert story.send(story.task(edit.step, LAMPANG), {"v:outcome": "approve"}).status_code == 303
     story.do("sign_submission", {}, "sign", unit=LAMPANG, comment="ส่งเอกสารตามมา")

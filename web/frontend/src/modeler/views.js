@@ -66,7 +66,7 @@ export function startViews(modeler, container) {
   });
   find("[data-editor-act=fit]").addEventListener("click", stages.leave);
   // A phone gets the list even of a process without stages, unless the URL asks for the diagram.
-  const isDefaultDiagram = container.dataset.view === "diagram" && !new URLSearchParams(location.search).has("view");
+  const isDefaultDiagram = container.dataset.view === "diagram" && !new URLSearchParams(location.search).get("view");
   if (isDefaultDiagram && matchMedia("(width < 48rem)").matches) show("whole");
 
   return {
