@@ -510,8 +510,8 @@ def render_page(
         runs=instances,
         stuck=stuck_notice(read, document, has_tasks=bool(view.waits)),
         repair_url=repair_url(read, document),
-        run=select_instance(instances, instance_id),
-        whole_map=partial(map_of_plan, read, view, instances),
+        run=select_instance(instances, instance_id) if instance_id else None,
+        whole_map=lambda: map_of_plan(read, instances, view.page.steps, view.waits, view.phases),
         limit=composition().settings.upload_limit,
         # the upload form's options
         wanted=upload_choice or view.default_upload_options(),

@@ -63,8 +63,8 @@ def list_plan_instances(read: Reading, document: Document) -> list[PlanInstanceV
 
 
 def select_instance(instances: Sequence[PlanInstanceView], instance_id: str) -> PlanInstanceView | None:
-    """Return the instance with the requested ID, or None if the page shows the whole process instead."""
-    return next((instance for instance in instances if instance.id == instance_id), None)
+    """Return the instance with the requested ID, or else the plan's own instance."""
+    return next((instance for instance in instances if instance.id == instance_id), instances[0] if instances else None)
 
 
 def repair_url(read: Reading, document: Document) -> str:

@@ -18,22 +18,27 @@ from workflows.plans.queries.path import StageState
 from workflows.plans.states import StepState
 
 if TYPE_CHECKING:
-    from web.plans.plan_page.page import PlanView
     from web.plans.plan_page.status import Wait
     from workflows.plans.queries.path import StepView
     from workflows.plans.queries.phases import Phase
 
 
-def map_of_plan(read: Reading, view: PlanView, instances: Sequence[PlanInstanceView]) -> ProcessMap:
+def map_of_plan(
+    read: Reading,
+    instances: Sequence[PlanInstanceView],
+    plan_tasks: Sequence[StepView],
+    plan_waits: Sequence[Wait],
+    plan_phases: Sequence[Phase],
+) -> ProcessMap:
     """Return the map of a plan's process. `instances` are the plan's own, then those that it called, newest first."""
     own, *called = instances
     plan_map = process_map(read, own.process, (instance.process for instance in reversed(called)))
     tasks: dict[tuple[str, str], list[StepView]] = {}
-    for task in view.page.steps:
+    for task in plan_tasks:
         tasks.setdefault((task.process_id, task.element_id), []).append(task)
-    waits = {wait.deadline_task_id: wait for wait in view.waits}
+    waits = {wait.deadline_task_id: wait for wait in plan_waits}
     positions = {instance.process.id: instance.current_position for instance in (*called[:1], own)}
-    phases = {phase.code: phase for phase in view.phases}
+    phases = {phase.code: phase for phase in plan_phases}
     reopened_at: dt.datetime | None = None
     for column in plan_map.columns:
         if column.code in phases and not column.is_alongside:
@@ -63,7 +68,7 @@ def _mark_stage(column: StageColumn, phase: Phase) -> None:
             StageState.CURRENT: _("current step"),
             StageState.DONE: _("done"),
             StageState.SKIPPED: _("not needed"),
-            StageState.LEFT_OUT: _("skipped"),
+            StageState.LEFT_OUT: _("skipped by an administrator"),
             StageState.REJECTED: word_of("", "reject", ""),
         }
         column.note = notes.get(phase.state) or _("to come")
