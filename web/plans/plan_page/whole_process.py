@@ -31,13 +31,12 @@ def map_of_plan(
     plan_phases: Sequence[Phase],
 ) -> ProcessMap:
     """Return the map of a plan's process. `instances` are the plan's own, then those that it called, newest first."""
-    own, *called = instances
-    plan_map = process_map(read, own.process, (instance.process for instance in reversed(called)))
+    newest = {instance.process.id: instance for instance in reversed(instances)}
+    plan_map = process_map(read, instances[0].process, (instance.process for instance in newest.values()))
     tasks: dict[tuple[str, str], list[StepView]] = {}
     for task in plan_tasks:
         tasks.setdefault((task.process_id, task.element_id), []).append(task)
     waits = {wait.deadline_task_id: wait for wait in plan_waits}
-    positions = {instance.process.id: instance.current_position for instance in (*called[:1], own)}
     phases = {phase.code: phase for phase in plan_phases}
     reopened_at: dt.datetime | None = None
     for column in plan_map.columns:
@@ -46,7 +45,8 @@ def map_of_plan(
         for card in column.cards:
             element = card.step.element
             step_tasks = tasks.get((card.step.process.id, element.id), [])
-            position = positions.get(card.step.process.id)
+            instance = newest.get(card.step.process.id)
+            position = instance.current_position if instance and _needs_position(card, column, step_tasks) else None
             if wait := next((waits[task.task_id] for task in step_tasks if task.task_id in waits), None):
                 _mark_open(card, wait)
                 reopened_at = reopened_at or (None if wait.is_side else wait.since)
@@ -59,6 +59,12 @@ def map_of_plan(
             elif position and element.id in position.done and column.state == StageState.DONE:
                 card.state = "done"
     return plan_map
+
+
+def _needs_position(card: StepCard, column: StageColumn, tasks: Sequence[StepView]) -> bool:
+    """Return whether a step's tasks do not tell its state. Reading a called instance's position costs queries."""
+    may_be_skipped = column.state == StageState.LEFT_OUT or any(task.state == StepState.CANCELLED for task in tasks)
+    return may_be_skipped or not card.step.calls or card.step.element.user_task is None
 
 
 def _mark_stage(column: StageColumn, phase: Phase) -> None:
