@@ -255,9 +255,11 @@ def _inside(app: Flask, office: str) -> Iterator[str]:
             (run, *_others) = engine.instances(process_id=key, limit=1)
             version, running = f"/processes/{run.definition_id}", f"/processes/runs/{run.id}"
             # In short each diagram is drawn once.
-            yield from [version, running] if IN_FULL else [version if key == "provincial-plan" else running]
+            drawn = f"{version}?view=diagram"
+            yield from [drawn, running] if IN_FULL else [drawn if key == "provincial-plan" else running]
             yield f"{version}/history"
             if key == "provincial-plan":
+                yield version
                 yield f"{version}?call="  # By default, the page draws the consultation that its current stage calls.
         (incident, *_others) = engine.incidents(limit=1)
         yield f"/operations/{incident.id}"

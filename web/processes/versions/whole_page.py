@@ -20,7 +20,8 @@ def opens_whole(process: Process, query: StageQuery) -> bool:
     """Return whether a URL asks for the whole process. A process without stages opens on its diagram."""
     if query.view:
         return query.view == "whole"
-    return declares_stages(process) and not (query.stage or query.call or query.step or query.only or query.cases)
+    names_part = query.call is not None or any((query.stage, query.step, query.only, query.cases))
+    return declares_stages(process) and not names_part
 
 
 class WholePage:

@@ -130,7 +130,7 @@ def test_a_renamed_role_is_called_so_at_positions_tasks_and_lanes(drafting: Prod
     assert (taken.status_code, done.status_code, late.status_code) == (422, 303, 409)
     assert "กองแผนงาน จังหวัดลำปาง" in planner.get(f"/tasks/{task.id}").text
     assert 'name="กองแผนงาน"' in planner.get(f"/tasks/{task.id}/diagram.bpmn").text
-    assert "· กองแผนงาน</span>" in admin.get(f"/processes/{task.definition_id}").text
+    assert "<small>กองแผนงาน</small>" in admin.get(f"/processes/{task.definition_id}").text
     assert "กองแผนงาน" in admin.get("/substitutes").text
     assert drafting.holder(group).name in admin.get("/users?q=กองแผนงาน").text
     with drafting.engine.reading() as read:
