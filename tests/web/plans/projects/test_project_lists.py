@@ -43,7 +43,7 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     assert texts_at(shown, "//*[contains(@class, 'has-doubts')]/dt")[:2] == ["หน่วยงาน", "พ.ศ. 2571"]
     assert texts_at(planner.get(f"{address}?show=odd"), "//*[@data-line]/h2") == ["ถนนลาดยาง"]
     assert "4,300,000" in texts_at(shown, "//*[@data-read]")[0]
-    assert texts_at(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["0 โครงการ รวม 0 บาท"]
+    assert texts_at(planner.get(f"{LAMPANG}/projects"), "//*[@data-row-link]") == []
     with drafting.engine.unit_of_work(drafting.holder("province_strategy@TH-52").actor) as uow:
         commands.add(uow, PLAN, Project(name=weir[0]))
     assert "มีผู้แก้ไขแผนในระหว่างนี้" in take(planner, address, shown=shown).text
@@ -65,7 +65,7 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     assert texts_at(shown, "//*[@data-total]") == ["เมื่อนำเข้าตามที่แสดงนี้ แผนจะมี 2 โครงการ รวม 4,400,000 บาท"]
     assert texts_at(taken, "//*[@data-total]") == ["ขณะนี้แผนมี 2 โครงการ รวม 4,400,000 บาท"]
     listed = planner.get(f"{LAMPANG}/projects")
-    assert texts_at(listed, "//*[@id='by_year']//td") == ["2,600,000", "1,800,000", "0", "0", "0", "4,400,000"]
+    assert texts_at(listed, "//tfoot/tr/td[@data-sum]") == ["2,600,000", "1,800,000", "0", "0", "0", "4,400,000"]
 
     figures = workbook(("ตัวชี้วัด", "หน่วย", "2568", "2569"), ("พื้นที่ป่า", "ไร่", 12.5, 13))
     address = upload(planner, figures).location
