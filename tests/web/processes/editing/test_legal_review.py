@@ -5,6 +5,7 @@ import re
 import sys
 
 import pytest
+from lxml import html
 from sqlalchemy import text
 
 from engine import SYSTEM, NotAuthorized, downgrade
@@ -22,7 +23,7 @@ from workflows.organization.staff_import.applying import load_register_snapshot
 from workflows.organization.staffing.added_roles import add_role
 from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.processes.definitions import bundle
-from workflows.processes.step_edits import NewStep, insert_step
+from workflows.processes.step_edits import NewStep, insert_step, remove_step
 
 VACANT = "ยังไม่มีผู้ทำหน้าที่ “นิติกร”"
 
@@ -74,7 +75,11 @@ def test_a_legal_officer_returns_a_plan_and_then_approves_it(product, tmp_path):
     assert story.send(task, {"v:outcome": "return", "v:comment": "อ้างมาตราผิด"}).status_code == 303
     assert "อ้างมาตราผิด" in story.page(story.task("amend", LAMPANG)).text
     add(story, "แผน.pdf", text="สอง")
+    story.clock.advance(minutes=1)
     story.do("amend", {"edition": 2, "substance_changed": False}, unit=LAMPANG, comment="แก้แล้ว")
+    whole = html.fromstring(officer.get(f"/plans/{story.key(LAMPANG)}?tab=diagram").text)
+    states = {card.get("data-map-step"): card.get("data-state") for card in whole.xpath("//*[@data-map-step]")}
+    assert [states[step] for step in ("draft", "committee_resolution", edit.step)] == ["done", "current", None]
     story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
     assert story.send(story.task(edit.step, LAMPANG), {"v:outcome": "approve"}).status_code == 303
     story.do("sign_submission", {}, "sign", unit=LAMPANG, comment="ส่งเอกสารตามมา")
@@ -124,6 +129,19 @@ def test_a_step_in_a_consultation_goes_to_the_role_if_the_level_has_it(product, 
 
     assert story.task(edit.step, LAMPANG).candidate_groups == (f"{doer}@{LAMPANG}",)
     assert REVIEW in product.browser(FIRST, ADMIN).get(f"/plans/{story.key(LAMPANG)}").text
+
+
+def test_the_page_of_a_draft_keeps_a_removed_step_in_its_place(product):
+    draft = new_draft(product, remove_step(PLAN, FILE, "analysis").files)
+
+    page = html.fromstring(product.browser(FIRST, ADMIN).get(f"/processes/drafts/{draft}").text)
+
+    cards = page.xpath("//*[@data-map-stage='data_returns']//li")
+    assert [(card.get("data-map-step"), card.get("data-state")) for card in cards[1:]] == [
+        ("close_collection", None),
+        ("analysis", "removed"),
+        ("survey", None),
+    ]
 
 
 def test_a_returned_draft_shows_why_and_one_province_is_not_warned_about_others(product):
