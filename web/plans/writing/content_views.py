@@ -39,9 +39,8 @@ def content_views(
         if head.reads_working_copy and not file_id:
             views = _working_copy_views(head.page, space or load_workspace(read, head.plan.cycle, head.plan.unit))
         elif file_id := file_id or (content_file.id if content_file else 0):
-            views = _edition_views(
-                head.page, file_id, _count_causes(read, file_id) if check_count is None else check_count
-            )
+            count = _count_causes(read, file_id) if check_count is None else check_count
+            views = _edition_views(head.page, file_id, count)
         else:
             views = {"remarks": _remarks_view(head.page)}
     return [replace(view, is_current=code == current) for code, view in views.items()]

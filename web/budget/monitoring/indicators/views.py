@@ -34,7 +34,7 @@ def index(year_id: int) -> Response:
     """Redirect to the year's results, which list the indicators."""
     with reading() as read:
         load_readable_year(read, year_id)
-    return redirect(indicators_url(year_id, IndicatorQuery().show, int_cursor("page")))
+    return redirect(indicators_url(year_id, IndicatorQuery().show, int_cursor("page")), code=303)
 
 
 @blueprint.get("/values")
