@@ -75,6 +75,12 @@ def explain_refusal(task_id: str, error: EngineError) -> Refusal:
             )
             return Refusal(advice, [(_("Withdraw the submission"), url)])
         links = _ask_back_links(read, task, holding_tasks) if _is_removable(error) else _correction_links(read, task)
+        if error.facts.get("kind") == FinalReason.RECORDED and request_of_task(read.session, task.id):
+            advice = _(
+                "Your figures are already in the catalogue. To change one, open the data request, select the figure, "
+                "and choose “Correct a value” under “More”."
+            )
+            return Refusal(advice, links)
         return Refusal(describe_obstacle(read, task, error), links)
 
 

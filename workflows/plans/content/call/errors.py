@@ -30,4 +30,4 @@ class DraftsUnsent(DomainError):
     """Expected an office that has sent all its drafts, but some are left; send or remove them."""
 
     code = "proposal_drafts_unsent"
-    user_message = N_("Some drafts have not been sent. Send or remove them first.")
+    user_message = N_("Some drafts have not been sent. Send them, or open each one and remove it under “More”.")
