@@ -70,6 +70,41 @@ def test_a_legal_review_with_a_new_role_is_proposed_within_12_clicks(desk, addre
     assert len(clicks) <= 12
 
 
+def test_choosing_another_place_keeps_everything_that_was_entered(desk, address, product):
+    admin = product.holder("system_admin@TH").actor
+    with product.engine.unit_of_work(admin) as uow:
+        draft = uow.drafts.create(bundle("provincial-plan"), base_id=uow.deployments.latest("provincial-plan").id).id
+    sign_in(desk, address, person=admin.id)
+    open_editor(desk, address, draft, view="")
+    desk.locator(".window-bar").get_by_role("button", name="เพิ่มขั้นตอน").click()
+    dialog = desk.locator("#step-dialog")
+    dialog.locator("[name=name]").fill(REVIEW)
+    dialog.locator("[name=who]").select_option("any")
+    dialog.locator("[name=role]").select_option("governor")
+    for adder in ("[data-if=who]", "[data-setting=only_if]", "[data-setting=unit_dues]"):
+        dialog.locator(f"{adder} > [data-step-add]").click()
+    dialog.locator("[name=other_roles]").first.select_option("deputy_governor")
+    dialog.locator("[name=other_roles]").last.select_option("province_strategy")
+    dialog.locator("[data-column=subject]").select_option(UNIT)
+    dialog.locator("[data-column=values]").select_option("TH-52")
+    dialog.locator("[data-column=units]").select_option("TH-50")
+    entries = "form => [...new FormData(form)].filter(([name]) => name !== 'return_to')"
+    entered = dialog.locator("form").evaluate(entries)
+
+    dialog.get_by_label("ตำแหน่งที่แทรก").select_option("after:survey")
+
+    expect(dialog.locator("[name=return_to]")).not_to_have_value("amend")
+    assert dialog.locator("form").evaluate(entries) == entered
+    dialog.get_by_role("button", name="แทรกขั้นตอน").click()
+    expect(desk.locator("[data-map-stage=data_returns] [data-state=added]").first).to_be_visible(timeout=20_000)
+    _state, steps, _files = saved_draft(desk, product.engine, draft, "provincial-plan.bpmn")
+    with product.engine.reading() as read:
+        step = read_step(read.drafts.files(draft), "provincial-plan.bpmn", steps[REVIEW].id).step
+    assert (step.allow_requester, step.other_roles) == (False, ("deputy_governor", "province_strategy"))
+    assert step.only_if == (Condition(UNIT, "in", ("TH-52",)),)
+    assert step.unit_dues == (UnitDue(("TH-50",), "working-days:5"),)
+
+
 def test_each_edit_is_one_undo_and_earlier_changes_can_still_be_undone(desk, address, office):
     plan = process("own", "จัดทำแผน").start().user_task("work_plan", name="วางแผนงาน", groups=PLANNERS, form="decide")
     plan.user_task("sign", name="ลงนาม", groups=GOVERNOR, form="decide").end()

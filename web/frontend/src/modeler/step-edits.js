@@ -55,7 +55,7 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
   };
 
   const open = exclusively(async (request) => {
-    const message = await openDialog(request);
+    const message = await openDialog(request, dialog.open);
     if (!message) openRequest = request;
     if (!dialog.open) return showMessage({ message });
     places.show(openRequest);

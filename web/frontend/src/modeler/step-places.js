@@ -18,24 +18,15 @@ function requestOf(value) {
  * Start the list of places.
  * @param {HTMLElement} map The whole process, with which the server sends the places.
  * @param {HTMLDialogElement} dialog
- * @param {(request: Request) => Promise<unknown>} reopen Loads the dialog's fields for another place.
+ * @param {(request: Request) => Promise<unknown>} move Adapts the open dialog to another place.
  */
-export function startStepPlaces(map, dialog, reopen) {
+export function startStepPlaces(map, dialog, move) {
   const row = /** @type {HTMLElement} */ (dialog.querySelector("[data-step-place]"));
   const list = /** @type {HTMLSelectElement} */ (row.querySelector("select"));
   const places = () => /** @type {HTMLTemplateElement} */ (map.querySelector("[data-places]")).content;
-  const controls = () => /** @type {HTMLInputElement[]} */ ([...dialog.querySelectorAll("form :is(input, select, textarea)[name]:not([data-column], [name=return_to])")]);
 
-  // Conditions and returns depend on the place. Everything else that was entered is kept.
   list.addEventListener("change", async () => {
-    const entered = new Map(controls().map(({ name, value, checked }) => [name, { value, checked }]));
-    await reopen(requestOf(list.value));
-    for (const control of controls()) {
-      const earlier = entered.get(control.name);
-      const isOffered = !(control instanceof HTMLSelectElement) || [...control.options].some(({ value }) => value === earlier?.value);
-      if (earlier && isOffered) Object.assign(control, earlier);
-    }
-    controls()[0]?.dispatchEvent(new Event("input", { bubbles: true }));
+    await move(requestOf(list.value));
     list.focus();
   });
 

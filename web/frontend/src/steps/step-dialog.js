@@ -1,5 +1,6 @@
 // @ts-check
 // The dialog that adds or edits a step, on the canvas and in the list. The server draws its fields and writes its sentences.
+import { adaptToPlace } from "./other-place.js";
 
 /** @typedef {Record<string, string | string[]>} Fields */
 /** @typedef {{ html?: string, sentences?: string[], impact?: string, url?: string, field?: string, message?: string }} Reply */
@@ -142,11 +143,17 @@ export function startStepDialog(file, onSubmit) {
   /**
    * Open the dialog, or return the reason why the step allows no such edit.
    * @param {{ act: string, step: string }} request
+   * @param {boolean} keepsEntries Whether the open dialog only moves its new step to another place.
    */
-  async function open(request) {
+  async function open(request, keepsEntries = false) {
     const reply = await readReply(fetch(`${url}?${new URLSearchParams({ file, ...request })}`));
     if (reply.message) return reply.message;
     place = request;
+    if (keepsEntries) {
+      adaptToPlace(body, reply.html ?? "");
+      onChanged();
+      return "";
+    }
     previewTimer = 0;
     clearError();
     body.innerHTML = reply.html ?? "";
@@ -160,6 +167,7 @@ export function startStepDialog(file, onSubmit) {
 
   form.addEventListener("input", (event) => {
     const control = /** @type {HTMLInputElement} */ (event.target);
+    if (control.name === "return_to") control.dataset.chosen = "true";
     if (control.dataset.column === "subject") {
       const templates = findAll(form, "[data-subject]").filter(({ dataset }) => dataset.subject === control.value);
       control.nextElementSibling?.replaceChildren(...templates.map(copyOf));
