@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 from contextlib import suppress
+from dataclasses import replace
 from itertools import combinations, pairwise
 
 import pytest
@@ -31,6 +32,21 @@ def whole(diagram, find=shipped_process):
 
 def by_id(view):
     return {step.element.id: step for step in view.steps}
+
+
+def staged(builder, **stage_names):
+    """Return a diagram in which each given element begins a stage with the given name."""
+    diagram = parse(builder.xml())
+    marked = {
+        key: replace(diagram.elements[key], properties={"saanphaen:stageName": name})
+        for key, name in stage_names.items()
+    }
+    return replace(diagram, elements={**diagram.elements, **marked})
+
+
+def layout(view, *, is_alongside=False):
+    columns = (column for column in view.columns if column.is_alongside == is_alongside)
+    return [(column.stage.name, [step.element.id for step in column.steps]) for column in columns]
 
 
 def assert_true_to_the_diagram(diagram):
@@ -122,3 +138,25 @@ def test_a_call_to_itself_or_to_an_unknown_or_long_process_is_one_step(called):
     view = whole(diagram, lambda process_id: shipped_process(process_id) if process_id in SHIPPED else None)
 
     assert (list(by_id(view)), view.has_stages) == (["ask", "call"], False)
+
+
+@pytest.mark.parametrize(("last_stage", "after_b"), [("sign", ["check"]), ("join", [])])
+def test_parallel_stages_that_join_again_are_not_a_sequence(last_stage, after_b):
+    builder = process("own").start().user_task("ask").parallel("split").user_task("legal").parallel("join")
+    builder.user_task("check").user_task("sign").end().at("split").user_task("budget").to("join")
+    diagram = staged(builder, ask="A", legal="B", budget="C", **{last_stage: "Z"})
+
+    view = whole(diagram)
+
+    assert layout(view)[:2] == [("A", ["ask"]), ("B", ["legal", *after_b])]
+    assert [name for name, _steps in layout(view)] == ["A", "B", "Z"]
+    assert layout(view, is_alongside=True) == [("C", ["budget"])]
+    assert list(
+        by_id(whole(parse(process("outer").start().call("call", "own").end().xml()), lambda _key: diagram))
+    ) == [
+        "ask",
+        "legal",
+        "budget",
+        "check",
+        "sign",
+    ]

@@ -108,24 +108,48 @@ class _Arrangement:
         self._required = _required_steps(process, contracts.get(process.id, Contract(process.id)))
         stages = divide_into_stages(process) if declares_stages(process) else ()
         self._alongside = alongside_stages(stages)
-        self._stages = sorted(stages, key=lambda stage: stage.code in self._alongside)
+        main_steps = [key for stage in stages if stage.code not in self._alongside for key in self._shown_in(stage)]
+        self._stages = sorted(stages, key=lambda stage: self._stays_apart(stage, main_steps))
         self._usual = self._routes.usual_path({stage.elements[0] for stage in stages})
         groups = [stage.elements for stage in self._stages] or [tuple(self._routes.position)]
         self._column_of = {key: index for index, group in enumerate(groups) for key in _shown_elements(process, group)}
         self._keep_order()
 
     def whole_process(self) -> WholeProcess:
-        stages: Sequence[DiagramStage | None] = self._stages or [None]
+        if not self._stages:
+            return WholeProcess(self._process, (Column(None, tuple(self.as_one_column()), is_alongside=False),))
+        main: list[tuple[DiagramStage, list[str]]] = []
+        alongside: list[tuple[DiagramStage, list[str]]] = []
+        for index, stage in enumerate(self._stages):
+            steps = self._elements_in(index)
+            previous = main[-1][1] if main else []
+            if stage.code in self._alongside:
+                alongside.append((stage, steps))
+            elif previous and steps and self._routes.are_parallel_until_join(previous[0], steps[0]):
+                # A stage goes on until the next one begins, but its steps after the join are on the main path.
+                joined = [key for key in steps if self._routes.leads_to(previous[0], key)]
+                previous.extend(joined)
+                alongside.append((stage, [key for key in steps if key not in joined]))
+            else:
+                main.append((stage, steps))
         columns = (
-            Column(
-                stage, tuple(self._steps(self._elements_in(index))), stage is not None and stage.code in self._alongside
-            )
-            for index, stage in enumerate(stages)
+            Column(stage, tuple(self._steps(steps)), is_alongside=group is alongside)
+            for group in (main, alongside)
+            for stage, steps in group
         )
         return WholeProcess(self._process, tuple(columns))
 
     def as_one_column(self) -> list[ShownStep]:
         return list(self._steps(key for index in range(len(self._stages) or 1) for key in self._elements_in(index)))
+
+    def _shown_in(self, stage: DiagramStage) -> list[str]:
+        return _shown_elements(self._process, stage.elements)
+
+    def _stays_apart(self, stage: DiagramStage, main_steps: Sequence[str]) -> bool:
+        """Return whether a stage is on a branch that never joins the main path again."""
+        return stage.code in self._alongside and not any(
+            self._routes.leads_to(step, other) for step in self._shown_in(stage) for other in main_steps
+        )
 
     def _keep_order(self) -> None:
         """Move a step to an earlier column if it comes before a step there. A return to rework is no such order."""

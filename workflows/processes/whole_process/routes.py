@@ -49,6 +49,12 @@ class Routes:
             for split in splits
         )
 
+    def are_parallel_until_join(self, first: str, second: str) -> bool:
+        """Return whether two elements are on parallel branches, and a later parallel gateway waits for both."""
+        shared = (self._process.elements[key] for key in self._later[first] & self._later[second])
+        is_joined = any(step.kind is ElementKind.PARALLEL_GATEWAY and len(step.incoming) > 1 for step in shared)
+        return is_joined and self.are_parallel(first, second)
+
     def next_steps(self, source: str, steps: Collection[str]) -> set[str]:
         """Return the `steps` to which an element leads with no other step and no wait for a message between them."""
 
