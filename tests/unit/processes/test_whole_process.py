@@ -160,3 +160,12 @@ def test_parallel_stages_that_join_again_are_not_a_sequence(last_stage, after_b)
         "check",
         "sign",
     ]
+
+
+def test_a_stage_name_that_comes_again_after_another_stage_has_its_own_column():
+    builder = process("own").start().user_task("draft").user_task("check").user_task("hear").user_task("amend").end()
+
+    view = whole(staged(builder, draft="A", check="A", hear="B", amend="A"))
+
+    assert layout(view) == [("A", ["draft", "check"]), ("B", ["hear"]), ("A", ["amend"])]
+    assert not any(column.stage.returns_to for column in view.columns)

@@ -102,13 +102,39 @@ def _find_stage_starts(process: Process, order: Mapping[str, list[str]]) -> tupl
         for step in steps[:: math.ceil(len(steps) / MAX_UNMARKED_STAGES) or 1]:
             starts[step.id] = step.id
             names[step.id] = step.name or step.id
-    custom_codes: dict[str, str] = {}
-    for element_id, name in custom_names.items():
-        starts[element_id] = custom_codes.setdefault(name, f"from-{element_id}")
-        names[starts[element_id]] = name
+    for element_id, code in _custom_codes(process, order, starts, custom_names).items():
+        starts[element_id] = code
+        names[code] = custom_names[element_id]
     if not starts:
         return {next(iter(order)): process.id}, {process.id: process.name or process.id}
     return {element_id: starts[element_id] for element_id in order if element_id in starts}, names
+
+
+def _custom_codes(
+    process: Process, order: Mapping[str, list[str]], starts: Mapping[str, str], custom_names: Mapping[str, str]
+) -> dict[str, str]:
+    """Return the stage code of each element that names a stage.
+
+    Elements with the same name share a stage, unless a case passes another stage between them. Rework always does.
+    """
+    codes: dict[str, str] = {}
+    latest_code: dict[str, str] = {}
+    # For each element, the stages in which a case can be there, and those that it can have passed.
+    present: dict[str, set[str]] = {}
+    passed: dict[str, set[str]] = {}
+    for element_id, sources in order.items():
+        before = {code for source in sources for code in present.get(source, ())}
+        earlier = {code for source in sources for code in passed.get(source, ())}
+        if name := custom_names.get(element_id):
+            known = latest_code.get(name)
+            was_left = known in earlier and before != {known}
+            if known is None or (was_left and not _only_leads_back(process, process.elements[element_id], list(order))):
+                latest_code[name] = f"from-{element_id}"
+            codes[element_id] = latest_code[name]
+        own_code = codes.get(element_id) or starts.get(element_id)
+        present[element_id] = {own_code} if own_code else before
+        passed[element_id] = earlier | present[element_id]
+    return codes
 
 
 def _only_leads_back(process: Process, step: Element, order: list[str]) -> bool:
