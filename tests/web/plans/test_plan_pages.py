@@ -272,6 +272,19 @@ def test_the_diagram_opens_on_the_whole_process_and_shows_the_tokens_also_as_a_l
     assert b"bpmn:definitions" in answer.data
 
 
+def test_the_whole_process_shows_who_else_is_awaited_and_how_late_they_are(drafting: Product) -> None:
+    handed_in(drafting, DocumentState.SUBMITTED, ReviewStage.POLICY)
+    page = html.fromstring(as_(drafting, PLANNER).get(f"{LAMPANG}?tab=diagram").text)
+    office, due = page.xpath("//*[@data-map-stage='review']//*[@class='map-note']/text()")
+    assert (office, due.split()[0]) == ("สำนักเลขาธิการคณะรัฐมนตรี", "ภายใน")
+
+    drafting.clock.advance(days=200)
+    page = html.fromstring(as_(drafting, "demo-nu1-office").get(f"{NU1}?tab=diagram").text)
+    (card,) = page.xpath("//*[@data-map-step='input_arrives'][@data-state='late']")
+    assert "2 หน่วยงาน" in card.text_content()
+    assert card.xpath("*[@data-tone='late']/text()")[0].startswith("เกินกำหนด")
+
+
 def test_a_moved_date_shows_the_first_one_and_the_reason(drafting: Product) -> None:
     from workflows.plans import commands
 

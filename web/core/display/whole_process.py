@@ -50,11 +50,12 @@ class StageColumn:
     url: str = ""
     state: str = ""  # a `StageState` in a plan
     note: str = ""
+    wait_notes: list[Note] = field(default_factory=list)  # about a wait that none of its cards stands for
 
     @property
     def needs_attention(self) -> bool:
         """Whether a phone shows the stage unfolded."""
-        return any(card.state not in ("", "done") for card in self.cards)
+        return bool(self.wait_notes) or any(card.state not in ("", "done") for card in self.cards)
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,6 +16,7 @@ from web.core.text.labels import word_of
 from web.plans.plan_page.process_instances import PlanInstanceView
 from workflows.plans.queries.path import StageState
 from workflows.plans.states import StepState
+from workflows.processes.stages.marks import overview_code
 
 if TYPE_CHECKING:
     from web.plans.plan_page.status import Wait
@@ -58,6 +59,9 @@ def map_of_plan(
                 _mark_done(card, step_tasks, None if column.is_alongside else reopened_at)
             elif position and element.id in position.done and column.state == StageState.DONE:
                 card.state = "done"
+    for wait in plan_waits:
+        if not wait.deadline_task_id:
+            _mark_wait_for_others(plan_map, wait)
     return plan_map
 
 
@@ -88,11 +92,31 @@ def _mark_open(card: StepCard, wait: Wait) -> None:
     card.state = "late" if wait.is_late else "current"
     if wait.holder:
         card.notes.append(Note(wait.holder))
+    card.notes += _due_notes(wait)
+
+
+def _mark_wait_for_others(plan_map: ProcessMap, wait: Wait) -> None:
+    """Show a wait that has no task in this plan on the card that waits in its stage, or else on the stage itself."""
+    codes = ("", overview_code(wait.stage))
+    column = next((column for column in plan_map.columns if column.code in codes), None)
+    if column is None:
+        return
+    offices = wait.assignee_names
+    if len(offices) > 1:
+        offices = (ngettext("%(num)d office", "%(num)d offices", len(offices)),)
+    notes = [*map(Note, offices or (wait.name,)), *_due_notes(wait)]
+    waiting = (card for card in column.cards if card.state == "current" and card.step.element.user_task is None)
+    if card := next(waiting, None):
+        card.state = "late" if wait.is_late else "current"
+        card.notes += notes
+    else:
+        column.wait_notes += notes
+
+
+def _due_notes(wait: Wait) -> list[Note]:
     if wait.is_late:
-        days = ngettext("%(num)d working day late", "%(num)d working days late", wait.late_days)
-        card.notes.append(Note(days, "late"))
-    elif wait.due:
-        card.notes.append(Note(_("by %(date)s", date=short_date(wait.due)), "active"))
+        return [Note(ngettext("%(num)d working day late", "%(num)d working days late", wait.late_days), "late")]
+    return [Note(_("by %(date)s", date=short_date(wait.due)), "active")] if wait.due else []
 
 
 def _mark_done(card: StepCard, tasks: Sequence[StepView], reopened_at: dt.datetime | None) -> None:
