@@ -16,8 +16,18 @@ from workflows.install import CONTRACTS
 from workflows.processes.contracts import shipped_process
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.paths import ProcessGraph
-from workflows.processes.step_edits import UNIT, Condition, NewStep, StepEditRefused, insert_step, remove_step
+from workflows.processes.step_edits import (
+    UNIT,
+    Condition,
+    NewStep,
+    StepEditRefused,
+    change_step,
+    insert_step,
+    read_step,
+    remove_step,
+)
 from workflows.processes.whole_process import derive_whole_process
+from workflows.processes.whole_process.changes import changed_steps
 
 ONLY_IN_LAMPANG = (Condition(UNIT, "in", ("TH-52",)),)
 
@@ -169,3 +179,29 @@ def test_a_stage_name_that_comes_again_after_another_stage_has_its_own_column():
 
     assert layout(view) == [("A", ["draft", "check"]), ("B", ["hear"]), ("A", ["amend"])]
     assert not any(column.stage.returns_to for column in view.columns)
+
+
+@pytest.mark.parametrize(
+    ("review_if", "stop_if", "marked"), [("=total > 9", "=stop", "review"), ("=total > 1", "=halt", "ask")]
+)
+def test_a_changed_condition_marks_the_step_that_it_leads_to_or_else_the_one_before(review_if, stop_if, marked):
+    def diagram(review_if, stop_if):
+        builder = process("own").start().user_task("ask").exclusive("choice").otherwise().user_task("sign").end()
+        builder.at("choice").flow_if(review_if).task("prepare").user_task("review").to("sign")
+        return parse(builder.at("choice").flow_if(stop_if).end("stopped").xml())
+
+    changed = changed_steps(diagram("=total > 1", "=stop"), diagram(review_if, stop_if), {"ask", "review", "sign"})
+
+    assert changed == {marked}
+
+
+def test_a_condition_that_the_dialog_adds_or_changes_marks_only_its_step():
+    file = "provincial-plan.bpmn"
+    files = bundle("provincial-plan")
+    for only_if in (ONLY_IN_LAMPANG, (Condition(UNIT, "in", ("TH-50",)),)):
+        earlier = parse(files[file])
+        files = change_step(
+            files, file, "survey", replace(read_step(files, file, "survey").step, only_if=only_if)
+        ).files
+
+        assert changed_steps(earlier, parse(files[file]), {step.own_id for step in whole(earlier).steps}) == {"survey"}

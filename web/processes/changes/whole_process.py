@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine import Bundle, Process, differences
+from engine import Bundle, Process
 from web.core.composition import Reading
 from web.core.display.whole_process import ProcessMap, process_map
+from workflows.processes.whole_process.changes import changed_steps
 
 
 def map_of_draft(read: Reading, process: Process, bundles: Sequence[Bundle]) -> ProcessMap:
@@ -16,7 +17,7 @@ def map_of_draft(read: Reading, process: Process, bundles: Sequence[Bundle]) -> 
     if not newest:
         return draft_map
     in_force = read.deployments.process(newest[0].id)
-    changed = {change.element_id for change in differences(in_force, process)}
+    changed = changed_steps(in_force, process, {card.step.own_id for card in draft_map.cards})
     for card in draft_map.cards:
         if card.step.own_id in changed:
             card.state = "changed" if card.step.own_id in in_force.elements else "added"
