@@ -205,3 +205,21 @@ def test_a_condition_that_the_dialog_adds_or_changes_marks_only_its_step():
         ).files
 
         assert changed_steps(earlier, parse(files[file]), {step.own_id for step in whole(earlier).steps}) == {"survey"}
+
+
+@pytest.mark.parametrize(
+    ("called", "back_to", "returns"),
+    [
+        ("inner", "ask", {"sign": ["ask"]}),
+        ("inner", "call", {"sign": ["check"]}),
+        ("unknown", "ask", {"call": ["ask"]}),
+    ],
+)
+def test_a_return_after_a_call_is_on_its_last_step(called, back_to, returns):
+    inner = parse(process("inner").start().user_task("check").user_task("sign").end().xml())
+    builder = process("own").start().user_task("ask").call("call", called).exclusive("agreed").otherwise().end()
+
+    view = whole(parse(builder.at("agreed").flow_if("=returned").to(back_to).xml()), {"inner": inner}.get)
+
+    shown = {step.element.id: [target.id for target in step.returns_to] for step in view.steps if step.returns_to}
+    assert shown == returns

@@ -172,10 +172,17 @@ class _Arrangement:
             yield from _in_place_of(step, called) if called else [step]
             previous = element_id
 
+    def _first_shown(self, element_id: str) -> Element:
+        """Return an element, or the first of the steps that stand in its place."""
+        called = self._called_steps.get(element_id)
+        return called[0].element if called else self._process.elements[element_id]
+
     def _step(self, element_id: str, previous: str) -> ShownStep:
         routes = self._routes
         element = self._process.elements[element_id]
-        returns = routes.return_targets(element_id, self._column_of) if element.user_task else []
+        returns = routes.return_targets(element_id, self._column_of) if element.user_task or element.call else []
+        if self._called_steps.get(element_id) and element_id in routes.next_steps(element_id, self._column_of):
+            returns.append(element_id)
         onward = routes.next_steps(previous, self._column_of) if previous else set()
         # The last step shown of a called process is not the last one of every case if it is conditional.
         is_previous_certain = not any(step.is_conditional for step in self._called_steps.get(previous, ())[-1:])
@@ -185,7 +192,7 @@ class _Arrangement:
             calls=(),
             is_conditional=element_id not in self._usual,
             must_stay=element_id in self._required,
-            returns_to=tuple(self._process.elements[key] for key in returns),
+            returns_to=tuple(self._first_shown(key) for key in returns),
             follows_previous=element_id in onward
             and is_previous_certain
             and routes.is_rework(previous) == routes.is_rework(element_id),
@@ -194,12 +201,18 @@ class _Arrangement:
 
 
 def _in_place_of(call: ShownStep, called: Sequence[ShownStep]) -> list[ShownStep]:
-    """Return the steps of a called process as they stand in the caller's column."""
-    first, *others = (
+    """Return the steps of a called process as they stand in the caller's column.
+
+    The last usual step shows the returns that follow the call.
+    """
+    steps = [
         replace(step, calls=(call.element.id, *step.calls), is_conditional=step.is_conditional or call.is_conditional)
         for step in called
-    )
-    return [replace(first, follows_previous=call.follows_previous, is_parallel=call.is_parallel), *others]
+    ]
+    steps[0] = replace(steps[0], follows_previous=call.follows_previous, is_parallel=call.is_parallel)
+    last = max((index for index, step in enumerate(called) if not step.is_conditional), default=-1)
+    steps[last] = replace(steps[last], returns_to=(*steps[last].returns_to, *call.returns_to))
+    return steps
 
 
 def _shown_elements(process: Process, element_ids: Sequence[str]) -> list[str]:
