@@ -37,6 +37,11 @@ class StepCard:
     state: str = ""  # "added", "changed" or "removed" in a draft, and "done", "current" or "late" in a plan
     notes: list[Note] = field(default_factory=list)
 
+    @property
+    def condition(self) -> str:
+        """When the step takes place, if the diagram says so in words."""
+        return describe_step_condition(self.step.process, self.step.element)
+
 
 @dataclass(slots=True)
 class StageColumn:
@@ -106,6 +111,17 @@ def process_map(read: Reading, process: Process, called: Iterable[Process] = ())
 
     whole = derive_whole_process(process, find, CONTRACTS)
     return ProcessMap(process, [_column(column, process) for column in whole.columns], whole.has_stages)
+
+
+def describe_step_condition(process: Process, step: Element) -> str:
+    """Return the gateway's question and answer for a step that only one conditional branch leads to."""
+    if len(step.incoming) != 1:
+        return ""
+    flow = process.flows[step.incoming[0]]
+    if flow.condition is None or not flow.name or flow.source not in process.elements:
+        return ""
+    names = (process.elements[flow.source].name, flow.name)
+    return str(_("Only if: %(condition)s", condition=" → ".join(translated(name) for name in names if name)))
 
 
 def _column(column: Column, process: Process) -> StageColumn:

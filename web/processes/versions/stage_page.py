@@ -17,6 +17,7 @@ from engine import ElementKind, ProcessDefinition, StepCount
 from web.core.composition import Reading
 from web.core.display.instance_labels import element_names
 from web.core.display.stages import LabelledStage, labelled_stages
+from web.core.display.whole_process import describe_step_condition
 from web.core.pagination import offset_page
 from web.processes.text.instance_rows import INSTANCES_PER_PAGE
 from web.processes.versions.forms import StageQuery
@@ -84,6 +85,12 @@ class StagePage:
             "cases": "all" if self.lists_all else None,
         }
         return url_for(endpoint, definition_id=self.main_diagram.definition.id, **(query | changes))
+
+    @property
+    def step_condition(self) -> str:
+        """When the selected step takes place, if the diagram says so in words."""
+        process = self.shown_diagram.process
+        return describe_step_condition(process, process.elements[self.step])
 
     @property
     def tokens(self) -> list[dict[str, object]]:

@@ -144,6 +144,17 @@ def test_the_page_of_a_draft_keeps_a_removed_step_in_its_place(product):
     ]
 
 
+def test_a_conditional_step_names_its_condition_on_its_card_and_its_page(product):
+    admin = product.browser(FIRST, ADMIN)
+    with product.engine.reading() as read:
+        version = read.deployments.latest("provincial-plan").id
+
+    (card,) = html.fromstring(admin.get(f"/processes/{version}").text).xpath("//*[@data-map-step='sign_unchanged']")
+
+    assert re.fullmatch("เฉพาะกรณี: .+ → .+", card.get("title"))
+    assert card.get("title") in html.fromstring(admin.get(card.xpath("a/@href")[0]).text).xpath("//p/text()")
+
+
 def test_a_returned_draft_shows_why_and_one_province_is_not_warned_about_others(product):
     admin, draft = product.browser(FIRST, ADMIN), new_draft(product, PLAN)
     address = f"/processes/drafts/{draft}"
