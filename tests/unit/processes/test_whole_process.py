@@ -223,3 +223,23 @@ def test_a_return_after_a_call_is_on_its_last_step(called, back_to, returns):
 
     shown = {step.element.id: [target.id for target in step.returns_to] for step in view.steps if step.returns_to}
     assert shown == returns
+
+
+@pytest.mark.parametrize(("has_refusal", "dashed"), [(True, {"sign", "refuse"}), (False, {"sign"})])
+def test_a_default_branch_with_its_own_work_and_end_is_not_the_usual_path(has_refusal, dashed):
+    builder = process("own").start().user_task("ask").exclusive("choice").flow_if("=ok").user_task("sign").end()
+    builder.at("choice").otherwise()
+    if has_refusal:
+        builder.user_task("refuse")
+
+    view = whole(parse(builder.end("refused").xml()))
+
+    assert {step.element.id for step in view.steps if step.is_conditional} == dashed
+
+
+def test_a_conditional_dead_end_stands_last_and_leaves_the_usual_path_solid():
+    steps = whole(shipped_process("project-change")).steps
+
+    shown = [(step.element.id, step.is_conditional) for step in steps[-2:]]
+    assert shown == [("record_transfer", False), ("revise_request", True)]
+    assert not by_id(whole(shipped_process("provincial-plan")))["announce"].is_conditional

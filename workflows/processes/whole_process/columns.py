@@ -110,9 +110,9 @@ class _Arrangement:
         self._alongside = alongside_stages(stages)
         main_steps = [key for stage in stages if stage.code not in self._alongside for key in self._shown_in(stage)]
         self._stages = sorted(stages, key=lambda stage: self._stays_apart(stage, main_steps))
-        self._usual = self._routes.usual_path({stage.elements[0] for stage in stages})
         groups = [stage.elements for stage in self._stages] or [tuple(self._routes.position)]
         self._column_of = {key: index for index, group in enumerate(groups) for key in _shown_elements(process, group)}
+        self._usual = self._routes.usual_path({stage.elements[0] for stage in stages}, self._column_of, self._required)
         self._keep_order()
 
     def whole_process(self) -> WholeProcess:
@@ -162,7 +162,14 @@ class _Arrangement:
 
     def _elements_in(self, column: int) -> list[str]:
         element_ids = (key for key, index in self._column_of.items() if index == column)
-        return sorted(element_ids, key=lambda key: (self._routes.is_rework(key), self._routes.position[key]))
+        routes = self._routes
+        return sorted(
+            element_ids, key=lambda key: (routes.is_rework(key), self._is_dead_end(key), routes.position[key])
+        )
+
+    def _is_dead_end(self, element_id: str) -> bool:
+        """Return whether a step is off the usual path, and leads to no step on it."""
+        return not any(self._routes.leads_to(element_id, key) for key in self._column_of if key in self._usual)
 
     def _steps(self, element_ids: Iterable[str]) -> Iterator[ShownStep]:
         previous = ""

@@ -71,19 +71,20 @@ class Routes:
         targets = sorted(self.next_steps(source, steps) - {source}, key=self.position.__getitem__)
         return [key for key in targets if self.is_rework(key) or self.position[key] < self.position[source]]
 
-    def usual_path(self, stage_starts: Collection[str]) -> set[str]:
+    def usual_path(self, stage_starts: Collection[str], steps: Collection[str], required: Collection[str]) -> set[str]:
         """Return the elements that a case passes if no exception applies.
 
-        An event sub-process is an exception, unless it is among `stage_starts`.
+        An event sub-process is an exception, unless it is among `stage_starts`. Of two branches that each have
+        `steps` and never meet, neither is usual, unless the default one has a `required` step.
         """
 
         def onward(element_id: str) -> list[str]:
-            elements = (self._process.elements[key] for key in self._usual_moves(element_id))
+            elements = (self._process.elements[key] for key in self._usual_moves(element_id, steps, required))
             return [step.id for step in elements if not step.triggered_by_event or step.id in stage_starts]
 
         return set(walk_from([self._process.id], onward))
 
-    def _usual_moves(self, element_id: str) -> Sequence[str]:
+    def _usual_moves(self, element_id: str, steps: Collection[str], required: Collection[str]) -> Sequence[str]:
         element = self._process.elements.get(element_id)
         if element is None:
             return self._moves(element_id)
@@ -94,20 +95,22 @@ class Routes:
             return self._moves(element_id)
         unconditional = {flow.target for flow in flows if not flow.condition and flow.id != element.default_flow}
         certain = [key for key in self._moves(element_id) if key in unconditional]
-        return certain if certain and element.kind not in _CHOICES else self._usual_choice(element)
+        return certain if certain and element.kind not in _CHOICES else self._usual_choice(element, steps, required)
 
-    def _usual_choice(self, gateway: Element) -> list[str]:
+    def _usual_choice(self, gateway: Element, steps: Collection[str], required: Collection[str]) -> list[str]:
         """Return the only branch that goes on, or the default one, or else the element at which the branches meet."""
         branches = [key for key in self._forward(gateway.id) if not self.is_rework(key)]
         if len(branches) <= 1:
             return branches
         default = self._process.flows.get(gateway.default_flow or "")
-        if (
-            default is not None
-            and default.target in branches
-            and not any(self._are_alternatives(default.target, branch) for branch in branches)
-        ):
-            return [default.target]
+        if default is not None and default.target in branches:
+            usual = default.target
+            is_optional = self._later[usual].isdisjoint(required)
+            if not any(
+                self._are_alternatives(usual, branch) or (is_optional and self._end_apart(usual, branch, steps))
+                for branch in branches
+            ):
+                return [usual]
         shared = set.intersection(*(self._later[branch] for branch in branches))
         return sorted(shared, key=self.position.__getitem__)[:1]
 
@@ -116,6 +119,11 @@ class Routes:
         if self.leads_to(first, second) or self.leads_to(second, first):
             return False
         return not self._later[first].isdisjoint(self._later[second])
+
+    def _end_apart(self, first: str, second: str, steps: Collection[str]) -> bool:
+        """Return whether two branches each have `steps` of their own and share none, even after a return."""
+        first_steps, second_steps = (set(walk_from([key], self._moves)).intersection(steps) for key in (first, second))
+        return bool(first_steps and second_steps) and first_steps.isdisjoint(second_steps)
 
     def _moves(self, element_id: str) -> list[str]:
         """Return where a case goes from an element, unless a boundary event interrupts it."""
