@@ -59,9 +59,7 @@ def map_of_plan(
                 _mark_done(card, step_tasks, None if column.is_alongside else reopened_at)
             elif position and element.id in position.done and column.state == StageState.DONE:
                 card.state = "done"
-    for wait in plan_waits:
-        if not wait.deadline_task_id:
-            _mark_wait_for_others(plan_map, wait)
+    _mark_waits_for_others(plan_map, plan_waits)
     return plan_map
 
 
@@ -95,22 +93,23 @@ def _mark_open(card: StepCard, wait: Wait) -> None:
     card.notes += _due_notes(wait)
 
 
-def _mark_wait_for_others(plan_map: ProcessMap, wait: Wait) -> None:
-    """Show a wait that has no task in this plan on the card that waits in its stage, or else on the stage itself."""
-    codes = ("", overview_code(wait.stage))
-    column = next((column for column in plan_map.columns if column.code in codes), None)
-    if column is None:
-        return
-    offices = wait.assignee_names
-    if len(offices) > 1:
-        offices = (ngettext("%(num)d office", "%(num)d offices", len(offices)),)
-    notes = [*map(Note, offices or (wait.name,)), *_due_notes(wait)]
-    waiting = (card for card in column.cards if card.state == "current" and card.step.element.user_task is None)
-    if card := next(waiting, None):
-        card.state = "late" if wait.is_late else "current"
-        card.notes += notes
-    else:
-        column.wait_notes += notes
+def _mark_waits_for_others(plan_map: ProcessMap, waits: Sequence[Wait]) -> None:
+    """Show each wait that has no task in this plan on the card that waits in its stage, or else on the stage."""
+    columns = {column.code: column for column in plan_map.columns}
+    for wait in waits:
+        column = columns.get(overview_code(wait.stage) if plan_map.has_stages else "")
+        if wait.deadline_task_id or column is None:
+            continue
+        offices = wait.assignee_names
+        if len(offices) > 1:
+            offices = (ngettext("%(num)d office", "%(num)d offices", len(offices)),)
+        notes = [*map(Note, offices or (wait.name,)), *_due_notes(wait)]
+        waiting = (card for card in column.cards if card.state == "current" and card.step.element.user_task is None)
+        if card := next(waiting, None):
+            card.state = "late" if wait.is_late else "current"
+            card.notes += notes
+        else:
+            column.wait_notes += notes
 
 
 def _due_notes(wait: Wait) -> list[Note]:
