@@ -16,6 +16,7 @@ from workflows.install import CONTRACTS
 from workflows.processes.contracts import shipped_process
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.paths import ProcessGraph
+from workflows.processes.stages.calls import called_processes
 from workflows.processes.step_edits import (
     UNIT,
     Condition,
@@ -23,7 +24,6 @@ from workflows.processes.step_edits import (
     StepEditRefused,
     change_step,
     insert_step,
-    read_step,
     remove_step,
 )
 from workflows.processes.whole_process import derive_whole_process
@@ -59,13 +59,39 @@ def layout(view, *, is_alongside=False):
     return [(column.stage.name, [step.element.id for step in column.steps]) for column in columns]
 
 
-def assert_true_to_the_diagram(diagram):
-    view = whole(diagram)
-    own = [step for step in view.steps if not step.calls]
-    tasks = [element.id for element in diagram.elements.values() if element.user_task]
-    assert sorted(step.element.id for step in own if step.element.user_task) == sorted(tasks)
+def tasks_and_calls(diagram, find, closed_calls, path=()):
+    """Yield the path to each user task, through every call except `closed_calls`, which stand for themselves."""
+    called = called_processes(diagram)
+    for element in diagram.elements.values():
+        place = (*path, element.id)
+        if element.user_task or place in closed_calls:
+            yield place
+        elif element.call:
+            yield from tasks_and_calls(find(called[element.id]), find, closed_calls, place)
+
+
+def assert_main_columns_are_in_order(view, graph):
+    """Check that a case can go from the first step of each main column to the first step of the next.
+
+    An event sub-process is exempt, because a message starts it. The national review screens plans in one.
+    """
+    elements = view.process.elements
+    main = [column for column in view.columns if column.steps and not column.is_alongside]
+    for left, right in pairwise(column.steps[0].own_id for column in main):
+        scope = elements.get(elements[left].scope)
+        if not (scope and scope.triggered_by_event):
+            assert right in graph.reachable((), left), f"{right} does not come after {left}"
+
+
+def assert_true_to_the_diagram(diagram, find=shipped_process):
+    view = whole(diagram, find)
+    shown = [((*step.calls, step.element.id), step.element) for step in view.steps]
+    closed_calls = {place for place, element in shown if element.call}
+    expected = sorted(tasks_and_calls(diagram, find, closed_calls))
+    assert sorted(place for place, element in shown if element.user_task or element.call) == expected
 
     graph = ProcessGraph(diagram)
+    assert_main_columns_are_in_order(view, graph)
     order = list(dict.fromkeys(step.own_id for step in view.steps))
     reached_without = {step: graph.reachable(graph.edges_leaving(step)) for step in order}
     reached = graph.reachable()
@@ -158,6 +184,7 @@ def test_parallel_stages_that_join_again_are_not_a_sequence(last_stage, after_b)
 
     view = whole(diagram)
 
+    assert_true_to_the_diagram(diagram)
     assert layout(view)[:2] == [("A", ["ask"]), ("B", ["legal", *after_b])]
     assert [name for name, _steps in layout(view)] == ["A", "B", "Z"]
     assert layout(view, is_alongside=True) == [("C", ["budget"])]
@@ -196,15 +223,14 @@ def test_a_changed_condition_marks_the_step_that_it_leads_to_or_else_the_one_bef
 
 
 def test_a_condition_that_the_dialog_adds_or_changes_marks_only_its_step():
-    file = "provincial-plan.bpmn"
-    files = bundle("provincial-plan")
+    file = "consultation.bpmn"
+    new = NewStep("ตรวจ", role="governor")
+    edit = insert_step(bundle("consultation"), file, new, before="plan_meeting")
     for only_if in (ONLY_IN_LAMPANG, (Condition(UNIT, "in", ("TH-50",)),)):
-        earlier = parse(files[file])
-        files = change_step(
-            files, file, "survey", replace(read_step(files, file, "survey").step, only_if=only_if)
-        ).files
+        earlier = parse(edit.files[file])
+        edit = change_step(edit.files, file, edit.step, replace(new, only_if=only_if))
 
-        assert changed_steps(earlier, parse(files[file]), {step.own_id for step in whole(earlier).steps}) == {"survey"}
+        assert changed_steps(earlier, parse(edit.files[file]), by_id(whole(earlier))) == {edit.step}
 
 
 @pytest.mark.parametrize(
