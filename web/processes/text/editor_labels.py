@@ -121,7 +121,6 @@ CUSTOM_PANEL: Final = (
     "Write a number, for example 7. Until then, {value} is used.",
     "Write a whole number from {min} to {max}. Until then, {value} is used.",
     "This date does not exist. The previous one is used until you fix it.",
-    "nothing to fix",
     "Not given",
     "Other (enter your own)",
     "Write it here",

@@ -3,8 +3,10 @@
 import io
 import re
 import sys
+from dataclasses import replace
 
 import pytest
+from flask import get_template_attribute
 from lxml import html
 from sqlalchemy import text
 
@@ -17,6 +19,7 @@ from tests.support.processes.changed_plans import ProductStory
 from tests.support.processes.customising import approve
 from tests.support.processes.drafts import ADMIN, FILE, PLAN, REVIEW
 from tests.support.processes.statutory_step import FIRST, SECOND
+from web.core.display.whole_process import process_map
 from workflows.organization.positions.appointments import appoint
 from workflows.organization.positions.substitute_rules import Substitutes, change_substitute_rule
 from workflows.organization.staff_import.applying import load_register_snapshot
@@ -153,6 +156,17 @@ def test_a_conditional_step_names_its_condition_on_its_card_and_its_page(product
 
     assert re.fullmatch("เฉพาะกรณี: .+ → .+", card.get("title"))
     assert card.get("title") in html.fromstring(admin.get(card.xpath("a/@href")[0]).text).xpath("//p/text()")
+
+
+def test_the_path_names_national_bodies_only_for_the_review(product):
+    with product.app.test_request_context(), product.engine.reading() as read:
+        plan_map = process_map(read, read.deployments.process(read.deployments.latest("provincial-plan").id))
+        for card in plan_map.columns[0].cards:
+            card.step = replace(card.step, is_conditional=True)
+        path = html.fromstring(get_template_attribute("macros/whole_process.html", "process_path")(plan_map, ""))
+
+    assert path.xpath("//li[span='ส่วนกลาง']/strong/text()") == [plan_map.main_columns[-2].label]
+    assert path.xpath("//li[1]/span")
 
 
 def test_a_returned_draft_shows_why_and_one_province_is_not_warned_about_others(product):
