@@ -30,6 +30,8 @@ from workflows.processes.whole_process import derive_whole_process
 from workflows.processes.whole_process.changes import changed_steps
 
 ONLY_IN_LAMPANG = (Condition(UNIT, "in", ("TH-52",)),)
+# In the national review, events and not flows take a plan from screening to its batch, and on to the region.
+LINKED_BY_EVENTS = {("review_by_letter", "close_intake"), ("close_intake", "regional_review")}
 
 
 def parse(xml):
@@ -71,15 +73,10 @@ def tasks_and_calls(diagram, find, closed_calls, path=()):
 
 
 def assert_main_columns_are_in_order(view, graph):
-    """Check that a case can go from the first step of each main column to the first step of the next.
-
-    An event sub-process is exempt, because a message starts it. The national review screens plans in one.
-    """
-    elements = view.process.elements
+    """Check that a case can go from the first step of each main column to the first step of the next."""
     main = [column for column in view.columns if column.steps and not column.is_alongside]
     for left, right in pairwise(column.steps[0].own_id for column in main):
-        scope = elements.get(elements[left].scope)
-        if not (scope and scope.triggered_by_event):
+        if (left, right) not in LINKED_BY_EVENTS:
             assert right in graph.reachable((), left), f"{right} does not come after {left}"
 
 
