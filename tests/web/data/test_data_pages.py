@@ -168,7 +168,7 @@ def test_a_citation_shows_its_own_number_and_source_after_a_revision_and_an_undo
         with site.product.engine.unit_of_work() as uow:
             undo_batches(uow.session, [batch], actor=SYSTEM, now=NOW)
     assert site.open(f"{citation}2").text("value") == "12 คน"
-    assert "undone" in site.text("superseded")
+    assert "withdrawn" in site.text("superseded")
     assert {site.browser.get(f"{site.url}{citation}{version}").status_code for version in (9, 2**40, 2**70)} == {404}
     assert not site.open("/data").text("measure")
     assert "No values yet" in site.open("/data?state=archived").text("measure")

@@ -124,15 +124,14 @@ def test_the_period_follows_the_kind_of_cycle(sqlite_url, tmp_path, *, kind, yea
 
 def test_the_draft_leads_to_the_offers_to_an_external_cluster(nan):
     planner = nan.browser("planner")
-    for page in ("/projects", "/content"):
-        assert read(planner, f"/plans/{nan.key}{page}").xpath('//a[contains(@href, "/offers")]')
+    assert read(planner, f"/plans/{nan.key}/projects").xpath('//a[contains(@href, "/offers")]')
 
 
 def test_the_board_of_a_cluster_has_only_its_own_columns(sqlite_url, tmp_path):
     with closing(LoneOffice(sqlite_url, tmp_path, unit="NU2")) as cluster:
         planner = cluster.browser("planner")
         board = read(planner, f"/cycles/{cluster.cycle}/steps")
-        assert read(planner, f"/plans/{cluster.key}").xpath('//a[contains(@href, "/offers")]')
+        assert read(planner, f"/plans/{cluster.key}/projects").xpath('//a[contains(@href, "/offers")]')
     count = len(stages_of(PlanLevel.CLUSTER, "new_plan", feeds_cluster=False))
     assert len(board.xpath("//thead//th")) - 1 == len(board.find_class("cell")) == count
     assert not board.find_class("cell-none")

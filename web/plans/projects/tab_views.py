@@ -12,7 +12,6 @@ from web.core.navigation import Link
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.page import offers_title
 from web.plans.projects.cluster_offers.task_panels import has_offers
-from web.plans.working_copy import plan_url_arguments
 from workflows.plans.content.offers.usage import proposal_usage
 from workflows.plans.models import Document
 from workflows.plans.states import PlanLevel
@@ -21,7 +20,8 @@ from workflows.plans.states import PlanLevel
 @blueprint.app_template_global()
 def project_views(plan: Document, current: str) -> list[Link]:
     """Return the views. `current` is projects, proposals or offers."""
-    url = partial(url_for, **plan_url_arguments(plan.plan_key))
+    cycle, _separator, unit = plan.plan_key.partition("/")
+    url = partial(url_for, cycle=cycle, unit=unit)
     with current_or_new_reading() as read:
         usage = proposal_usage(read.session, plan)
     views = [Link(_("Projects"), url("projects.index"), current == "projects")]

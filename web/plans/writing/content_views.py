@@ -47,7 +47,7 @@ def content_views(
 
 
 def _working_copy_views(page: PlanPage, space: Workspace) -> dict[str, Link]:
-    url = partial(url_for, **space.place)
+    url = partial(url_for, cycle=page.summary.cycle, unit=page.summary.unit)
     comment_count = len(others_at(space).comments)
     check_count = len(kinds_among(findings_at(space.whole)))
     return {

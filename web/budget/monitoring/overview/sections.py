@@ -178,7 +178,7 @@ def late_projects_section(overview: MonitoringOverview) -> MonitoringSection | N
     if not overview.knows_delays:
         notes.append(SummaryLine(_("No project has reported an expected end yet.")))
         notes += next_steps(overview, _("Record progress"), url_for("progress.form", year_id=year_id))
-        return MonitoringSection(SummaryLine(_("Late projects")), rows, notes)
+        return MonitoringSection(SummaryLine(_("Progress")), rows, notes)
     heading = _("Late projects: %(count)s of %(total)s", count=len(overview.late), total=len(funded))
     url = url_for("budget.projects", year_id=year_id, status=ProjectStatus.LATE)
     dated = _("Last report %(date)s", date=short_date(overview.reported_on))

@@ -75,12 +75,6 @@ def explain_refusal(task_id: str, error: EngineError) -> Refusal:
             )
             return Refusal(advice, [(_("Withdraw the submission"), url)])
         links = _ask_back_links(read, task, holding_tasks) if _is_removable(error) else _correction_links(read, task)
-        if error.facts.get("kind") == FinalReason.RECORDED and request_of_task(read.session, task.id):
-            advice = _(
-                "Your figures are already in the catalogue. To change one, open the data request, select the figure, "
-                "and choose “Correct a value” under “More”."
-            )
-            return Refusal(advice, links)
         return Refusal(describe_obstacle(read, task, error), links)
 
 
@@ -169,6 +163,13 @@ def describe_obstacle(read: Reading, task: Task, followed: TaskFollowed) -> str:
     """Say what prevents reopening. `task` supplies the diagram that names the steps."""
     facts = followed.facts
     kind = str(facts.get("kind") or "")
+    if kind == FinalReason.RECORDED and request_of_task(read.session, task.id):
+        return str(
+            _(
+                "Your figures are already in the catalogue. To change one, open the data request, select the figure, "
+                "and choose “Correct a value” under “More”."
+            )
+        )
     if kind in REASONS:
         return str(REASONS[kind])
     acted_at = facts.get("at")

@@ -16,7 +16,10 @@ class SenderUnknown(DomainError):
     """Expected a draft that an office of the province leads, but it names none; choose one."""
 
     code = "proposal_sender_unknown"
-    user_message = N_("Some ticked projects name no registered office. Match their names, or choose an office.")
+    user_message = N_(
+        "Some ticked projects name no registered office. Choose one. If it is not listed, ask the head of the "
+        "provincial office or an administrator to add it."
+    )
 
 
 class ProposedByAnother(DomainError):
