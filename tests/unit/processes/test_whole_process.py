@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import random
 from contextlib import suppress
+from dataclasses import replace
 from itertools import combinations, pairwise
 
 import pytest
@@ -15,8 +16,18 @@ from workflows.install import CONTRACTS
 from workflows.processes.contracts import shipped_process
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.paths import ProcessGraph
-from workflows.processes.step_edits import UNIT, Condition, NewStep, StepEditRefused, insert_step, remove_step
+from workflows.processes.step_edits import (
+    UNIT,
+    Condition,
+    NewStep,
+    StepEditRefused,
+    change_step,
+    insert_step,
+    read_step,
+    remove_step,
+)
 from workflows.processes.whole_process import derive_whole_process
+from workflows.processes.whole_process.changes import changed_steps
 
 ONLY_IN_LAMPANG = (Condition(UNIT, "in", ("TH-52",)),)
 
@@ -31,6 +42,21 @@ def whole(diagram, find=shipped_process):
 
 def by_id(view):
     return {step.element.id: step for step in view.steps}
+
+
+def staged(builder, **stage_names):
+    """Return a diagram in which each given element begins a stage with the given name."""
+    diagram = parse(builder.xml())
+    marked = {
+        key: replace(diagram.elements[key], properties={"saanphaen:stageName": name})
+        for key, name in stage_names.items()
+    }
+    return replace(diagram, elements={**diagram.elements, **marked})
+
+
+def layout(view, *, is_alongside=False):
+    columns = (column for column in view.columns if column.is_alongside == is_alongside)
+    return [(column.stage.name, [step.element.id for step in column.steps]) for column in columns]
 
 
 def assert_true_to_the_diagram(diagram):
@@ -122,3 +148,78 @@ def test_a_call_to_itself_or_to_an_unknown_or_long_process_is_one_step(called):
     view = whole(diagram, lambda process_id: shipped_process(process_id) if process_id in SHIPPED else None)
 
     assert (list(by_id(view)), view.has_stages) == (["ask", "call"], False)
+
+
+@pytest.mark.parametrize(("last_stage", "after_b"), [("sign", ["check"]), ("join", [])])
+def test_parallel_stages_that_join_again_are_not_a_sequence(last_stage, after_b):
+    builder = process("own").start().user_task("ask").parallel("split").user_task("legal").parallel("join")
+    builder.user_task("check").user_task("sign").end().at("split").user_task("budget").to("join")
+    diagram = staged(builder, ask="A", legal="B", budget="C", **{last_stage: "Z"})
+
+    view = whole(diagram)
+
+    assert layout(view)[:2] == [("A", ["ask"]), ("B", ["legal", *after_b])]
+    assert [name for name, _steps in layout(view)] == ["A", "B", "Z"]
+    assert layout(view, is_alongside=True) == [("C", ["budget"])]
+    assert list(
+        by_id(whole(parse(process("outer").start().call("call", "own").end().xml()), lambda _key: diagram))
+    ) == [
+        "ask",
+        "legal",
+        "budget",
+        "check",
+        "sign",
+    ]
+
+
+def test_a_stage_name_that_comes_again_after_another_stage_has_its_own_column():
+    builder = process("own").start().user_task("draft").user_task("check").user_task("hear").user_task("amend").end()
+
+    view = whole(staged(builder, draft="A", check="A", hear="B", amend="A"))
+
+    assert layout(view) == [("A", ["draft", "check"]), ("B", ["hear"]), ("A", ["amend"])]
+    assert not any(column.stage.returns_to for column in view.columns)
+
+
+@pytest.mark.parametrize(
+    ("review_if", "stop_if", "marked"), [("=total > 9", "=stop", "review"), ("=total > 1", "=halt", "ask")]
+)
+def test_a_changed_condition_marks_the_step_that_it_leads_to_or_else_the_one_before(review_if, stop_if, marked):
+    def diagram(review_if, stop_if):
+        builder = process("own").start().user_task("ask").exclusive("choice").otherwise().user_task("sign").end()
+        builder.at("choice").flow_if(review_if).task("prepare").user_task("review").to("sign")
+        return parse(builder.at("choice").flow_if(stop_if).end("stopped").xml())
+
+    changed = changed_steps(diagram("=total > 1", "=stop"), diagram(review_if, stop_if), {"ask", "review", "sign"})
+
+    assert changed == {marked}
+
+
+def test_a_condition_that_the_dialog_adds_or_changes_marks_only_its_step():
+    file = "provincial-plan.bpmn"
+    files = bundle("provincial-plan")
+    for only_if in (ONLY_IN_LAMPANG, (Condition(UNIT, "in", ("TH-50",)),)):
+        earlier = parse(files[file])
+        files = change_step(
+            files, file, "survey", replace(read_step(files, file, "survey").step, only_if=only_if)
+        ).files
+
+        assert changed_steps(earlier, parse(files[file]), {step.own_id for step in whole(earlier).steps}) == {"survey"}
+
+
+@pytest.mark.parametrize(
+    ("called", "back_to", "returns"),
+    [
+        ("inner", "ask", {"sign": ["ask"]}),
+        ("inner", "call", {"sign": ["check"]}),
+        ("unknown", "ask", {"call": ["ask"]}),
+    ],
+)
+def test_a_return_after_a_call_is_on_its_last_step(called, back_to, returns):
+    inner = parse(process("inner").start().user_task("check").user_task("sign").end().xml())
+    builder = process("own").start().user_task("ask").call("call", called).exclusive("agreed").otherwise().end()
+
+    view = whole(parse(builder.at("agreed").flow_if("=returned").to(back_to).xml()), {"inner": inner}.get)
+
+    shown = {step.element.id: [target.id for target in step.returns_to] for step in view.steps if step.returns_to}
+    assert shown == returns

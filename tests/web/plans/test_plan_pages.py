@@ -260,6 +260,7 @@ def test_the_diagram_opens_on_the_whole_process_and_shows_the_tokens_also_as_a_l
     whole = html.fromstring(browser.get(f"{LAMPANG}?tab=diagram").text)
     assert whole.xpath("//li[@data-state='current']/@data-map-step") == ["draft", "cluster_input"]
     assert {"work_plan", "survey"} <= set(whole.xpath("//li[@data-state='done']/@data-map-step"))
+    assert whole.xpath("//*[@data-map-step='consult/sign_invitation']/*[@class='map-return']")
     assert whole.xpath("//*[@data-map-stage='submission']/div/small/text()")[0].startswith("ภายใน")
     page = browser.get(whole.xpath("//a[contains(@href, 'run=')]/@href")[0]).text
     diagram = re.search(r'data-diagram="([^"]+)" data-tokens="([^"]+)"', page)
@@ -270,6 +271,19 @@ def test_the_diagram_opens_on_the_whole_process_and_shows_the_tokens_also_as_a_l
     answer = browser.get(unescape(diagram[1]))
     assert answer.mimetype == "application/xml"
     assert b"bpmn:definitions" in answer.data
+
+
+def test_the_whole_process_shows_who_else_is_awaited_and_how_late_they_are(drafting: Product) -> None:
+    handed_in(drafting, DocumentState.SUBMITTED, ReviewStage.POLICY)
+    page = html.fromstring(as_(drafting, PLANNER).get(f"{LAMPANG}?tab=diagram").text)
+    office, due = page.xpath("//*[@data-map-stage='review']//*[@class='map-note']/text()")
+    assert (office, due.split()[0]) == ("สำนักเลขาธิการคณะรัฐมนตรี", "ภายใน")
+
+    drafting.clock.advance(days=200)
+    page = html.fromstring(as_(drafting, "demo-nu1-office").get(f"{NU1}?tab=diagram").text)
+    (card,) = page.xpath("//*[@data-map-step='input_arrives'][@data-state='late']")
+    assert "2 หน่วยงาน" in card.text_content()
+    assert card.xpath("*[@data-tone='late']/text()")[0].startswith("เกินกำหนด")
 
 
 def test_a_moved_date_shows_the_first_one_and_the_reason(drafting: Product) -> None:

@@ -108,24 +108,48 @@ class _Arrangement:
         self._required = _required_steps(process, contracts.get(process.id, Contract(process.id)))
         stages = divide_into_stages(process) if declares_stages(process) else ()
         self._alongside = alongside_stages(stages)
-        self._stages = sorted(stages, key=lambda stage: stage.code in self._alongside)
+        main_steps = [key for stage in stages if stage.code not in self._alongside for key in self._shown_in(stage)]
+        self._stages = sorted(stages, key=lambda stage: self._stays_apart(stage, main_steps))
         self._usual = self._routes.usual_path({stage.elements[0] for stage in stages})
         groups = [stage.elements for stage in self._stages] or [tuple(self._routes.position)]
         self._column_of = {key: index for index, group in enumerate(groups) for key in _shown_elements(process, group)}
         self._keep_order()
 
     def whole_process(self) -> WholeProcess:
-        stages: Sequence[DiagramStage | None] = self._stages or [None]
+        if not self._stages:
+            return WholeProcess(self._process, (Column(None, tuple(self.as_one_column()), is_alongside=False),))
+        main: list[tuple[DiagramStage, list[str]]] = []
+        alongside: list[tuple[DiagramStage, list[str]]] = []
+        for index, stage in enumerate(self._stages):
+            steps = self._elements_in(index)
+            previous = main[-1][1] if main else []
+            if stage.code in self._alongside:
+                alongside.append((stage, steps))
+            elif previous and steps and self._routes.are_parallel_until_join(previous[0], steps[0]):
+                # A stage goes on until the next one begins, but its steps after the join are on the main path.
+                joined = [key for key in steps if self._routes.leads_to(previous[0], key)]
+                previous.extend(joined)
+                alongside.append((stage, [key for key in steps if key not in joined]))
+            else:
+                main.append((stage, steps))
         columns = (
-            Column(
-                stage, tuple(self._steps(self._elements_in(index))), stage is not None and stage.code in self._alongside
-            )
-            for index, stage in enumerate(stages)
+            Column(stage, tuple(self._steps(steps)), is_alongside=group is alongside)
+            for group in (main, alongside)
+            for stage, steps in group
         )
         return WholeProcess(self._process, tuple(columns))
 
     def as_one_column(self) -> list[ShownStep]:
         return list(self._steps(key for index in range(len(self._stages) or 1) for key in self._elements_in(index)))
+
+    def _shown_in(self, stage: DiagramStage) -> list[str]:
+        return _shown_elements(self._process, stage.elements)
+
+    def _stays_apart(self, stage: DiagramStage, main_steps: Sequence[str]) -> bool:
+        """Return whether a stage is on a branch that never joins the main path again."""
+        return stage.code in self._alongside and not any(
+            self._routes.leads_to(step, other) for step in self._shown_in(stage) for other in main_steps
+        )
 
     def _keep_order(self) -> None:
         """Move a step to an earlier column if it comes before a step there. A return to rework is no such order."""
@@ -148,10 +172,17 @@ class _Arrangement:
             yield from _in_place_of(step, called) if called else [step]
             previous = element_id
 
+    def _first_shown(self, element_id: str) -> Element:
+        """Return an element, or the first of the steps that stand in its place."""
+        called = self._called_steps.get(element_id)
+        return called[0].element if called else self._process.elements[element_id]
+
     def _step(self, element_id: str, previous: str) -> ShownStep:
         routes = self._routes
         element = self._process.elements[element_id]
-        returns = routes.return_targets(element_id, self._column_of) if element.user_task else []
+        returns = routes.return_targets(element_id, self._column_of) if element.user_task or element.call else []
+        if self._called_steps.get(element_id) and element_id in routes.next_steps(element_id, self._column_of):
+            returns.append(element_id)
         onward = routes.next_steps(previous, self._column_of) if previous else set()
         # The last step shown of a called process is not the last one of every case if it is conditional.
         is_previous_certain = not any(step.is_conditional for step in self._called_steps.get(previous, ())[-1:])
@@ -161,7 +192,7 @@ class _Arrangement:
             calls=(),
             is_conditional=element_id not in self._usual,
             must_stay=element_id in self._required,
-            returns_to=tuple(self._process.elements[key] for key in returns),
+            returns_to=tuple(self._first_shown(key) for key in returns),
             follows_previous=element_id in onward
             and is_previous_certain
             and routes.is_rework(previous) == routes.is_rework(element_id),
@@ -170,12 +201,18 @@ class _Arrangement:
 
 
 def _in_place_of(call: ShownStep, called: Sequence[ShownStep]) -> list[ShownStep]:
-    """Return the steps of a called process as they stand in the caller's column."""
-    first, *others = (
+    """Return the steps of a called process as they stand in the caller's column.
+
+    The last usual step shows the returns that follow the call.
+    """
+    steps = [
         replace(step, calls=(call.element.id, *step.calls), is_conditional=step.is_conditional or call.is_conditional)
         for step in called
-    )
-    return [replace(first, follows_previous=call.follows_previous, is_parallel=call.is_parallel), *others]
+    ]
+    steps[0] = replace(steps[0], follows_previous=call.follows_previous, is_parallel=call.is_parallel)
+    last = max((index for index, step in enumerate(called) if not step.is_conditional), default=-1)
+    steps[last] = replace(steps[last], returns_to=(*steps[last].returns_to, *call.returns_to))
+    return steps
 
 
 def _shown_elements(process: Process, element_ids: Sequence[str]) -> list[str]:
