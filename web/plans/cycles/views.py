@@ -66,6 +66,7 @@ class AwaitedStep:
     # The days overdue, or else the days left.
     working_days: int
     opened_at: dt.datetime
+    task_id: str  # the most urgent of its tasks
 
 
 @blueprint.app_template_global()
@@ -212,6 +213,7 @@ def cycle_header_context(read: Reading, code: str) -> dict[str, object]:
         else url_for("project_search.index", cycle=code),
         "has_decisions": bool(decided_in_cycle(read.session, cycle, sight(), body=None, before=None, limit=1)),
         "waiting": _awaited_steps(page.open_steps if sight().is_national else _cycle_wide_steps(page.open_steps)),
+        "own_groups": current_user.actor.groups,
         "whom": cache(partial(describe_candidate_positions, read)),
         "intake_closed": may_manage_all_cycles() and commands.is_intake_closed(read, cycle),
     }
@@ -240,6 +242,7 @@ def _awaited_steps(steps: Sequence[StepView]) -> list[AwaitedStep]:
                 due=first.due,
                 working_days=days,
                 opened_at=first.opened_at,
+                task_id=first.task_id,
             )
         )
     return sorted(awaited, key=lambda waiting: waiting.due or latest)

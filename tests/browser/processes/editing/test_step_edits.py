@@ -55,6 +55,7 @@ def test_a_legal_review_with_a_new_role_is_proposed_within_12_clicks(desk, addre
     expect(desk.locator("[data-deadline-warning]")).to_contain_text(f"“{REVIEW}” ใช้เวลาได้ไม่เกิน", timeout=20_000)
     expect(desk.locator("[data-map-step][data-state=added]")).to_contain_text("นิติกร")
     assert_accessible(desk, "step-inserted")
+    desk.locator("[data-map-step][data-state=added]").click(trial=True)
     desk.get_by_role("button", name="แก้ไขกำหนดเวลา").click()
     expect(dialog.get_by_label("กี่วัน")).to_have_value("10")
     desk.keyboard.press("Escape")

@@ -180,10 +180,20 @@ export function startStepDialog(file, onSubmit) {
     changeList(button);
     onChanged();
   });
-  form.addEventListener("submit", (event) => {
+  form.addEventListener("submit", async (event) => {
     event.preventDefault();
     event.stopPropagation();
-    onSubmit({ ...readFields(form), ...place });
+    const [submit] = findAll(form, "[type=submit]");
+    if (submit.hasAttribute("aria-busy")) return;
+    const label = submit.textContent;
+    submit.textContent = submit.dataset.busyLabel ?? label;
+    submit.setAttribute("aria-busy", "true");
+    try {
+      await onSubmit({ ...readFields(form), ...place });
+    } finally {
+      if (submit.textContent === submit.dataset.busyLabel) submit.textContent = label;
+      submit.removeAttribute("aria-busy");
+    }
   });
   // A click beside the dialog must not discard what was entered.
   dialog.addEventListener("click", (event) => {
