@@ -54,7 +54,7 @@ def delay_map(extent: VisibleUnits, board_rows: Iterable[DeadlineBoardRow]) -> A
             place.code,
             area_name(place.code),
             None,
-            url=url_for("deadlines.index", unit=place.code, _anchor="work"),
+            url=url_for("deadlines.index", unit=place.code, _anchor="work") if place.code in rows else "",
             category=delay_category(rows.get(place.code)),
         )
         for place in provinces

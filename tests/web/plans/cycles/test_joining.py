@@ -67,7 +67,7 @@ def test_a_region_joins_by_one_tick_and_only_what_was_shown_is_added(product: Pr
     assert product.open(f"{CYCLE}/TH-58") == []
     board = clerks.send(NESDC, more, "/units#will")
 
-    assert len(rows(html.tostring(board, encoding="unicode"))) == 17 + 4
+    assert len(board.xpath("//td/span[@role='img']")) == 17 + 4
     assert due(product, "TH-57") == product.day(14)
     own = clerks.read(NESDC, f"/cycles/{CYCLE}/calendar").xpath("//tr[starts-with(@id, 'due-work_plan-')]//summary")
     assert [line.text for line in own] == ["17 หน่วยงานที่เข้ารอบภายหลัง"]

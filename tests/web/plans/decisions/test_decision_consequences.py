@@ -60,7 +60,7 @@ def test_the_answer_to_a_postponement_is_a_task_on_the_bodys_date_beside_its_nex
     assert owed not in desk.get(cycle).text
     assert text_of(bodies.page(meeting).text, "//*[@data-remarks]//li").endswith("งบจากแผนภาค")
     assert f"{DOUBT} ตอบแล้ว" in text_of(desk.get(f"{cycle}/decisions").text, "//main")
-    assert DOUBT not in desk.get(f"{cycle}/remarks", follow_redirects=True).text
+    assert 'id="remarks"' not in desk.get(f"{cycle}/decisions").text
 
 
 @once_screened
