@@ -35,7 +35,7 @@ def visible_action_plan(read: Reading, document_id: int) -> Document:
 
 
 def action_plan_tabs(document: Document, current: str) -> tuple[list[Link], list[Link]]:
-    """Return the tabs and, on a page of replies, its views. Replies gets a tab once the plan has received one."""
+    """Return the tabs and, on a page of replies, its views. Replies gets a tab once it holds or awaits one."""
     url = partial(url_for, document_id=document.id)
     plan_url = partial(url_for, "plans.plan", **plan_url_arguments(document.plan_key))
     replies = _reply_pages(document)
@@ -58,8 +58,9 @@ def action_plan_tabs(document: Document, current: str) -> tuple[list[Link], list
 def _reply_pages(document: Document) -> dict[str, Link]:
     with current_or_new_reading() as read:
         recorded = recorded_replies(read.session, document)
+    is_screened = recorded.has_screening or document.submitted_at is not None
     pages = (
-        ("screening", _("Screening results"), "screening.page", recorded.has_screening),
+        ("screening", _("Screening results"), "screening.page", is_screened),
         ("ministries", _("Requests to ministries"), "ministry_answers.page", recorded.has_ministry_answers),
         ("objections", _("Agencies' plans and objections"), "objections.page", recorded.has_agency_plans),
     )
