@@ -4,7 +4,7 @@
 const CONDITIONS = "[data-setting=only_if]";
 
 /** @type {(parent: ParentNode, selector: string) => HTMLSelectElement | null} */
-const listIn = (parent, selector) => parent.querySelector(`select${selector}`);
+const findList = (parent, selector) => parent.querySelector(`select${selector}`);
 
 /**
  * Give a list the options of another. A choice that is no longer offered stays, and the server explains its refusal.
@@ -32,7 +32,7 @@ function adaptConditions(fields, other) {
   fields.querySelector(CONDITIONS)?.parentElement?.remove();
   if (!conditions?.parentElement) return;
   const blankRow = /** @type {HTMLTemplateElement} */ (conditions.querySelector("template")).content;
-  for (const row of rows) offer(listIn(row, "[data-column=subject]"), listIn(blankRow, "[data-column=subject]"));
+  for (const row of rows) offer(findList(row, "[data-column=subject]"), findList(blankRow, "[data-column=subject]"));
   conditions.prepend(...rows);
   fields.querySelector("[data-setting=due]")?.parentElement?.before(conditions.parentElement);
 }
@@ -44,9 +44,9 @@ function adaptConditions(fields, other) {
  */
 export function adaptToPlace(fields, html) {
   const other = document.createRange().createContextualFragment(html);
-  offer(listIn(fields, "[name=role]"), listIn(other, "[name=role]"));
-  const returns = listIn(fields, "[name=return_to]");
+  offer(findList(fields, "[name=role]"), findList(other, "[name=role]"));
+  const returns = findList(fields, "[name=return_to]");
   if (!returns?.dataset.chosen) returns?.replaceChildren();
-  offer(returns, listIn(other, "[name=return_to]"));
+  offer(returns, findList(other, "[name=return_to]"));
   adaptConditions(fields, other);
 }
