@@ -119,11 +119,6 @@ def steps_of(xml: bytes, process_id: str) -> tuple[Step, ...]:
     return tuple(sorted(steps, key=lambda step: places.get(step.element_id, len(places))))
 
 
-def find_diagram_step(xml: bytes, process_id: str, element_id: str) -> Step | None:
-    """Return one step, None when the diagram has none with this id."""
-    return next((step for step in steps_of(xml, process_id) if step.element_id == element_id), None)
-
-
 def _elements(process: etree._Element) -> Iterator[etree._Element]:
     steps, waits = ({f"{BPMN}{name}" for name in names} for names in (STEP_TAGS, WAIT_TAGS))
     for element in process.iter():

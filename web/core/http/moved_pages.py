@@ -9,8 +9,7 @@ from werkzeug.wrappers import Response
 
 
 def redirect_with_filters(url: str) -> Response:
-    """Redirect to a URL of this site, and add the request's query arguments to those that it has."""
-    address, anchor_mark, anchor = url.partition("#")
+    """Redirect to a URL of this site without an anchor, and add the request's query arguments to it."""
     if filters := urlencode(list(request.args.items(multi=True))):
-        address += ("&" if "?" in address else "?") + filters
-    return redirect(address + anchor_mark + anchor, code=303)
+        url += ("&" if "?" in url else "?") + filters
+    return redirect(url, code=303)

@@ -39,7 +39,7 @@ from workflows.plans.models import (
     Observation,
     PlanStep,
 )
-from workflows.plans.rules.steps import ANSWER_REJECTION_STEP, COLLECTION_CLOSING_STEPS
+from workflows.plans.rules.steps import ANSWER_REJECTION_STEP, CLOSE_INTAKE_STEP, COLLECTION_CLOSING_STEPS
 from workflows.plans.schedule.cycles import find_cycle, find_cycle_due, get_cycle
 from workflows.plans.schedule.imposed_dates import last_return, resubmission_deadline
 from workflows.plans.states import CarriedBy, DocumentState, PlanLevel, ReviewStage, StepState
@@ -312,7 +312,7 @@ def _ended_plan_effects(uow: UnitOfWork, event: engine.events.TaskCompleted) -> 
 
 
 _EFFECTS_BY_STEP: Final[Mapping[tuple[str, str], Callable[..., Iterable[Effect]]]] = {
-    ("national-review", "close_intake"): _plans_missing_batch,
+    CLOSE_INTAKE_STEP: _plans_missing_batch,
     ("cluster-plan", "close_gathering"): _closed_cluster_intake_effects,
     ("provincial-plan", ANSWER_REJECTION_STEP): _ended_plan_effects,
     ("cluster-plan", ANSWER_REJECTION_STEP): _ended_plan_effects,

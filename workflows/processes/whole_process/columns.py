@@ -208,7 +208,7 @@ class _Arrangement:
 
 
 def _in_place_of(call: ShownStep, called: Sequence[ShownStep]) -> list[ShownStep]:
-    """Return the steps of a called process as they stand in the caller's column.
+    """Return the steps of a called process as the caller's column shows them.
 
     The last usual step shows the returns that follow the call.
     """

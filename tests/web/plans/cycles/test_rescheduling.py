@@ -136,7 +136,7 @@ def test_a_date_in_the_past_says_what_closes_at_once(product: Product) -> None:
     assert "consolidate" in product.open(cluster)
     waits_for = product.task(cluster, "consolidate").name
     board, listed, plan = (
-        html.fromstring(browser.get(one).text) for one in (f"/cycles/{CYCLE}/steps", "/plans", f"/plans/{cluster}")
+        html.fromstring(browser.get(url).text) for url in (f"/cycles/{CYCLE}/steps", "/plans", f"/plans/{cluster}")
     )
     assert waits_for in text_at_xpath(plan, "//p[contains(@class, 'answer')]")
     assert waits_for in text_at_xpath(listed, f"//tr[th/a/@href='/plans/{cluster}']")

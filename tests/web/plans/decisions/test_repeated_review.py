@@ -85,7 +85,7 @@ def test_answers_reach_cabinet_with_their_files_and_each_decision_keeps_its_meet
     task, other = (about(bodies, "cabinet_resolution", unit) for unit in BOTH)
     bodies.post(other, "/claim", {})
     bodies.post(task, "/agenda", {"other": other.id})
-    assert [one for one in messages(bodies, CABINET) if "ยกเลิกแล้ว" in one] == []
+    assert [text for text in messages(bodies, CABINET) if "ยกเลิกแล้ว" in text] == []
     assert [one for one in messages(bodies, CABINET) if one.endswith("ทุกแผนยังรอการพิจารณาตามเดิม")]
     task = bodies.task("cabinet_resolution")
     said = MEETING | {f"v:outcomes:s{row}:decision": "approve" for row in (0, 1)}
