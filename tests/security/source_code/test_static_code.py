@@ -75,7 +75,8 @@ ALLOWED = {
     ("web/core/search/excerpts.py", "raw markup"): "every piece goes through Markup.format or join, which escape",
     ("web/core/search/pages.py", "raw markup"): "only strips the tags of the shipped help pages",
     ("web/frontend/src/app/search-dialog.js", "raw markup"): "results made by a template, which has escaped them",
-    ("web/frontend/src/modeler/index.js", "raw markup"): "stage buttons made by a template, which has escaped them",
+    ("web/frontend/src/modeler/index.js", "raw markup"): "a view made by a template, which has escaped it",
+    ("web/frontend/src/modeler/views.js", "raw markup"): "stage buttons made by a template, which has escaped them",
     ("web/plans/cycles/labels.py", "raw markup"): "an empty one, where there is no icon",
     (
         "web/deadlines/overview/labels.py",
@@ -91,6 +92,8 @@ ALLOWED = {
     ("web/frontend/src/modeler/comments.js", "raw markup"): "a list made by a template, which has escaped it",
     ("web/frontend/src/modeler/step-edits.js", "raw markup"): "escaped templates, and a button built with textContent",
     ("web/frontend/src/steps/step-dialog.js", "raw markup"): "fields made by a template, which has escaped them",
+    ("web/frontend/src/steps/other-place.js", "raw markup"): "fields made by a template, which has escaped them",
+    ("web/processes/editor/whole_view.py", "raw markup"): "a view made by a template, which has escaped it",
     ("web/frontend/src/app/errors.js", "raw markup"): "parses an answer of our own and takes its text",
     ("web/frontend/src/app/ranking.js", "raw markup"): "reloads its own page, which the server has escaped",
     ("web/frontend/src/app/door.js", "raw markup"): "parts of its own page, which the server has escaped",

@@ -56,6 +56,12 @@ def alternatives(query: str, speller: Speller) -> Iterator[SearchTerms]:
     yield from speller.corrections(SearchTerms.parse(_THAI_PHRASE.sub(_around_long_words, expanded.text)))
 
 
+def mistypings(query: str, terms: SearchTerms, speller: Speller) -> Iterator[SearchTerms]:
+    """Yield what a search may have meant if it has matched only by accident: its corrections, then the other layout."""
+    yield from speller.corrections(terms)
+    yield SearchTerms.parse(in_other_layout(query))
+
+
 def _around_long_words(thai_match: re.Match[str]) -> str:
     """Split a Thai phrase around its long words. The short pieces of a misspelt word stay together."""
     runs = groupby(split_into_tokens(thai_match[0]), key=lambda word: len(word) >= _LONG_WORD)
