@@ -7,6 +7,7 @@ message. A rejected command changes nothing. A failure inside a running process 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from http import HTTPStatus
 from typing import TYPE_CHECKING, ClassVar
 
 if TYPE_CHECKING:
@@ -19,10 +20,11 @@ class EngineError(Exception):
     """The engine rejected the command.
 
     The base class of the errors raised for a rejected command. `code` is a stable identifier, `message` is an English
-    explanation, and `facts` is a dictionary of details.
+    explanation, `facts` is a dictionary of details, and `status` is the HTTP status that suits the error.
     """
 
     code: ClassVar[str] = "engine_error"
+    status: ClassVar[HTTPStatus] = HTTPStatus.INTERNAL_SERVER_ERROR
 
     def __init__(self, message: str | None = None, **facts: object) -> None:
         self.message = message or (type(self).__doc__ or "").strip().splitlines()[0]
@@ -37,6 +39,7 @@ class NotFound(EngineError):
     """
 
     code = "not_found"
+    status = HTTPStatus.NOT_FOUND
 
 
 class ProcessNotFound(NotFound):
@@ -100,6 +103,7 @@ class StateConflict(EngineError):
     """
 
     code = "state_conflict"
+    status = HTTPStatus.CONFLICT
 
 
 class TaskNotActive(StateConflict):
@@ -208,6 +212,7 @@ class NotAuthorized(EngineError):
     """
 
     code = "not_authorized"
+    status = HTTPStatus.FORBIDDEN
 
 
 class DecidedByOthers(NotAuthorized):
@@ -226,6 +231,7 @@ class InvalidVariables(EngineError):
     """
 
     code = "invalid_variables"
+    status = HTTPStatus.UNPROCESSABLE_ENTITY
 
 
 class LimitExceeded(EngineError):
@@ -235,6 +241,7 @@ class LimitExceeded(EngineError):
     """
 
     code = "limit_exceeded"
+    status = HTTPStatus.REQUEST_ENTITY_TOO_LARGE
 
 
 class InvalidArgument(EngineError):
@@ -244,6 +251,7 @@ class InvalidArgument(EngineError):
     """
 
     code = "invalid_argument"
+    status = HTTPStatus.UNPROCESSABLE_ENTITY
 
 
 class ChangeRefused(EngineError):
@@ -262,6 +270,7 @@ class ExpressionError(EngineError):
     """
 
     code = "expression_error"
+    status = HTTPStatus.UNPROCESSABLE_ENTITY
 
 
 class DatabaseUnavailable(EngineError):
@@ -272,6 +281,7 @@ class DatabaseUnavailable(EngineError):
     """
 
     code = "database_unavailable"
+    status = HTTPStatus.SERVICE_UNAVAILABLE
 
 
 class StateUnreadable(DatabaseUnavailable):
@@ -290,6 +300,7 @@ class DeploymentRejected(EngineError):
     """
 
     code = "deployment_rejected"
+    status = HTTPStatus.UNPROCESSABLE_ENTITY
 
     def __init__(self, problems: Sequence[Problem]) -> None:
         self.problems = tuple(problems)

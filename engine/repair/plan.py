@@ -6,6 +6,7 @@ import datetime as dt
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
+from http import HTTPStatus
 from typing import Final
 
 from engine import codec
@@ -121,6 +122,7 @@ class RepairRefused(EngineError):
     """
 
     code = "repair_refused"
+    status = HTTPStatus.CONFLICT
 
     def __init__(self, verdict: RepairVerdict) -> None:
         self.verdict = verdict

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import ClassVar
+from http import HTTPStatus
+from typing import ClassVar, Final
 
 
 def N_(text: str) -> str:  # noqa: N802 - the conventional name in gettext
@@ -10,13 +11,19 @@ def N_(text: str) -> str:  # noqa: N802 - the conventional name in gettext
     return text
 
 
-class DomainError(Exception):
-    """The domain rejected the action; nothing has changed.
+CHANGED_MEANWHILE: Final = N_("Someone else changed this after you opened it. Check the current status and decide again.")
+REASON_FIELDS: Final = ("comment", "answers", "outcomes", "reason", "note")
+"""The keys under which forms ask for a reason."""
 
-    A business rule refused the action, and nothing was changed.
-    """
+
+class DomainError(Exception):
+    """The domain rejected the action; nothing has changed."""
 
     code: ClassVar[str] = "domain_error"
+    status: ClassVar[HTTPStatus] = HTTPStatus.UNPROCESSABLE_ENTITY
+    """The status of a response that reports the error. `CONFLICT` means that the data or its state has changed."""
+    fields: ClassVar[tuple[str, ...]] = ()
+    """The keys of the form fields in which the user can fix the error. The first one that a form has shows it."""
     user_message: ClassVar[str] = ""
     """Tells the user what is wrong and what to do. Mark it with `N_`, so that pages can translate it."""
 
@@ -24,6 +31,12 @@ class DomainError(Exception):
         self.message = message or (type(self).__doc__ or "").strip().splitlines()[0]
         self.facts = facts
         super().__init__(self.message)
+
+    @property
+    def field_keys(self) -> tuple[str, ...]:
+        """The keys of the fields that may show this error. One that was raised with `field` names that one first."""
+        field = self.facts.get("field")
+        return (field, *self.fields) if isinstance(field, str) else self.fields
 
 
 class ValueRefused(DomainError):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -9,6 +11,7 @@ class MeasureNotFound(DomainError):
     """The measure, series or value does not exist in a catalogue that this person may read."""
 
     code = "data_not_found"
+    status = HTTPStatus.NOT_FOUND
 
 
 class MeasureExists(DomainError):
@@ -64,6 +67,7 @@ class DataChanged(DomainError):
     """Someone else changed this measure or value in the meantime."""
 
     code = "data_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Someone else changed this data in the meantime. Review it and save again.")
 
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
+from http import HTTPStatus
 from typing import Final
 
 from sqlalchemy import Select, func, select
@@ -30,6 +31,7 @@ class WordingChanged(DomainError):
     """
 
     code = "conflict"
+    status = HTTPStatus.CONFLICT
 
 
 def lookup_order(name: str) -> list[str]:

@@ -16,6 +16,7 @@ class OfficeExists(DomainError):
     """Expected an office that is not there yet, but the province has one of this name."""
 
     code = "office_exists"
+    fields = ("name",)
     user_message = N_("The province has an office of this name already. Use that one, or give another name.")
 
 
@@ -39,6 +40,7 @@ class UnknownPerson(DomainError):
     """Expected a person of the register, but there is none with this id."""
 
     code = "unknown_person"
+    fields = ("person",)
     user_message = N_("This person is not in the register. Search for the name again.")
 
 
@@ -53,6 +55,7 @@ class PeriodRefused(DomainError):
     """Expected a period that ends after it begins, but it does not."""
 
     code = "period_refused"
+    fields = ("end", "start")
     user_message = N_("The last day must not be before the first. Correct one of them.")
 
 
@@ -60,6 +63,7 @@ class PositionTaken(DomainError):
     """Expected a position that is free in this period, but somebody holds it."""
 
     code = "position_taken"
+    fields = ("start",)
     user_message = N_("Somebody holds this position in that period. Choose other days, or end their term first.")
 
 

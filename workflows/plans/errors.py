@@ -6,7 +6,9 @@ committee or official who decides on it, and an observation is a body's remark f
 
 from __future__ import annotations
 
-from workflows.core.errors import N_, DomainError
+from http import HTTPStatus
+
+from workflows.core.errors import CHANGED_MEANWHILE, N_, REASON_FIELDS, DomainError
 
 
 class PlanNotFound(DomainError):
@@ -16,6 +18,7 @@ class PlanNotFound(DomainError):
     """
 
     code = "plan_not_found"
+    status = HTTPStatus.NOT_FOUND
 
 
 class CycleRefused(DomainError):
@@ -63,6 +66,7 @@ class CalendarRefused(DomainError):
     """Expected a due date for every step of the calendar, but some are missing or wrong."""
 
     code = "calendar_refused"
+    fields = ("calendar",)
     user_message = N_("Every step needs its date. Fill in those that are missing.")
 
 
@@ -70,6 +74,7 @@ class EditionFrozen(DomainError):
     """Expected a draft, but the edition was submitted or decided and does not change any more; make a new one."""
 
     code = "edition_frozen"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This edition has been submitted and is read-only. Start a new edition.")
 
 
@@ -87,6 +92,7 @@ class PlanClosed(DomainError):
     """Expected a plan that is being worked on, but it was published, kept unchanged or rejected."""
 
     code = "plan_closed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("The work on this plan has ended, so nothing in it can be changed.")
 
 
@@ -94,6 +100,7 @@ class ReasonRequired(DomainError):
     """Expected a reason for this outcome, but there is none."""
 
     code = "reason_required"
+    fields = REASON_FIELDS
     user_message = N_("This outcome requires a reason.")
 
 
@@ -104,12 +111,14 @@ class NotTheEndingBody(DomainError):
     """
 
     code = "not_the_ending_body"
+    fields = ("outcomes",)
 
 
 class ObservationRequired(DomainError):
     """Expected an observation with an approval "with observations", but there is none."""
 
     code = "observation_required"
+    fields = ("observations", "outcomes")
     user_message = N_(
         "An outcome “with observations” needs at least one observation. Write it, or choose another outcome."
     )
@@ -119,6 +128,7 @@ class NotCorrectable(DomainError):
     """Expected a decision that can be corrected, but later work depends on it or another version has replaced it."""
 
     code = "not_correctable"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Someone has already acted on or corrected this decision. Check the current status.")
 
 
@@ -126,6 +136,7 @@ class ProofRequired(DomainError):
     """Expected the proof that an observation was answered, but there is none."""
 
     code = "proof_required"
+    fields = ("answer",)
     user_message = N_("Say where and how the remark is answered.")
 
 
@@ -147,6 +158,7 @@ class EditionCannotAnswer(DomainError):
     """Expected an edition written after the remark and not returned, but got another; choose a later one."""
 
     code = "edition_cannot_answer"
+    fields = ("edition",)
     user_message = N_(
         "This edition was sent back or is older than a remark, so it cannot answer it. Send a later edition, or carry "
         "the remark over with a reason."
@@ -185,6 +197,7 @@ class AgendasChanged(DomainError):
     """
 
     code = "agendas_changed"
+    user_message = CHANGED_MEANWHILE
 
 
 class NoticeTooShort(DomainError):
@@ -194,6 +207,7 @@ class NoticeTooShort(DomainError):
     """
 
     code = "notice_too_short"
+    fields = ("meeting_date",)
 
 
 class LetterRequired(DomainError):

@@ -25,16 +25,11 @@ TOLD_BY_ITS_VIEW = {"change_refused"}  # by the fact `why`
 SAID_BY_STATUS = {"not_authorized", "limit_exceeded"}
 """Their status is their rule, as it is of all that is not found."""
 SOMEBODY_WAS_FASTER = {
-    "agendas_changed",
-    "changed_meanwhile",
     "concurrent_update",
     "conflict",
-    "enclosure_rule_changed",
-    "list_changed",
     "role_renamed",
     "shown_changed",
     "state_conflict",
-    "substitutes_changed",
 }
 
 
@@ -70,6 +65,7 @@ def test_each_code_has_its_rule_or_is_named_here_with_why_it_needs_none() -> Non
     assert without == NOT_FROM_A_PAGE | NO_REFUSAL | TOLD_BY_ITS_VIEW | SAID_BY_STATUS | SOMEBODY_WAS_FASTER
     assert all(told[code] == describe_form_refusal(Exception(), 409) for code in SOMEBODY_WAS_FASTER)
     assert set(ENGINE_MESSAGES) <= set(found)
+    assert not [code for code in told if code.endswith("not_found")]
     assert told["role_name_taken"] == "Another role has this name. Give another one."
     assert told["task_already_claimed"].startswith("Someone else has claimed this task.")
 

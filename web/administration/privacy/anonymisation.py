@@ -20,7 +20,7 @@ from web.administration.privacy.inventory import BY_TABLE, PERSONAL
 from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.person import DataSubject, PersonUnknown
 from web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
-from workflows.core.errors import N_, DomainError
+from workflows.core.errors import N_, REASON_FIELDS, DomainError
 from workflows.core.search.indexing import remove_name_from_index
 from workflows.organization.name_order import name_order
 from workflows.organization.positions.capacities import capacities_of
@@ -68,6 +68,7 @@ class ReasonNeeded(DomainError):
     """Expected a reason, but there is none."""
 
     code = "reason_required"
+    fields = REASON_FIELDS
     user_message = N_("This outcome requires a reason.")
 
 

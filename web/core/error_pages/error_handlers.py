@@ -14,16 +14,7 @@ from werkzeug.exceptions import HTTPException, InternalServerError
 
 from engine import (
     DatabaseUnavailable,
-    DeploymentRejected,
     EngineError,
-    ExpressionError,
-    InvalidArgument,
-    InvalidVariables,
-    LimitExceeded,
-    NotAuthorized,
-    NotFound,
-    RepairRefused,
-    StateConflict,
     StateUnreadable,
 )
 from web.core.composition import has_saved
@@ -60,69 +51,14 @@ RETRY_AFTER = "10"
 PROBLEM_HEADER = "X-Saanphaen-Problem"  # read by sessions.js
 # The key in `app.extensions` of a function from the accounts package that explains why a session ended.
 SIGNED_OUT_TEXT_HOOK = "saanphaen_why_signed_out"
-_STATUS: tuple[tuple[type[Exception], int], ...] = (
-    (DatabaseUnavailable, 503),
-    (NotFound, 404),
-    (NotAuthorized, 403),
-    (StateConflict, 409),
-    (RepairRefused, 409),
-    (LimitExceeded, 413),
-    (InvalidVariables, 422),
-    (InvalidArgument, 422),
-    (ExpressionError, 422),
-    (DeploymentRejected, 422),
-)
 _NUMBER_OUT_OF_RANGE = frozenset({"22003"})  # PostgreSQL's SQLSTATE; SQLite's driver raises OverflowError
 _DENIED = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND})
 _REFUSED = frozenset({HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY})
-# The HTTP status for the `code` of a `DomainError`. Code 409 means that the data or its state has changed.
-DOMAIN_STATUS = {
-    "not_authorized": 403,
-    "conflict": 409,
-    **dict.fromkeys(("conversation_closed", "note_already_answered"), 409),
-    "budget_changed": 409,
-    "partnership_changed": 409,
-    **dict.fromkeys(("survey_changed", "survey_question_removed", "survey_held_changed"), 409),
-    **dict.fromkeys(("invitees_fixed", "stakeholder_changed"), 409),
-    "evaluation_changed": 409,
-    "invitation_meeting_closed": 409,
-    **dict.fromkeys(("meeting_wrong_stage", "meeting_not_waiting", "meeting_page_outdated"), 409),
-    "evaluation_concluded": 409,
-    "data_changed": 409,
-    "request_answered": 409,
-    **dict.fromkeys(("submission_key_reused", "too_many_submissions"), 409),
-    "request_outdated": 409,
-    "requester_not_authorized": 409,
-    "differences_not_seen": 409,
-    "plan_moved_on": 409,
-    "edition_frozen": 409,
-    "plan_closed": 409,
-    "answers_final": 409,
-    "round_not_open": 409,
-    "group_changed": 409,
-    "opinion_changed": 409,
-    "nothing_to_pin": 409,
-    "offer_changed": 409,
-    "ranking_changed": 409,
-    "request_changed": 409,
-    "ranking_sealed": 409,
-    "data_release_outdated": 409,
-    "comment_settled": 409,
-    "stale_revision": 409,
-    "role_renamed": 409,
-    "shown_changed": 409,
-    "not_correctable": 409,
-}
 
 
 def http_status_for_error(error: Exception) -> int:
-    """Return the HTTP status of an error of the engine or the domain."""
-    for kind, status in _STATUS:
-        if isinstance(error, kind):
-            return status
-    if isinstance(error, DomainError):
-        return 404 if error.code.endswith("not_found") else DOMAIN_STATUS.get(error.code, 422)
-    return 500
+    """Return the HTTP status that an error of the engine or the domain declares. Any other error is a server error."""
+    return int(error.status if isinstance(error, DomainError | EngineError) else HTTPStatus.INTERNAL_SERVER_ERROR)
 
 
 def install_errors(app: Flask) -> None:

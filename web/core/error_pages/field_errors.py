@@ -1,9 +1,8 @@
-"""Finds the message for a rejected command, and the form field in which the user can fix the problem."""
+"""Finds the message that a form shows for a rejected command."""
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping
 from http import HTTPStatus
 from typing import Final
 
@@ -26,42 +25,6 @@ from workflows.imports.undo import ImportInUse
 
 INVALID_INPUT_ERRORS: Final = (ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded)
 """The errors that the engine raises for answers that it cannot accept."""
-_REASON_FIELDS: Final = ("comment", "answers", "outcomes", "reason", "note")
-_FIELDS: Final[Mapping[str, tuple[str, ...]]] = {
-    "notice_too_short": ("meeting_date",),
-    "calendar_refused": ("calendar",),
-    "observation_required": ("observations", "outcomes"),
-    "not_the_ending_body": ("outcomes",),
-    "reason_required": _REASON_FIELDS,
-    "note_required": _REASON_FIELDS,
-    "proof_required": ("answer",),
-    "edition_cannot_answer": ("edition",),
-    "period_refused": ("end", "start"),
-    "position_taken": ("start",),
-    "unknown_person": ("person",),
-    "office_exists": ("name",),
-    "cause_refused": ("cause",),
-}
-"""The keys of the fields that can show an error, by error code. The first one that a form has is used."""
-_OUTDATED_PAGE_CODES: Final = frozenset(
-    {
-        "agendas_changed",
-        "effect_outdated",
-        "enclosure_rule_changed",
-        "list_changed",
-        "role_renamed",
-        "changed_meanwhile",
-        "substitutes_changed",
-    }
-)
-"""Error codes that, like status 409, mean that somebody else has changed the data that the page showed."""
-
-
-def error_field_keys(error: DomainError) -> tuple[str, ...]:
-    """Return the keys of the fields in which the user may fix an error, the most relevant first."""
-    field_key = error.facts.get("field")
-    default_keys = _FIELDS.get(error.code, ())
-    return (field_key, *default_keys) if isinstance(field_key, str) else default_keys
 
 
 def specific_error_message(error: DomainError | EngineError) -> str:
@@ -108,12 +71,11 @@ def describe_form_refusal(error: Exception, status: int) -> str:
 
 def _command_refusal(error: Exception, status: int) -> str:
     message = specific_error_message(error) if isinstance(error, DomainError | EngineError) else ""
-    is_outdated = status == HTTPStatus.CONFLICT or getattr(error, "code", "") in _OUTDATED_PAGE_CODES
     if status == HTTPStatus.NOT_FOUND:
         return str(_("This item no longer exists. Check the current status."))
     if message:
         return message
-    if is_outdated:
+    if status == HTTPStatus.CONFLICT:
         remedy = _("Check the current status and decide again.")
         return f"{ERROR_TEXTS_BY_STATUS[HTTPStatus.CONFLICT].happened} {remedy}"
     if status == HTTPStatus.FORBIDDEN:

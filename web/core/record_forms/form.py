@@ -18,8 +18,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, transact
-from web.core.error_pages.error_handlers import http_status_for_error
-from web.core.error_pages.field_errors import describe_form_refusal, error_field_keys
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.forms.change_commands import submit_change
 from web.core.forms.confirm_questions import require_confirmation
 from web.core.forms.page_forms import add_control_error, page_form
@@ -143,8 +142,8 @@ class Form(FieldSet, Action):
         row = error.facts.get("row")
         row = row if isinstance(row, int) else None
         file_keys = {file.key for file in self.files}
-        key = next((key for key in error_field_keys(error) if key in file_keys or self._control_for(key, row)), "")
-        self.add_error(key, describe_form_refusal(error, http_status_for_error(error)), row=row)
+        key = next((key for key in error.field_keys if key in file_keys or self._control_for(key, row)), "")
+        self.add_error(key, describe_form_refusal(error, error.status), row=row)
 
     def submission(self) -> Submission:
         """Return the inputs of the request. An override can rename those that older clients send."""
@@ -251,11 +250,10 @@ class Form(FieldSet, Action):
 
     def _refuse(self, error: DomainError) -> None:
         """Show a conflict or validation error in the form, and raise any other error again."""
-        status = http_status_for_error(error)
-        if status not in _SHOWN_IN_THE_FORM:
+        if error.status not in _SHOWN_IN_THE_FORM:
             raise error
         self.refusal = error
-        self._status = HTTPStatus(status)
+        self._status = error.status
         self.show_refusal(error)
 
     def _task_form(self, read: Reading) -> TaskForm:

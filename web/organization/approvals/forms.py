@@ -14,7 +14,7 @@ from werkzeug.wrappers import Response
 
 from engine import ConcurrentUpdate, UnitOfWork
 from web.core.composition import Reading, reading, transact, trying
-from web.core.error_pages.field_errors import INVALID_INPUT_ERRORS, error_field_keys
+from web.core.error_pages.field_errors import INVALID_INPUT_ERRORS
 from web.core.inputs import Parameter, Query
 from web.core.record_forms import Form
 from web.organization.approvals.descriptions import describe
@@ -99,7 +99,7 @@ def show_refusal(form: Form, error: DomainError) -> None:
     form.refusal = error
     keys = {file.key for file in form.files}
     keys |= {control.field.key for control in form.bound.walk() if control.field.has_value and not control.hidden}
-    if key := next((key for key in error_field_keys(error) if key in keys), ""):
+    if key := next((key for key in error.field_keys if key in keys), ""):
         form.add_error(key, " ".join(MARK_REFUSAL.get()(error, None)))
     else:
         form.problems += MARK_REFUSAL.get()(error, form.bound)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import hashlib
 from abc import abstractmethod
 from collections.abc import Collection, Hashable, Sequence
+from http import HTTPStatus
 from typing import Final
 
 from sqlalchemy import func, select
@@ -39,6 +40,7 @@ class SubmissionKeyReused(DomainError):
     """Expected a new idempotency key, but this one was used for different content."""
 
     code = "submission_key_reused"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This key was used for another submission. Use a new key.")
 
 
@@ -46,6 +48,7 @@ class TooManySubmissions(DomainError):
     """Expected fewer than 20 waiting submissions. Withdraw one, or ask the planning office to answer them."""
 
     code = "too_many_submissions"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Too many submissions are waiting. Confirm or return them first.")
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -9,6 +11,7 @@ class EvaluationChanged(DomainError):
     """Someone else changed the text, or removed what it is about."""
 
     code = "evaluation_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Someone else changed this entry in the meantime. Compare the texts and save again.")
 
 
@@ -16,6 +19,7 @@ class EvaluationConcluded(DomainError):
     """The evaluation must be reopened before it can change."""
 
     code = "evaluation_concluded"
+    status = HTTPStatus.CONFLICT
     user_message = N_("The evaluation is concluded. Withdraw the conclusion to change it.")
 
 

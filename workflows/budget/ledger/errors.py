@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -9,6 +11,7 @@ class BudgetNotFound(DomainError):
     """The year, project, activity, statement or line does not exist, or this person may not read it."""
 
     code = "budget_not_found"
+    status = HTTPStatus.NOT_FOUND
 
 
 class InvalidEntry(DomainError):
@@ -50,6 +53,7 @@ class BudgetChanged(DomainError):
     """Someone else changed or withdrew this record in the meantime."""
 
     code = "budget_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Someone else changed this budget record in the meantime. Review it and save again.")
 
 

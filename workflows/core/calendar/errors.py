@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -19,6 +21,7 @@ class HolidayNotFound(DomainError):
     """
 
     code = "holiday_not_found"
+    status = HTTPStatus.NOT_FOUND
 
 
 class HolidayRefused(DomainError):

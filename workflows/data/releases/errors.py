@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -25,6 +27,7 @@ class ReleaseOutdated(DomainError):
     """The measure changed after its owner saw the preview."""
 
     code = "data_release_outdated"
+    status = HTTPStatus.CONFLICT
     user_message = N_("The data changed after your preview, so nothing was released. Preview it again.")
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from enum import StrEnum
+from http import HTTPStatus
 from typing import Final
 
 from workflows.core.errors import N_, DomainError
@@ -63,4 +64,5 @@ class SubscriptionNotFound(DomainError):
     """The subscription does not exist in a catalogue that this person manages."""
 
     code = "subscription_not_found"
+    status = HTTPStatus.NOT_FOUND
     user_message = N_("This subscription does not exist, or it has been ended.")

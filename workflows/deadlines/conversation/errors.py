@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -9,6 +11,7 @@ class NoteNotFound(DomainError):
     """Expected a note that the user may read, but there is none."""
 
     code = "note_not_found"
+    status = HTTPStatus.NOT_FOUND
 
 
 class NoteRefused(DomainError):
@@ -29,6 +32,7 @@ class ConversationClosed(DomainError):
     """Expected an open task, but it has ended."""
 
     code = "conversation_closed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This task has ended, so its conversation is closed.")
 
 
@@ -43,6 +47,7 @@ class NoteAlreadyAnswered(DomainError):
     """Expected an unanswered question or request, but it was answered or replaced."""
 
     code = "note_already_answered"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This has already been answered or replaced. Your answer was not recorded.")
 
 

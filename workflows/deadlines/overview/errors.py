@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -12,6 +14,7 @@ class DeadlineNotFound(DomainError):
     """
 
     code = "deadline_not_found"
+    status = HTTPStatus.NOT_FOUND
 
 
 class AlreadyReminded(DomainError):
@@ -34,6 +37,7 @@ class CauseRefused(DomainError):
     """Expected a late step and one of the known causes, with a note if the cause is "other"."""
 
     code = "cause_refused"
+    fields = ("cause",)
     user_message = N_(
         "A cause can only be recorded for a late step. Choose one from the list, or describe another cause."
     )

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from workflows.core.calendar import CalendarChange, change_calendar
 from workflows.core.calendar.errors import HolidayRefused
-from workflows.core.errors import N_, DomainError
+from workflows.core.errors import N_, REASON_FIELDS, DomainError
 from workflows.deadlines.due_dates.escalation_job import replan_escalations, suspend_escalations_for_recalculation
 from workflows.deadlines.recalculation.affected_due_dates import count_affected_deadlines, find_new_holidays
 from workflows.deadlines.recalculation.models import DeadlineRecalculation
@@ -25,6 +25,7 @@ class NoteRequired(DomainError):
     """Expected a reason for a change of the calendar, but there is none."""
 
     code = "note_required"
+    fields = REASON_FIELDS
     user_message = N_("This change requires a reason. Enter one and submit again.")
 
 

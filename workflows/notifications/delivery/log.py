@@ -10,6 +10,7 @@ import datetime as dt
 import json
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
+from http import HTTPStatus
 from typing import Final
 
 from sqlalchemy import func, insert, select, update
@@ -48,6 +49,7 @@ class DeliveryNotFound(DomainError):
     """
 
     code = "delivery_not_found"
+    status = HTTPStatus.NOT_FOUND
 
 
 class StillOnItsWay(DomainError):

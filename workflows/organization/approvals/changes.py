@@ -11,6 +11,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 
 from sqlalchemy import select
@@ -47,6 +48,7 @@ class RequesterNotAuthorized(DomainError):
     """Expected the requester to have the permission still, but they have lost it. Somebody else must submit it."""
 
     code = "requester_not_authorized"
+    status = HTTPStatus.CONFLICT
     user_message = N_("The requester no longer has the permission. Someone else must submit the change.")
 
 
@@ -54,6 +56,7 @@ class DifferencesNotSeen(DomainError):
     """Expected the fingerprint of the current differences. Review the request, then approve it again."""
 
     code = "differences_not_seen"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Nothing has changed yet. Review the changes below, then approve them again.")
 
 

@@ -11,6 +11,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Collection, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import replace
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Generic, TypeVar
 
 from sqlalchemy.orm import Session
@@ -43,12 +44,14 @@ class RequestNotFound(DomainError):
     """
 
     code = "request_not_found"
+    status = HTTPStatus.NOT_FOUND
 
 
 class RequestAnswered(DomainError):
     """Expected a waiting request, but it has been answered or withdrawn."""
 
     code = "request_answered"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This request has been answered or withdrawn. Check the current status.")
 
 
@@ -56,6 +59,7 @@ class RequestOutdated(DomainError):
     """Expected the request to change what it showed, but the data has changed since. Submit it again."""
 
     code = "request_outdated"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Someone has changed this item since the request was made.")
 
 

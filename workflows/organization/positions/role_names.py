@@ -8,6 +8,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from http import HTTPStatus
 from typing import Final
 from weakref import WeakKeyDictionary
 
@@ -32,6 +33,7 @@ class RoleRenamed(DomainError):
     """
 
     code = "role_renamed"
+    status = HTTPStatus.CONFLICT
 
 
 class RoleNameTaken(DomainError):

@@ -11,7 +11,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.core.errors import N_, DomainError
+from workflows.core.errors import CHANGED_MEANWHILE, N_, DomainError
 from workflows.organization.models import SubstituteRule
 from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames, role_names
 from workflows.organization.roles import IN_PROVINCES, UnitKind, role_of
@@ -71,6 +71,7 @@ class SubstitutesChanged(DomainError):
     """
 
     code = "substitutes_changed"
+    user_message = CHANGED_MEANWHILE
 
 
 class SubstitutesRefused(DomainError):

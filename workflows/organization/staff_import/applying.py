@@ -17,7 +17,7 @@ from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.core.errors import DomainError
+from workflows.core.errors import CHANGED_MEANWHILE, DomainError
 from workflows.imports.errors import require_answered
 from workflows.organization.geography import NATION, clusters, lead_province_of
 from workflows.organization.models import Person, Position, PositionAppointment, RegisterCorrection, Unit, covers
@@ -96,6 +96,7 @@ class ListChanged(DomainError):
     """
 
     code = "list_changed"
+    user_message = CHANGED_MEANWHILE
 
 
 @dataclass(frozen=True, slots=True)

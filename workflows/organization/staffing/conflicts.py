@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import ClassVar, TypeAlias
 
-from workflows.core.errors import DomainError
+from workflows.core.errors import CHANGED_MEANWHILE, DomainError
 
 ChangedBy: TypeAlias = Callable[[str], str | None]
 """Returns who last changed a field."""
@@ -18,6 +18,7 @@ class ChangedMeanwhile(DomainError):
     """
 
     code: ClassVar[str] = "changed_meanwhile"
+    user_message = CHANGED_MEANWHILE
 
     def __init__(
         self, changed_by_others: Mapping[str, object], changed_by: ChangedBy, edited: frozenset[str] = frozenset()

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -9,6 +11,7 @@ class MeetingNotFound(DomainError):
     """This meeting or item does not exist."""
 
     code = "meeting_not_found"
+    status = HTTPStatus.NOT_FOUND
     user_message = N_("This meeting or item does not exist. Open the list of meetings.")
 
 
@@ -37,6 +40,7 @@ class WrongStage(DomainError):
     """The meeting is at another stage, or the item already has a resolution."""
 
     code = "meeting_wrong_stage"
+    status = HTTPStatus.CONFLICT
     user_message = N_("The meeting is at another stage, or the item already has a resolution. Check its page.")
 
 
@@ -130,6 +134,7 @@ class NotWaiting(DomainError):
     """This matter was decided, withdrawn or put on an agenda in the meantime."""
 
     code = "meeting_not_waiting"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This matter was decided, withdrawn or put on an agenda in the meantime. Check its status.")
 
 
@@ -146,6 +151,7 @@ class PageOutdated(DomainError):
     """Someone changed this while the page was open."""
 
     code = "meeting_page_outdated"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Someone changed this while the page was open. Check the page and submit it again.")
 
 

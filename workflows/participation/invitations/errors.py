@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -9,6 +11,7 @@ class MeetingClosed(DomainError):
     """The minutes are recorded, or the consultation has ended."""
 
     code = "invitation_meeting_closed"
+    status = HTTPStatus.CONFLICT
     user_message = N_(
         "This meeting is recorded or has ended. To correct its attendance, withdraw the completed task for the minutes."
     )

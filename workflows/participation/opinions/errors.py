@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -16,6 +18,7 @@ class RoundNotOpen(DomainError):
     """Expected a round that takes opinions, but its answers are closed; choose another."""
 
     code = "round_not_open"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This round no longer accepts opinions: its answers are closed. Keep them for the next round.")
 
 
@@ -51,6 +54,7 @@ class AnswersFinal(DomainError):
     """Expected an active round, but it has ended; its answers stay as they are."""
 
     code = "answers_final"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This round has ended, so its answers do not change any more.")
 
 
@@ -74,6 +78,7 @@ class GroupChanged(DomainError):
     """Expected the group as it was shown, but its answer or its opinions have changed; look at it again."""
 
     code = "group_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Somebody has changed this topic or its opinions in the meantime. Review it and save again.")
 
 
@@ -143,6 +148,7 @@ class OpinionChanged(DomainError):
     """Expected the opinion as it was shown, but somebody has changed it; look at it again."""
 
     code = "opinion_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Somebody has changed this opinion in the meantime. Review it and save again.")
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -9,12 +11,14 @@ class PartnershipNotFound(DomainError):
     """The record does not exist, or the person may not read it."""
 
     code = "partnership_not_found"
+    status = HTTPStatus.NOT_FOUND
 
 
 class PartnershipChanged(DomainError):
     """The record has changed, or is at another step."""
 
     code = "partnership_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This partnership or offer has changed. Check its page, and open the form again from there.")
 
 

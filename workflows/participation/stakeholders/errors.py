@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -30,6 +32,7 @@ class StakeholderChanged(DomainError):
     """Someone else changed the entry in the meantime."""
 
     code = "stakeholder_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This was changed in the meantime. Review it and save again.")
 
 
@@ -44,6 +47,7 @@ class InviteesFixed(DomainError):
     """The invitation is already submitted for signature or sent."""
 
     code = "invitees_fixed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("The invitees can be chosen only while the meeting is being planned. Check the plan's status.")
 
 

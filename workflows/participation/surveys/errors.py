@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from http import HTTPStatus
 
 from workflows.core.errors import N_, DomainError
 
@@ -14,12 +15,14 @@ class SurveyNotFound(DomainError):
     """
 
     code = "survey_not_found"
+    status = HTTPStatus.NOT_FOUND
 
 
 class SurveyChanged(DomainError):
     """Expected the revision that the page showed, but somebody has changed the survey."""
 
     code = "survey_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Someone else has changed this survey. Check it and save again.")
 
 
@@ -102,6 +105,7 @@ class QuestionRemoved(DomainError):
     """Somebody has removed the question that is being saved."""
 
     code = "survey_question_removed"
+    status = HTTPStatus.CONFLICT
     user_message = N_(
         "Somebody else has removed this question. Your text is below, and you can add it as a new question."
     )
@@ -111,4 +115,5 @@ class HeldRepliesChanged(DomainError):
     """More replies have been held since the page showed their number."""
 
     code = "survey_held_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("More replies have arrived from this network. Check their number, and decide again.")

@@ -10,6 +10,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Generic, TypeVar, cast
 
 from workflows.core.errors import N_, DomainError
@@ -37,6 +38,7 @@ class StaleRevision(DomainError):
     """Expected the revision that the change began from, but somebody has saved another; compare both."""
 
     code = "stale_revision"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Somebody has changed this part in the meantime. Compare both texts, and save again.")
 
     def __init__(self, uid: str, *, theirs: Item[Body] | None, yours: Body | None) -> None:

@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, Prepared
 from workflows.core.database.read_cache import once_per_reading
-from workflows.core.errors import N_, DomainError
+from workflows.core.errors import CHANGED_MEANWHILE, N_, DomainError
 from workflows.organization.assignees import ACTION_PLAN
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
@@ -112,6 +112,7 @@ class RuleChanged(DomainError):
     """
 
     code = "enclosure_rule_changed"
+    user_message = CHANGED_MEANWHILE
 
 
 class EnclosuresMissing(DomainError):

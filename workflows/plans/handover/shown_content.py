@@ -10,6 +10,7 @@ import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
+from http import HTTPStatus
 from itertools import chain
 from typing import Final
 
@@ -75,6 +76,7 @@ class ShownChanged(DomainError):
     """
 
     code = "shown_changed"
+    status = HTTPStatus.CONFLICT
 
     def __init__(self, changes: Collection[EditionDifference]) -> None:
         super().__init__(plans=[change.title for change in changes])

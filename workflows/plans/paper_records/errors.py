@@ -6,6 +6,8 @@ day on which a province or cluster began to use the application.
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -99,6 +101,7 @@ class PlanMovedOn(DomainError):
     """Expected the plan to wait for this record, but it is paused or at another step. Check the plan's page."""
 
     code = "plan_moved_on"
+    status = HTTPStatus.CONFLICT
     user_message = N_("The plan has changed, is paused or is at another step. Check the plan page.")
 
 

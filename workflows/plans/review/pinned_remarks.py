@@ -6,6 +6,7 @@ They become `Observation` rows when the body records its decision.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from http import HTTPStatus
 from typing import Final
 
 from sqlalchemy import or_, select
@@ -21,6 +22,7 @@ class NothingToPin(DomainError):
     """Expected an open task in which a national body decides on a plan with content, but this is another."""
 
     code = "nothing_to_pin"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Remarks are pinned only while a national body decides on a plan with content.")
 
 

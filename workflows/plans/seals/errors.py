@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -128,4 +130,5 @@ class CertificateNotFound(DomainError):
     """No certificate in use has this fingerprint. Look it up in the list of certificates."""
 
     code = "certificate_not_found"
+    status = HTTPStatus.NOT_FOUND
     user_message = N_("This certificate is not listed, or has already been withdrawn. Check the list.")

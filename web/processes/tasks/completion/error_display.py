@@ -15,7 +15,7 @@ from flask_babel import ngettext
 from engine import EngineError, LimitExceeded
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.error_texts import ERROR_TEXTS_BY_STATUS
-from web.core.error_pages.field_errors import error_field_keys, specific_error_message
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.forms.page_forms import add_control_error
 from web.core.task_forms import BoundForm, Control
 from web.core.text import labels
@@ -65,10 +65,10 @@ def _control_for_error(error: DomainError, form: BoundForm) -> Control | None:
         for control in form.walk()
         if control.field.has_value and not (control.hidden or control.row or control.field.scope)
     ]
-    keys = error_field_keys(error)
+    keys = error.field_keys
     # None of the missing files is mandatory, so the user can give a reason instead.
     if isinstance(error, EnclosuresMissing) and Demand.REQUIRED not in error.missing.values():
-        keys = error_field_keys(ReasonRequired())
+        keys = ReasonRequired.fields
     named_control = next((control for key in keys for control in controls if control.field.key == key), None)
     is_about_files = isinstance(
         error, EnclosuresMissing | NamedTwice | FileRefused | PlanNotFound | EditionCannotAnswer

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from http import HTTPStatus
 
 from flask_babel import gettext as _
 from flask_login import current_user
@@ -77,6 +78,7 @@ class NewerDraftUntold(DomainError):
     """
 
     code = "shown_changed"
+    status = HTTPStatus.CONFLICT
 
     def __init__(self, draft: NewerDraft) -> None:
         super().__init__(newer=draft.number)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import func, select
@@ -43,6 +44,7 @@ class RequestChanged(DomainError):
     """Expected the value that the page showed, but a colleague has saved another in `field`; see `stored`."""
 
     code = "request_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This record has changed since you opened it. Check it, and save again.")
 
 

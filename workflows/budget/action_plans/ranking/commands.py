@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from engine import Actor, TaskFilter
@@ -38,6 +39,7 @@ class RankingChanged(DomainError):
     """Expected the list that the page showed, but it has changed; review it and try again."""
 
     code = "ranking_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("The list has changed in the meantime. Review it and try again.")
 
 
@@ -45,6 +47,7 @@ class RankingSealed(DomainError):
     """Expected a list that is being ranked, but it is sealed; it can change if the plan is returned."""
 
     code = "ranking_sealed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("The resolution has sealed this list. You can change it if the plan is returned.")
 
 

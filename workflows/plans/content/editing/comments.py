@@ -9,6 +9,7 @@ was assigned some objects (its share) reads those that it wrote or owns.
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from http import HTTPStatus
 from itertools import groupby
 from typing import TYPE_CHECKING, Final
 
@@ -73,6 +74,7 @@ class CommentSettled(DomainError):
     """Expected an open comment, but somebody has resolved it; their answer is kept."""
 
     code = "comment_settled"
+    status = HTTPStatus.CONFLICT
     user_message = N_("Somebody has resolved this comment in the meantime. To add to it, write a new one.")
 
 

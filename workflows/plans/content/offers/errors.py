@@ -6,6 +6,8 @@ accept first.
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import N_, DomainError
 
 
@@ -41,6 +43,7 @@ class OfferChanged(DomainError):
     """Expected the offer as it was shown, but it has been answered, withdrawn or sent anew since."""
 
     code = "offer_changed"
+    status = HTTPStatus.CONFLICT
     user_message = N_("This offer was answered, withdrawn or sent again in the meantime. Check the current status.")
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from http import HTTPStatus
+
 from workflows.core.errors import DomainError
 
 
@@ -12,3 +14,4 @@ class OriginalNotFound(DomainError):
     """
 
     code = "original_not_found"
+    status = HTTPStatus.NOT_FOUND
