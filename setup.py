@@ -74,7 +74,6 @@ setup(
             include=["engine*", "workflows*", "web*"],
             exclude=[
                 "engine.standalone*",
-                "web.benchmarks.scenarios",
                 "web.frontend.*",
                 "web.prebuilt*",
                 "web.release*",

@@ -198,6 +198,7 @@ if TYPE_CHECKING:
         upgrade,
     )
     from engine.store.sqlite import sqlite3
+    from engine.store.tables import EngineTables
     from engine.unit_of_work import UnitOfWork
     from engine.validation import GATE_RULES, GateResult, Limits, is_variable_path, validate, validate_each
     from engine.validation.causes import ProblemGroup, group_by_cause
@@ -278,6 +279,7 @@ __all__ = [
     "ElementKind",
     "EngineConfig",
     "EngineError",
+    "EngineTables",
     "EventDefinition",
     "EventKind",
     "EventListener",

@@ -7,6 +7,7 @@ from typing import Final
 MODULES: Final = {
     "Base": "engine.store.base",
     "UtcDateTime": "engine.store.base",
+    "EngineTables": "engine.store.tables",
     "open_database": "engine.store.database",
     "Prepared": "engine.store.prepared",
     "PreparedOfSome": "engine.store.prepared",

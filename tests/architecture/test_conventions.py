@@ -129,3 +129,20 @@ def test_serving_uses_no_private_member_of_waitress(sources: dict[str, str]) -> 
 
     assert ("_flush_some" in theirs, "_accept_balanced" in ours) == (True, True)
     assert ours & theirs == set()
+
+
+def product_lines(pattern):
+    """Return the places outside the engine, the migrations and the tests that match a pattern."""
+    paths = (path for package in ("workflows", "web") for path in (ROOT / package).rglob("*.py"))
+    return [
+        f"{path.relative_to(ROOT)}: {found}" for path in paths for found in re.findall(pattern, path.read_text("utf-8"))
+    ]
+
+
+def test_no_file_outside_the_engine_fetches_an_engine_table_by_its_name():
+    assert product_lines(r"""tables\[["']bpm_\w+""") == [], "Use `engine.EngineTables`."
+
+
+def test_every_reason_has_the_same_maximum_length():
+    assert product_lines(r"reason = (?:Long)?Text\([^=]*limit=(?!MAX_REASON_LENGTH)\w+") == []
+    assert product_lines(r"MAX_REASON\w*: Final") == ["workflows/core/form_values.py: MAX_REASON_LENGTH: Final"]

@@ -22,9 +22,8 @@ def test_only_the_flow_reads_an_uploaded_list():
 
 def test_only_the_flow_stores_an_import():
     found = files_with(r"\b(StoredImport|add_import|new_import|replace_reading)\(", "py")
-    in_product = [path for path in found if not path.startswith("benchmarks/scenarios/")]  # those are test code
 
-    assert sorted(in_product) == ["cli/importing/common.py", "imports/flow.py", "simulation/demo/sample_import.py"]
+    assert sorted(found) == ["cli/importing/common.py", "imports/flow.py", "simulation/demo/sample_import.py"]
 
 
 def test_only_the_frame_has_an_upload_field_for_lists():

@@ -41,7 +41,7 @@ def test_every_imported_package_is_declared_with_bounds():
     extras = project["optional-dependencies"]
     shipped = [Requirement(text) for text in (*project["dependencies"], *extras["postgres"], *extras["push"])]
     declared = {canonicalize_name(requirement.name) for requirement in shipped}
-    unshipped = [":!web/release", ":!web/frontend", ":!web/benchmarks/scenarios", ":!tests", ":!docs", ":!setup.py"]
+    unshipped = [":!web/release", ":!web/frontend", ":!tests", ":!docs", ":!setup.py"]
     search = [
         "git",
         "grep",

@@ -70,22 +70,24 @@ SCENARIOS: Final = {
     "draft-checks": "checking the largest shipped diagram, and a draft's deadline impact for 94 units",
     "stuck-paths": "the search for stuck paths, with faults injected into the shipped diagrams",
 }
-"""The benchmarks of whole features. They use the tests' helpers, so only a source checkout has them."""
+"""The benchmarks of whole features. They are in `tests/benchmarks`, so only a source checkout has them."""
 
 _PACKAGE: Final = Path(__file__).parent
 _ROOT: Final = Path(web.__file__).parents[1]
+_SCENARIO_PACKAGE: Final = _ROOT / "tests" / "benchmarks"
 
 
 def has_scenarios() -> bool:
     """Return whether this is a source checkout, which can run the scenarios."""
-    return (_PACKAGE / "scenarios").is_dir()
+    return (_SCENARIO_PACKAGE / "measuring.py").is_file()
 
 
 def load(name: str) -> Callable[[BenchmarkRun], Iterator[Measurement]]:
     """Return the `measure` function of the module that is named after a benchmark, in any subpackage."""
     if name in SCENARIOS and str(_ROOT) not in sys.path:
         sys.path.append(str(_ROOT))  # The package `tests` is never installed.
-    (path,) = _PACKAGE.rglob(f"{name.replace('-', '_')}.py")
+    package = _SCENARIO_PACKAGE if name in SCENARIOS else _PACKAGE
+    (path,) = package.rglob(f"{name.replace('-', '_')}.py")
     module = ".".join(path.relative_to(_ROOT).with_suffix("").parts)
     measure: Callable[[BenchmarkRun], Iterator[Measurement]] = importlib.import_module(module).measure
     return measure

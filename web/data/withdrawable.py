@@ -14,11 +14,8 @@ from web.data.labels import series_label
 from workflows.data.decisions import SERIES_ENTRY, withdraw_series
 from workflows.data.models import Series
 from workflows.data.releases.commands import RELEASE_ENTRY, withdraw
-from workflows.data.releases.description import MAX_LINE_LENGTH
 from workflows.data.releases.queries import find_release
 from workflows.data.versions import SeriesVersionHistory, current_version
-
-_MAX_SERIES_REASON: Final = 1000
 
 
 def _series(read: Reading, series_id: int) -> Entry:
@@ -44,7 +41,6 @@ def _series(read: Reading, series_id: int) -> Entry:
                 name=series_label(series),
             )
         ],
-        reason_limit=_MAX_SERIES_REASON,
     )
 
 
@@ -59,7 +55,6 @@ def _release(read: Reading, measure_id: int) -> Entry:
             _("The page and its files disappear within a minute. Copies that people have downloaded remain.")
         ],
         is_in_effect=find_release(read.session, measure_id) is not None,
-        reason_limit=MAX_LINE_LENGTH,
     )
 
 

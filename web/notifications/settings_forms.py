@@ -19,8 +19,9 @@ from web.core.record_forms import Choice, Form, Text
 from web.core.record_forms.field_set import Submission
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.notifications.messages import list_notifications
-from workflows.notifications.preference_commands import MAX_ADDRESSES, MAX_REASON_LENGTH, TooManyAddresses, mute
+from workflows.notifications.preference_commands import MAX_ADDRESSES, TooManyAddresses, mute
 from workflows.notifications.preferences import NewTaskTiming, QuietHours
 from workflows.notifications.template_syntax import LANGUAGES
 

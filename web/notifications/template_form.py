@@ -15,6 +15,7 @@ from web.core.inputs import Parameter
 from web.core.record_forms import EditForm, LegacyRevision, LongText, Text
 from web.notifications.messages import template_language
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.notifications.template_syntax import MAX_BODY_LENGTH, MAX_SUBJECT_LENGTH, InvalidTemplate, check_template
 from workflows.notifications.templates import WordingChanged
 
@@ -33,7 +34,7 @@ class TemplateForm(EditForm[StoredTemplate]):
 
     subject = Text(_l("Subject"), limit=MAX_SUBJECT_LENGTH, required=False, one_of=True)
     body = LongText(_l("Text"), limit=MAX_BODY_LENGTH, required=False, one_of=True, height=14)
-    reason = Text(_l("Reason"), limit=500, required=False, one_of=True, stored=False)
+    reason = Text(_l("Reason"), limit=MAX_REASON_LENGTH, required=False, one_of=True, stored=False)
     # The button that was pressed: "preview", "shipped" to restore the default, or otherwise save.
     act = Parameter(str)
     seen = LegacyRevision()

@@ -13,7 +13,7 @@ from web.core.error_pages.user_messages import user_message
 from web.core.forms.change_commands import submit_change
 from web.core.withdrawals.kinds import Entry, Withdrawable
 from web.organization.staffing.confirmations import confirm_applied, describe_return, name_of, title_of
-from web.organization.staffing.forms import MAX_REASON_LENGTH, staffing_field_error
+from web.organization.staffing.forms import staffing_field_error
 from web.organization.staffing.permissions import rules_for_current_user
 from web.organization.staffing.staff_members.corrections import undo_appointment_command
 from workflows.core.database.entry_notes.errors import NothingToWithdraw
@@ -68,7 +68,6 @@ def _appointment(read: Reading, appointment_id: int) -> Entry:
         else _(
             "This transferred the person to another office. Only someone in charge of both offices can withdraw it."
         ),
-        reason_limit=MAX_REASON_LENGTH,
     )
 
 
@@ -89,7 +88,6 @@ def _term_end(read: Reading, appointment_id: int) -> Entry:
                 "Work that others have claimed stays with them."
             )
         ],
-        reason_limit=MAX_REASON_LENGTH,
         describe_error=(lambda error: staffing_field_error(error)[1])
         if appointment.ended_by
         else (lambda _error: user_message(NothingToWithdraw)),

@@ -14,7 +14,6 @@ from web.participation.committees.page import load_meeting
 from workflows.core.money import format_baht
 from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.participation.committees import meetings
-from workflows.participation.committees.seats import MAX_LINE_LENGTH
 from workflows.participation.partnerships import commands, deliveries
 from workflows.participation.partnerships.models import Commitment, PartnerDelivery
 from workflows.participation.partnerships.queries import readable_partnership
@@ -62,7 +61,6 @@ def _meeting(read: Reading, meeting_id: int) -> Entry:
         done=_("Meeting cancelled"),
         withdraw=lambda uow, reason: meetings.cancel(uow, meeting_id, " ".join(reason.split())),
         consequences=[_("Items without a resolution return to the waiting list.")],
-        reason_limit=MAX_LINE_LENGTH,
     )
 
 

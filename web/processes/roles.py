@@ -29,6 +29,7 @@ from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.text.choices import MAX_CHOICES
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.deadlines.due_dates.escalation_policy import ROLE
 from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.organization.directory.vacancies import units_with_too_few_people, units_with_vacant_role
@@ -113,7 +114,7 @@ class RenameRoleForm(RoleFields, EditForm[Mapping[str, str]]):
         hint=_l("The title shown before the province or cluster name. If empty, the new role name is used."),
     )
     title_en = Text(_l("Holder's title in English"), limit=MAX_ROLE_NAME, required=False)
-    reason = LongText(_l("Reason"), limit=2000, stored=False)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, stored=False)
     seen = LegacyRevision()
 
     def __init__(self, read: Reading, code: str) -> None:

@@ -18,12 +18,12 @@ from flask_babel import gettext as _
 from sqlalchemy import case, false, or_, select, true
 
 from engine import (
-    Base,
     Cache,
     Condition,
     Draft,
     DraftState,
     ElementKind,
+    EngineTables,
     Instance,
     Named,
     ProcessDefinition,
@@ -51,8 +51,8 @@ from workflows.core.search.typing_errors import TypedWord
 from workflows.organization.custom_cases import is_custom_case
 from workflows.organization.directory.task_search import match_people_and_positions
 
-_INSTANCES: Final = Base.metadata.tables["bpm_process_instance"].c
-_SUBJECTS: Final = Base.metadata.tables["bpm_subject"].c
+_INSTANCES: Final = EngineTables.instances.c
+_SUBJECTS: Final = EngineTables.subjects.c
 _TASK_LISTS: Final = (TaskList.TO_DO, TaskList.WAITING, TaskList.DONE)
 _TASKS_FOR_SPELLING: Final = 50
 _english_steps: Final = Cache[tuple[str, str], dict[str, str]](512)

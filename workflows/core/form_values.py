@@ -10,11 +10,14 @@ import re
 from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from enum import StrEnum
-from typing import TypeVar
+from typing import Final, TypeVar
 
 from workflows.core.calendar import day_of
 from workflows.core.errors import ValueRefused
 from workflows.core.thai import trimmed
+
+MAX_REASON_LENGTH: Final = 5_000
+"""The most characters of a reason that somebody gives for an action, anywhere in the product."""
 
 E = TypeVar("E", bound=StrEnum)
 _TRIMMED_CHARACTERS = " •-\t"

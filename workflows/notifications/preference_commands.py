@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork
 from workflows.core.calendar import day_of
 from workflows.core.errors import N_, DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address, Mute, Preference
 from workflows.notifications.muting import cancel_muted_deliveries
@@ -21,7 +22,6 @@ from workflows.notifications.preferences import NotificationPreferences, parse_p
 from workflows.organization.models import Person
 
 MAX_MUTE_DURATION: Final = dt.timedelta(days=92)
-MAX_REASON_LENGTH: Final = 500
 MAX_ADDRESSES: Final = 10
 MAX_MUTES: Final = 200
 

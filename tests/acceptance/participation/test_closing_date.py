@@ -150,7 +150,7 @@ def test_only_the_signer_shortens_it_with_a_complete_order(office):
         ("last_day", {"last_day": ADVERTISED}),
         ("last_day", {"last_day": ADOPTED - dt.timedelta(days=1)}),
         ("reason", {"reason": " "}),
-        ("reason", {"reason": "ก" * 2001}),
+        ("reason", {"reason": "ก" * 5001}),
         ("document_number", {"number": ""}),
     ):
         with pytest.raises(DomainError) as refused:

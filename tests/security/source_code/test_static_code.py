@@ -267,9 +267,8 @@ def test_the_linter_watches_security_in_everything_that_is_shipped() -> None:
     assert [rule for rule in lint["ignore"] if re.fullmatch(r"S\d*", rule)] == ["S101"], (
         "assert is for the type checker"
     )
-    test_code = ("tests/", "web/benchmarks/scenarios/")  # neither is in the wheel
     for place, rules in lint["per-file-ignores"].items():
-        assert place.startswith(test_code) or not [rule for rule in rules if re.fullmatch(r"S\d*", rule)], place
+        assert place.startswith("tests/") or not [rule for rule in rules if re.fullmatch(r"S\d*", rule)], place
 
 
 def test_a_security_rule_is_switched_off_line_by_line_and_never_for_a_file() -> None:

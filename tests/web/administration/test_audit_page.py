@@ -224,7 +224,7 @@ def test_the_account_of_a_governor_is_closed_and_opened_by_two_with_a_reason_and
             return read.session.get_one(Account, number).disabled_at is not None
 
     assert first.post(address, {"closed": "1", "reason": " "}).status_code == 422
-    assert "ก" * 1_001 in first.post(address, {"closed": "1", "reason": "ก" * 1_001}).text
+    assert "ก" * 5_001 in first.post(address, {"closed": "1", "reason": "ก" * 5_001}).text
     for form, closed in (({"closed": "1", "reason": "โทรศัพท์หาย"}, True), ({"reason": "ได้คืนแล้ว"}, False)):
         asked = first.post(address, form).location
         assert is_closed() != closed

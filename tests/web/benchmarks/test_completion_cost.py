@@ -9,11 +9,11 @@ from sqlalchemy import Connection
 
 from engine import Prepared
 from engine.store.pipeline import Pipeline
+from tests.benchmarks.plan_tasks import drafted_plan
 from tests.support.pages.form_users import FormUsers
 from tests.support.product import Product
 from web.benchmarks.application import http
 from web.benchmarks.application.clients import complete
-from web.benchmarks.scenarios.plan_tasks import drafted_plan
 from web.benchmarks.served import InProcessBrowser, in_this_process
 from web.benchmarks.stores import sqlite_store
 from web.benchmarks.workloads import installation

@@ -149,7 +149,7 @@ def test_a_planner_answers_many_projects_and_overrides_one(office):
     submit(planner, page, "/checks", answers | {"works": "other"})
     assert [check(office, one).status for one in (first, second, answered)] == ["blocked", "blocked", "passed"]
 
-    for reason in (" ", "ย" * 1001):
+    for reason in (" ", "ย" * 5001):
         refused = submit(planner, page, "/overrides", {"reason": reason})
         (field,) = html.fromstring(refused.text).xpath("//main//textarea[@aria-invalid]")
         assert (refused.status_code, field.value.strip()) == (422, reason.strip())

@@ -132,7 +132,7 @@ def test_the_task_is_due_30_days_after_the_year_and_replaces_interim_figures(off
 def test_no_text_is_lost_in_a_conflict(office):
     planner = office.browser("planner")
     send = form_at(planner, f"{URL}?judge=overall", URL)
-    assert send(text="ก" * 4001).status_code == 422
+    assert send(text="ก" * 5001).status_code == 422
     assert [send(text="ของเพื่อน").status_code for _click in range(2)] == [303, 303]
     refused = send(text="ของฉันเอง")
     assert (refused.status_code, "ของเพื่อน" in refused.text, "ของฉันเอง" in refused.text) == (409, True, True)

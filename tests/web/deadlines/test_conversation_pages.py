@@ -119,7 +119,7 @@ def test_a_refused_comment_keeps_its_text_and_its_file(product):
     officer, url = browser_of(product, AGENCY), f"/conversations/{give_task(product).id}/comment"
 
     bad_file = officer.post(url, {"text": "My words", "attachment": (io.BytesIO(b"text"), "a.pdf")})
-    too_long = officer.post(url, {"text": "a" * 2001, "attachment": (io.BytesIO(PDF), "a.pdf")})
+    too_long = officer.post(url, {"text": "a" * 5001, "attachment": (io.BytesIO(PDF), "a.pdf")})
 
     assert (bad_file.status_code, too_long.status_code) == (422, 422)
     assert "My words" in bad_file.text

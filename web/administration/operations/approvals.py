@@ -35,7 +35,7 @@ from web.core.forms.change_commands import (
     request_action_label,
     translate_rows,
 )
-from web.core.forms.repair_fields import MAX_REASON_LENGTH, reason_problem
+from web.core.forms.repair_fields import reason_problem
 from web.core.inputs import Code, Flag, Parameter, QueryOrAction, RecordId, SearchText
 from web.core.pagination import Page, cursor_page, offset_page
 from web.core.permissions import expect
@@ -44,6 +44,7 @@ from web.core.permissions.approvals import may_approve_repair, waiting_proposals
 from web.core.permissions.route_guards import opens, requires_admin_or_auditor, requires_role
 from web.core.record_forms import Form, LongText
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.thai import tidy
 from workflows.organization.approvals import changes
 from workflows.organization.approvals.change_queries import find_changes, get_change

@@ -15,7 +15,7 @@ from web.administration.operations.views import blueprint
 from web.core.composition import Reading, composition, directory, reading
 from web.core.forms.page_forms import POSITIONS
 from web.core.forms.people_picker import People, Positions, anybody
-from web.core.forms.repair_fields import MAX_REASON_LENGTH, reason_problem
+from web.core.forms.repair_fields import reason_problem
 from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -23,6 +23,7 @@ from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Form, LongText, Search
 from web.organization.accounts.unattended_tasks import UnattendedTask, unattended_in
 from web.processes.repairs.page import instance_title
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.assignees import UNIT_VARIABLE
 from workflows.organization.geography import NATION, cluster_of
 from workflows.organization.positions.capacities import capacities_of

@@ -12,8 +12,8 @@ from web.administration.privacy.person import DataSubject
 from web.core.composition import Reading
 from web.core.inputs import Code, Flag
 from web.core.record_forms import Form, LongText, Text
+from workflows.core.form_values import MAX_REASON_LENGTH
 
-MAX_REASON_LENGTH: Final = 1_000
 MAX_NAMES_LENGTH: Final = 2_000
 
 

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select, update
 
-from engine import Base, open_database
+from engine import Base, EngineTables, open_database
 from web.benchmarks.baselines.escalations import EscalationBaseline
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
@@ -73,7 +73,7 @@ def _create_deadlines(engine: ProcessEngine, url: str, waiting: int, due: int) -
     for province in installation.province_codes():
         engine.start("bench-approval-due", installation.offices(province), f"bench:ladder:{province}")
     deadlines = Base.metadata.tables["clock_clock"]
-    tasks = Base.metadata.tables["bpm_task"]
+    tasks = EngineTables.tasks
     database = open_database(url)
     with database.begin() as connection:
         original_count = connection.execute(select(func.count()).select_from(deadlines)).scalar_one()

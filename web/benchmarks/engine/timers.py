@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import update
 
-from engine import Base, SystemClock, TaskFilter, open_database
+from engine import EngineTables, SystemClock, TaskFilter, open_database
 from web.benchmarks.baselines.due_timers import TimerBaseline
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
@@ -108,7 +108,7 @@ def _create_waiting_instances(
     variables = {"at": far_future, **installation.offices(_PROVINCE)}
     template = int(engine.start("bench-timer", variables, "bench:timer:0").id)
     id_sql = f"{_CLONE_ID_OFFSET} + n"
-    jobs = Base.metadata.tables["bpm_job"]
+    jobs = EngineTables.jobs
     database = open_database(url)
     with database.begin() as connection:
         key = f"'bench:timer:' || {'n' if connection.dialect.name == 'sqlite' else 'n::text'}"

@@ -22,6 +22,7 @@ from workflows.budget.contracts.errors import ContinuationUnknown
 from workflows.budget.contracts.shares import ProjectContracts
 from workflows.budget.ledger.contracts.values import Contract, ShareKey, Terms
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.money import format_baht
 
 _ANSWERS: Final = {"yes": True, "no": False}
@@ -115,7 +116,7 @@ class AmendContractForm(_TermsForm, EditForm[Contract]):
         hint=_l("Leave this empty to correct a typing mistake."),
         stored=False,
     )
-    reason = LongText(_l("Reason"), limit=2000, height=2, stored=False)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, height=2, stored=False)
 
     def __init__(self, current: ProjectContracts, contract: Contract) -> None:
         self._current = current
@@ -150,7 +151,7 @@ class CancelContractForm(Form):
         _l("Paid or still owed under this contract (baht)"),
         hint=_l("This amount stays in the project's total. The rest becomes free for a new contract."),
     )
-    reason = LongText(_l("Reason"), limit=2000, height=2)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, height=2)
 
     def __init__(self, current: ProjectContracts, contract: Contract) -> None:
         self._current = current

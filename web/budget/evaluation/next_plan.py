@@ -27,6 +27,7 @@ from workflows.budget.evaluation.scopes import previous_scope
 from workflows.budget.ledger.origins import LedgerEntry, ledger_entries
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.core.calendar import day_of
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.new_plan.previous_results import refresh_results
 from workflows.plans.content.objects.tree import Content
@@ -48,7 +49,11 @@ class LessonAnswerForm(Form):
     seen_version = Parameter(int, default=0, name="seen")
     answer = Code()
     reason = LongText(
-        _l("How the plan uses it, or why not (required to decline)"), limit=4000, required=False, one_of=True, height=2
+        _l("How the plan uses it, or why not (required to decline)"),
+        limit=MAX_REASON_LENGTH,
+        required=False,
+        one_of=True,
+        height=2,
     )
 
 

@@ -27,6 +27,7 @@ from workflows.budget.monitoring.schedule import (
     set_schedule,
     suggested_predecessor,
 )
+from workflows.core.form_values import MAX_REASON_LENGTH
 
 
 class ScheduleForm(EditForm[Schedule]):
@@ -42,7 +43,7 @@ class ScheduleForm(EditForm[Schedule]):
     )
     extended_end = Day(_l("End after the extension"), required=False)
     extension_letter = Text(_l("Number and date of the extension letter"), limit=300, required=False)
-    reason = Text(_l("Reason, if you correct a date"), limit=500, required=False, stored=False)
+    reason = Text(_l("Reason, if you correct a date"), limit=MAX_REASON_LENGTH, required=False, stored=False)
 
     def __init__(self, spans: Spans, project: YearProject) -> None:
         suggested = suggested_predecessor(spans, project.id)

@@ -43,7 +43,7 @@ from workflows.budget.project_changes.proposals import (
 from workflows.budget.project_changes.queries import standby_projects
 from workflows.budget.project_changes.values import Brief, ProjectChangeProposal, ProjectSnapshot, digest
 from workflows.core.errors import DomainError
-from workflows.core.form_values import text
+from workflows.core.form_values import MAX_REASON_LENGTH, text
 from workflows.core.money import format_baht
 from workflows.imports.readers.values.areas import thai_area_name
 
@@ -158,9 +158,9 @@ class ChangeForm(Form):
         yield "amount", _amount_field(_("Amount to give"), group, hint)
         if self.may_skip:
             label = _("Reason for skipping a higher Y2 project")
-            yield "skip_reason", Text(label, limit=2000, required=False, group=group)
+            yield "skip_reason", Text(label, limit=MAX_REASON_LENGTH, required=False, group=group)
         yield from self._brief_fields("new_", Brief(), Group(_("Details of a new project outside the plan")))
-        yield "reason", LongText(_("Reason for the change"), limit=2000)
+        yield "reason", LongText(_("Reason for the change"), limit=MAX_REASON_LENGTH)
 
     def _project_fields(self, project: ProjectSnapshot) -> Iterator[KeyedField]:
         group = Group(_("Budget after the change"))

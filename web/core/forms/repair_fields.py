@@ -12,8 +12,8 @@ from flask_babel import gettext as _
 
 from web.core.composition import evaluate_typed_feel
 from web.core.task_forms.process_variables import UnreadableValue, ValueKind, Variable, read_value
+from workflows.core.form_values import MAX_REASON_LENGTH
 
-MAX_REASON_LENGTH: Final = 1_000
 MAX_NAME_LENGTH: Final = 200
 
 
@@ -101,5 +101,5 @@ def reason_problem(reason: str) -> str:
     if not has_words(reason):
         return str(_("Enter a reason. It is kept in the plan's history."))
     if len(reason) > MAX_REASON_LENGTH:
-        return str(_("The reason is longer than 1,000 characters: shorten it."))
+        return str(_("The reason is longer than 5,000 characters: shorten it."))
     return ""

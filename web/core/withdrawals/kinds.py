@@ -12,7 +12,6 @@ from sqlalchemy.orm import Session
 from engine import EngineError, UnitOfWork
 from web.core.composition import Reading
 from web.core.withdrawals.notes import shown_notes
-from workflows.core.database.entry_notes.commands import MAX_REASON
 from workflows.core.errors import DomainError
 
 _EXTENSION: Final = "withdrawable_kinds"
@@ -44,7 +43,6 @@ class Entry:
         hidden_inputs: The names and values that select the entry, if its ID is not enough.
         advice: What the user can do instead if it is too late.
         done_url: The page that follows the withdrawal, if it is not `url`.
-        reason_limit: The length of the longest reason.
         submit: Submits a withdrawal that needs a further confirmation or a second person's approval. `withdraw`
             then serves only the preview.
         approval_actions: The actions of the two-person rule that the withdrawal counts as.
@@ -63,7 +61,6 @@ class Entry:
     hidden_inputs: Sequence[tuple[str, str]] = ()
     advice: str = ""
     done_url: str = ""
-    reason_limit: int = MAX_REASON
     submit: Callable[[str], None] | None = None
     approval_actions: Sequence[str] = ()
     explain: Callable[[EngineError], Refusal] | None = None

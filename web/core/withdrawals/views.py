@@ -16,8 +16,8 @@ from web.core.record_forms import Form, LongText
 from web.core.record_forms.field_set import Submission
 from web.core.withdrawals.kinds import Entry, load_entry, take_back_url
 from web.core.withdrawals.preview import preview_withdrawal
-from workflows.core.database.entry_notes.commands import MAX_REASON
 from workflows.core.database.ids import is_valid_id
+from workflows.core.form_values import MAX_REASON_LENGTH
 
 blueprint = Blueprint("withdrawals", __name__, url_prefix="/take-back")
 set_access_heading(blueprint, "tasks")
@@ -26,12 +26,11 @@ set_access_heading(blueprint, "tasks")
 class TakeBackForm(Form):
     """Asks why an entry is taken back."""
 
-    reason = LongText(_l("Reason (others read it)"), limit=MAX_REASON, height=2)
+    reason = LongText(_l("Reason (others read it)"), limit=MAX_REASON_LENGTH, height=2)
 
-    def __init__(self, limit: int = MAX_REASON, input_name: str = "reason") -> None:
+    def __init__(self, input_name: str = "reason") -> None:
         super().__init__()
         self._input_name = input_name
-        self.change("reason", limit=limit)
 
     @override
     def submission(self) -> Submission:
@@ -59,7 +58,7 @@ def submit(entry_kind: str, entry_id: int) -> Response | tuple[str, int]:
 def take_back_page(kind: str, entry_id: int) -> tuple[str, int]:
     """Return the page with an empty form."""
     entry = _load(kind, entry_id)
-    return _render(entry, TakeBackForm(entry.reason_limit), take_back_url(kind, entry_id))
+    return _render(entry, TakeBackForm(), take_back_url(kind, entry_id))
 
 
 def take_back(
@@ -67,7 +66,7 @@ def take_back(
 ) -> Response | tuple[str, int]:
     """Withdraw an entry with the posted reason, or show the page with the error. Features' own routes call this too."""
     entry = _load(kind, entry_id)
-    form = TakeBackForm(entry.reason_limit, input_name)
+    form = TakeBackForm(input_name)
     form.change("reason", required=needs_reason)
     try:
         if submit_for_approval := entry.submit:

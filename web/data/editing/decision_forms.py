@@ -10,9 +10,9 @@ from sqlalchemy.orm import Session
 
 from web.core.inputs import ByKey, Code, Parameter
 from web.core.record_forms import Form, Text
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.data.decisions import VersionChoice, choices_for_source
 
-_MAX_NOTE_LENGTH: Final = 1000
 # A choice is submitted as "choice:<series id>:<period>" with "<chosen version>:<last version seen>".
 _CELL: Final = re.compile(r"(\d{1,18}):([\dQ-]{4,10})", re.ASCII)
 _VERSIONS: Final = re.compile(r"(\d{1,9}):(\d{1,9})", re.ASCII)
@@ -24,7 +24,7 @@ class SourcesForm(Form):
     source = Code()
     last_batch = Parameter(int, default=0)
     chosen = ByKey("choice:")
-    note = Text(_l("Reason"), limit=_MAX_NOTE_LENGTH, required=False)
+    note = Text(_l("Reason"), limit=MAX_REASON_LENGTH, required=False)
 
     def choices(self, session: Session, measure_id: int) -> list[VersionChoice]:
         """Return the submitted choices. A choice for one period overrides the source chosen for all periods."""

@@ -17,7 +17,7 @@ from web.core.inputs import RecordId
 from web.core.permissions.partner_masking import partner_mask_for
 from web.core.record_forms import Choice, Day, Form, LongText, Search, Upload
 from web.core.text import labels
-from web.processes.tasks.forms import MAX_REASON_LENGTH
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.deadlines.conversation.commands import MAX_TEXT_LENGTH, add_comment, ask_colleague
 from workflows.deadlines.conversation.permissions import colleagues_of
 from workflows.deadlines.conversation.time_requests import request_time
@@ -83,7 +83,7 @@ class CommentForm(TaskActionForm):
 class ReturnRequestForm(TaskActionForm):
     """Asks the holder of a task to give the work back."""
 
-    text = LongText(_l("Reason (others read it)"), limit=MAX_TEXT_LENGTH, height=2)
+    text = LongText(_l("Reason (others read it)"), limit=MAX_REASON_LENGTH, height=2)
 
     @override
     def questions(self, read: Reading, /) -> list[str]:

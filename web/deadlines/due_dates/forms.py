@@ -26,6 +26,7 @@ from web.core.record_forms import (
 from web.core.text.formatting import long_date
 from web.deadlines.due_dates.labels import ORDERS
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.deadlines.conversation.time_requests import extend_by_order
 from workflows.deadlines.due_dates import DeadlineState, DeadlineView, find_deadline
 from workflows.deadlines.due_dates.errors import OrderRefused
@@ -61,7 +62,7 @@ class OrderForm(EditForm[DeadlineView]):
     dated = Day(_l("Date of the order"), within=ISSUED_DATE_LIMITS, stored=False)
     authority = Text(_l("Who decided it"), limit=300, hint=_l("For example: ก.น.บ., the governor"), stored=False)
     reason = LongText(
-        _l("Reason"), limit=2000, hint=_l("It is kept permanently and shown with the date."), stored=False
+        _l("Reason"), limit=MAX_REASON_LENGTH, hint=_l("It is kept permanently and shown with the date."), stored=False
     )
 
     def __init__(self, task_id: str, deadline: DeadlineView, requested: dt.date | None = None) -> None:

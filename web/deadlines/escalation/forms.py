@@ -33,6 +33,7 @@ from web.core.text.escalation import AUDIENCES, CHANNELS, UNTIL, current_role_na
 from web.core.text.translated_names import translated
 from web.deadlines.escalation.page import NEW, step_titles
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.deadlines.due_dates import read_escalation_policies
 from workflows.deadlines.due_dates.errors import LadderRefused
 from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
@@ -124,7 +125,9 @@ class PolicyFields(Form):
     )
     title = Text(_l("Title"), limit=120)
     rungs = Levels(_l("Escalation levels"), LevelRow, required=False)
-    reason = LongText(_l("Reason for the change"), limit=2000, hint=_l("It is kept with this version."), stored=False)
+    reason = LongText(
+        _l("Reason for the change"), limit=MAX_REASON_LENGTH, hint=_l("It is kept with this version."), stored=False
+    )
 
     def set_recipient_choices(self) -> None:
         """Fill the choices of recipients with the general audiences and the roles' current names."""
@@ -190,7 +193,7 @@ class AssignmentForm(EditForm[EscalationPolicies]):
     unit = Choice(
         _l("Unit"), required=False, empty="", hint=_l("It includes the provinces and offices within it."), stored=False
     )
-    reason = LongText(_l("Reason for the change"), limit=2000, stored=False)
+    reason = LongText(_l("Reason for the change"), limit=MAX_REASON_LENGTH, stored=False)
 
     def __init__(self, read: Reading) -> None:
         super().__init__(read_escalation_policies(read.session))

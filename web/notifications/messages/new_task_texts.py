@@ -17,7 +17,7 @@ from web.core.text.truncation import truncate
 from workflows.notifications.kinds import NewTaskCause
 from workflows.notifications.messages import NotificationMessage
 
-MAX_REASON_LENGTH: Final = 160
+_QUOTED_REASON_LENGTH: Final = 160
 """Lists truncate a reason to this length with an ellipsis. The email contains the full reason."""
 
 MAX_TASK_NAMES: Final = 2
@@ -67,7 +67,7 @@ def format_reason_note(facts: Mapping[str, object]) -> str:
 
 def shorten_to_line(text: str) -> str:
     """Shorten a user's text to one line for a list."""
-    return truncate(" ".join(text.split()), MAX_REASON_LENGTH)
+    return truncate(" ".join(text.split()), _QUOTED_REASON_LENGTH)
 
 
 def summarize_new_tasks(messages: Sequence[NotificationMessage], unit: str = "") -> str:

@@ -17,8 +17,6 @@ from web.organization.accounts.models import Account, AccountAction, OneTimeLink
 from workflows.notifications.kinds import AccountChangeKind
 from workflows.organization.approvals.change_queries import approver_of_running_change
 
-MAX_REASON_LENGTH: Final = 1_000
-
 
 class AccountActionKind(StrEnum):
     """The logged actions other than those in `AccountChangeKind`, of which the account's owner is also notified.

@@ -33,7 +33,7 @@ from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Form, LongText
 from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
 from web.organization.accounts import identities, service
-from web.organization.accounts.account_log import MAX_REASON_LENGTH, AccountActionKind, log_account_action
+from web.organization.accounts.account_log import AccountActionKind, log_account_action
 from web.organization.accounts.command_texts import account_error_message, report_account_change
 from web.organization.accounts.commands import (
     AccountChangeRefused,
@@ -59,6 +59,7 @@ from web.organization.accounts.sign_in_names import address_of_person, sign_in_n
 from web.organization.approvals.stored_forms import StorableAction
 from workflows.core.database.ids import MAX_ID, is_valid_id
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.log import facts_of
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind

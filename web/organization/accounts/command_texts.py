@@ -15,7 +15,6 @@ from web.core.composition import Reading
 from web.core.display.people import with_positions
 from web.core.error_pages.user_messages import user_message
 from web.core.forms.change_commands import register_change_command, register_value_kind
-from web.organization.accounts.account_log import MAX_REASON_LENGTH
 from web.organization.accounts.commands import (
     AccountChangeRefused,
     AccountCommand,
@@ -29,6 +28,7 @@ from web.organization.accounts.invites.views import slips_page
 from web.organization.accounts.security_log import log_security_event
 from web.organization.accounts.service import get_account
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.errors import AdministratorNeeded
 
 _LABELS: Final[Mapping[str, LazyString]] = {

@@ -15,12 +15,13 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.organization.accounts import identities, owner_notifications, service
-from web.organization.accounts.account_log import MAX_REASON_LENGTH, AccountActionKind, log_account_action
+from web.organization.accounts.account_log import AccountActionKind, log_account_action
 from web.organization.accounts.address_changes import account_settings
 from web.organization.accounts.credentials import two_factor
 from web.organization.accounts.invites.invitations import IssuedLink, issue_links
 from web.organization.accounts.models import Account
 from workflows.core.errors import N_, DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.notifications.kinds import AccountChangeKind
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text

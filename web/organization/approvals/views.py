@@ -30,6 +30,7 @@ from web.organization.approvals.refusals import MARK_REFUSAL
 from workflows.administration.exchange.submissions import corrected_entries
 from workflows.core.errors import DomainError
 from workflows.core.files.kinds import PDF
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.approvals import queries, requests
 from workflows.organization.approvals.commands import command_of
 from workflows.organization.approvals.lifecycle import RequestAnswered
@@ -58,7 +59,7 @@ class Confirmation(Action):
 class ReturnForm(Form):
     """Returns a request for correction."""
 
-    note = LongText(_l("What needs correcting"), limit=requests.MAX_NOTE_LENGTH, height=2)
+    note = LongText(_l("What needs correcting"), limit=MAX_REASON_LENGTH, height=2)
 
 
 @blueprint.get("")

@@ -39,7 +39,6 @@ from web.core.text.formatting import bangkok_date
 from web.organization.staffing.absence_notices import describe_substitute, recent_absences
 from web.organization.staffing.barred_signers import barred_signer_warnings, warnings_about_eligible_substitutes
 from web.organization.staffing.forms import (
-    MAX_REASON_LENGTH,
     EndTermForm,
     conflicting_order_message,
     eligibility_end_message,
@@ -48,6 +47,7 @@ from web.organization.staffing.permissions import may_staff
 from web.organization.staffing.substitutes import describe_acting_order
 from web.organization.staffing.views import blueprint
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.thai import canonical
 from workflows.notifications.acting_orders import notify_of_early_end, notify_of_order
 from workflows.organization.delegation.absences import (

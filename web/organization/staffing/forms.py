@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 from abc import ABC, abstractmethod
-from typing import Any, Final
+from typing import Any
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -32,6 +32,7 @@ from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.periods import FirstDay, date_check_variables, open_end_field
 from web.organization.staffing.substitutes import describe_acting_order
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.errors import (
     AdministratorNeeded,
     OfficeRefused,
@@ -48,8 +49,6 @@ from workflows.organization.roles import role_of, split_group
 from workflows.organization.staffing.appointments import AppointPerson, IssueActingOrder
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.term_commands import EndTerm
-
-MAX_REASON_LENGTH: Final = 2000
 
 
 class StaffingForm(Form, ABC):

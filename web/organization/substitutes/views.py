@@ -28,6 +28,7 @@ from web.core.text.escalation import current_role_names, role_display_name
 from web.core.text.formatting import bangkok_date, long_date
 from web.organization.approvals.stored_forms import fill_from_stored
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.models import SubstituteRule
 from workflows.organization.positions.substitute_rules import (
@@ -108,7 +109,7 @@ class RuleForm(EditForm[SubstitutionRuleView]):
         within={"earliest": limit_years_from_today(-1), "latest": limit_years_from_today(5)},
         stored=False,
     )
-    reason = LongText(_l("Reason"), limit=2000, stored=False)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, stored=False)
     seen = LegacyRevision()
 
     def __init__(self, read: Reading, role: str) -> None:

@@ -34,6 +34,7 @@ from web.core.record_forms import (
 from web.core.record_forms.field_set import Submission
 from web.participation.committees.labels import SECTIONS, SHARES, SWITCHES
 from workflows.core.calendar import day_of
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.participation.committees.agenda import MAX_TEXT
 from workflows.participation.committees.meetings import Schedule, next_number
 from workflows.participation.committees.models import OPEN_STAGES, AgendaSection, Committee, Meeting
@@ -58,7 +59,7 @@ class ScheduleFields(Form):
     day = Day(_l("Day of the meeting"), within=DUE_DATE_LIMITS)
     starts = TimeOfDay(_l("Starting time"))
     place = Text(_l("Meeting place"), limit=MAX_LINE_LENGTH)
-    reason = Text(_l("Reason for short notice or postponement"), limit=MAX_LINE_LENGTH, required=False)
+    reason = Text(_l("Reason for short notice or postponement"), limit=MAX_REASON_LENGTH, required=False)
 
     def schedule(self) -> Schedule:
         """Return the entries for the command."""

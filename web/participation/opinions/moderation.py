@@ -32,6 +32,7 @@ from web.participation.opinions.current_round import RoundPage, load_round_for_e
 from web.participation.opinions.inputs import RegisterQuery, number_or_zero, without_nul
 from web.participation.opinions.queue import redirect_to_next_step
 from workflows.core.calendar import day_of
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.personal_data.masking import SCREENING
 from workflows.core.personal_data.patterns import THREAT
 from workflows.participation.opinions import listing
@@ -74,9 +75,7 @@ class DecisionForm(Form):
     """The selected rows and the decision about them. Only withholding needs a ground and a reason."""
 
     ground = Choice[str](_l("Grounds (shown to the sender)"), GROUNDS, required=False, one_of=True, empty="")
-    reason = LongText(
-        _l("Reason, for the record"), limit=moderation.MAX_REASON_LENGTH, required=False, one_of=True, height=2
-    )
+    reason = LongText(_l("Reason, for the record"), limit=MAX_REASON_LENGTH, required=False, one_of=True, height=2)
     act = Code()
     ticks = Many(without_nul, name="line")
     select_all_count = Parameter(number_or_zero, default=0, name="all")
@@ -113,7 +112,7 @@ def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
         error_message = _("Select at least one row.")
         status = 422
     except WithholdingRefused:
-        message = _("To withhold, choose a ground and write a reason of at most 1,000 characters.")
+        message = _("To withhold, choose a ground and write a reason of at most 5,000 characters.")
         form.add_error("reason" if form.ground else "ground", message)
         status = 422
     except OpinionChanged:

@@ -35,6 +35,7 @@ from web.core.text.labels import SECTORS
 from web.core.text.years import format_fiscal_year
 from web.participation.partnerships.labels import KINDS
 from workflows.core.calendar import day_of
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.models import Unit
 from workflows.participation.partnerships.choices import CommitmentTarget, commitment_targets, follow_up_offices
 from workflows.participation.partnerships.command_support import Proof, lock_partnership
@@ -169,7 +170,7 @@ class NewAgreementForm(AgreementFields):
 class EditAgreementForm(AgreementFields, EditForm[Partnership]):
     """Changes an agreement's terms. A change to a signed one needs a reason."""
 
-    reason = LongText(_l("Reason for the change"), limit=2000, stored=False)
+    reason = LongText(_l("Reason for the change"), limit=MAX_REASON_LENGTH, stored=False)
     seen = LegacyRevision()
 
     def __init__(self, read: Reading, partnership: Partnership) -> None:
@@ -263,7 +264,7 @@ def _target_label(target: CommitmentTarget) -> str:
 class ReasonForm(Form):
     """Explains a change. `subject` is the agreement's transition."""
 
-    reason = LongText(_l("Reason"), limit=4000, height=2)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, height=2)
 
     def __init__(self, subject: str) -> None:
         super().__init__(instance=subject)

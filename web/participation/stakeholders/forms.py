@@ -15,6 +15,7 @@ from web.core.text.labels import SECTORS
 from web.participation.stakeholders.labels import FIELDS, GROUPS, KINDS, MERGED_RECORDS, options
 from workflows.budget.ledger.owners import count_owned_projects
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.models import Unit
 from workflows.organization.structure.similar_offices import similar_offices
 from workflows.participation.office_merging import can_merge, merge_counts, possible_duplicates
@@ -156,4 +157,4 @@ class QuotasForm(EditForm[Mapping[str, int]]):
 class RemovalForm(Form):
     """The reason for removing an organisation from the register."""
 
-    reason = Text(_l("Reason"), limit=MAX_LENGTH)
+    reason = Text(_l("Reason"), limit=MAX_REASON_LENGTH)

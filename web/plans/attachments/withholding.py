@@ -5,8 +5,6 @@ Partners are outside organisations with limited access to a plan. A submitted fi
 
 from __future__ import annotations
 
-from typing import Final
-
 from flask import Blueprint, flash, make_response, redirect, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -21,12 +19,12 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form, Text
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.plans.access.withheld_files import get_withholdable_file, set_withheld
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.schedule.cycles import plan_key
 
 withholding = Blueprint("withholding", __name__)
-MAX_REASON_LENGTH: Final = 1000
 
 
 @withholding.app_template_global()

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import Final
 
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
@@ -17,13 +16,12 @@ from engine import UnitOfWork
 from web.core.inputs import Many, Parameter
 from web.core.record_forms import Choice, EditForm, LongText
 from web.core.text.typed_text import clean_text
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.plans.content.checks import finding_responses
 from workflows.plans.content.checks.alignment import alignment_ratings_for
 from workflows.plans.content.commands import version_digest
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Alignment
-
-MAX_REASON_LENGTH: Final = 1_000
 
 
 class AlignmentForm(EditForm[Sequence[Alignment]]):

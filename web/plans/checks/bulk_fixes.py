@@ -50,7 +50,7 @@ PROBLEMS: Final[Mapping[FixInputProblem, LazyString]] = {
     FixInputProblem.NUMBER: INVALID_NUMBER,
     FixInputProblem.YEAR: INVALID_YEAR,
     FixInputProblem.CHOICE: _l("This option is no longer available. Choose another."),
-    FixInputProblem.REASON: _l("Enter a reason in words, with at most 1,000 characters."),
+    FixInputProblem.REASON: _l("Enter a reason in words, with at most 5,000 characters."),
     FixInputProblem.LENGTH: _l("Shorten the text to 10,000 characters."),
 }
 _AMOUNT_COLUMN: Final = re.compile(r"total|money\.[0-9]{4}")

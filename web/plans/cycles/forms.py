@@ -22,6 +22,7 @@ from web.core.task_forms.date_limits import TODAY
 from web.core.text import labels
 from web.core.text.translated_names import translated
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
@@ -183,7 +184,7 @@ class ReschedulingForm(Form):
         limit=300,
         hint=_l("For example: cabinet resolution of 19 August 2025, or the number of a circular."),
     )
-    reason = LongText(_l("Reason"), limit=2000, hint=_REASON_HINT)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, hint=_REASON_HINT)
 
     @property
     def unit_code(self) -> str:

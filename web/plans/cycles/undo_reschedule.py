@@ -109,7 +109,6 @@ def _load(read: Reading, rescheduling_id: int) -> Entry:
             ),
             _("You will see the affected tasks before anything changes."),
         ],
-        reason_limit=2000,
         describe_error=_describe_error,
     )
 

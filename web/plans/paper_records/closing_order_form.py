@@ -22,6 +22,7 @@ from web.organization.approvals.descriptions import CommandDescription, describe
 from web.organization.approvals.forms import ApprovalForm, earlier_command
 from web.plans.paper_records.letter_fields import RECENT_PAST, letter_facts, letter_from_form, letter_values, scan_field
 from web.plans.working_copy import plan_url_arguments
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.participation.opinions.closing_orders import RecordClosingOrder
 from workflows.participation.opinions.early_closing import MAX_NUMBER_LENGTH, ClosingOrder, check_order, shortenings_of
 from workflows.participation.opinions.rounds import Round, get_round
@@ -32,7 +33,7 @@ class ClosingOrderForm(ApprovalForm):
     """The form for an order that shortens a comment period. An order on paper also has a date and a scan."""
 
     last_day = Day(_l("New last day for opinions"), within={"earliest": TODAY, "latest": limit_years_from_today(1)})
-    reason = LongText(_l("Reason"), limit=2000)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH)
     document_number = Text(_l("Number of the order"), limit=MAX_NUMBER_LENGTH)
     document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
     scan = scan_field()

@@ -6,8 +6,9 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from web.core.composition import Reading
-from web.core.forms.repair_fields import MAX_REASON_LENGTH, reason_problem
+from web.core.forms.repair_fields import reason_problem
 from web.core.record_forms import Form, LongText
+from workflows.core.form_values import MAX_REASON_LENGTH
 
 
 class ReasonForm(Form):

@@ -14,6 +14,7 @@ from web.core.inputs import Code
 from web.core.record_forms import Choice, Form, Text
 from web.core.text.areas import area_name
 from web.plans.seals.labels import FIELDS, unit_label
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.geography import clusters, provinces
 from workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
 from workflows.plans.seals.errors import CertificateRefused
@@ -69,7 +70,7 @@ class WithdrawForm(Form):
         _l("Certificate to withdraw"),
         hint=_l("Every document with its seal becomes invalid here, including old ones. This is final."),
     )
-    reason = Text(_l("Reason"), limit=500)
+    reason = Text(_l("Reason"), limit=MAX_REASON_LENGTH)
 
     def __init__(self, certificates: Sequence[SealCertificate]) -> None:
         super().__init__()

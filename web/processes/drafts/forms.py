@@ -16,6 +16,7 @@ from web.core.record_forms import Choice, Day, Form, LongText, Text
 from web.core.task_forms.date_limits import TODAY
 from web.core.text.formatting import bangkok_date
 from workflows.core.calendar import BANGKOK
+from workflows.core.form_values import MAX_REASON_LENGTH
 
 MAX_COMMENT_LENGTH: Final = 2000
 NOTE_LABELS: Final = {
@@ -54,7 +55,7 @@ class ProposalForm(Form):
     )
     note = LongText(
         _l("What changes, and why"),
-        limit=1000,
+        limit=MAX_REASON_LENGTH,
         hint=_l("The approver reads this first. It is kept with the version permanently."),
     )
     effective = Day(
@@ -88,7 +89,7 @@ class ProposalForm(Form):
 class DraftActionForm(Form):
     """An action on a draft, with what the user confirms. The engine decides which actions need a note."""
 
-    note = LongText(_l("Reason"), limit=1000, height=2, required=False, one_of=True)
+    note = LongText(_l("Reason"), limit=MAX_REASON_LENGTH, height=2, required=False, one_of=True)
     revision = Parameter(int, default=0)
     confirmed = Many(str)  # the legally required steps whose change the approver confirms
     has_read = Flag(name="read")

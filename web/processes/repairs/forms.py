@@ -16,10 +16,11 @@ from flask import request
 from flask_babel import gettext as _
 
 from engine import RepairAct, RepairPlan, RepairStep, TimeChoice, Token
-from web.core.forms.repair_fields import MAX_REASON_LENGTH, EntryError, TypedRepair, has_words
+from web.core.forms.repair_fields import EntryError, TypedRepair, has_words
 from web.core.http.double_submit import submission_key
 from web.processes.repairs.skipped_answers import SkippedStepForm
 from workflows.core.database.ids import MAX_ID
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.processes.repairs import RepairRequested
 
 TIME_FIELD_PREFIX: Final = "time:"
@@ -102,7 +103,7 @@ class InstanceRepairForm(TypedRepair):
         if self.skips_decision and self.name:
             self.refuse("name", _("Only this step's decision makers can enter its data. Leave this empty."))
         if len(self.basis) > MAX_REASON_LENGTH:
-            self.refuse("basis", _("The reason is longer than 1,000 characters: shorten it."))
+            self.refuse("basis", _("The reason is longer than 5,000 characters: shorten it."))
         if self.act is RepairAct.RETRY and not self.incident:
             self.refuse("incident", _("Choose what is to be tried again."))
 

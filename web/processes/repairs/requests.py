@@ -21,7 +21,7 @@ from engine import ObstacleCode, RepairRefused, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.display.instance_labels import element_names
 from web.core.forms.change_commands import ACTION_LABELS, register_change_command, register_value_kind
-from web.core.forms.repair_fields import MAX_REASON_LENGTH, reason_problem
+from web.core.forms.repair_fields import reason_problem
 from web.core.inputs import Parameter
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions import expect
@@ -37,6 +37,7 @@ from web.processes.repairs.page import instance_title
 from web.processes.repairs.preview import RepairSummary, preview_repair_plan, summarize_repair
 from web.processes.repairs.values import InstanceValues
 from web.processes.text.repairs import describe_repair_obstacle, describe_repair_plan
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.approvals.lifecycle import RequestAnswered
 from workflows.organization.approvals.models import RequestState
 from workflows.organization.approvals.rule_command import ChangeApprovalRule

@@ -2,14 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Final
-
 from flask_babel import lazy_gettext as _l
 
 from web.core.inputs import Code
 from web.core.record_forms import Form, LongText
-
-MAX_REASON_LENGTH: Final = 1_000
+from workflows.core.form_values import MAX_REASON_LENGTH
 
 
 class ReassignForm(Form):

@@ -6,6 +6,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.inputs import Code, Parameter, Query
 from web.core.record_forms import Form, LongText
+from workflows.core.form_values import MAX_REASON_LENGTH
 
 
 class StageQuery(Query):
@@ -31,5 +32,5 @@ class VersionHistoryQuery(Query):
 class RestoreForm(Form):
     """Proposes restoring an earlier version."""
 
-    reason = LongText(_l("Why?"), limit=1_000, height=2)
+    reason = LongText(_l("Why?"), limit=MAX_REASON_LENGTH, height=2)
     seen = Code()

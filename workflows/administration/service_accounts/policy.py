@@ -16,7 +16,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import Actor, Base, DecidedByOthers, Instance, NotAuthorized, NotFound, Process, Task, Tenancy
+from engine import Actor, DecidedByOthers, EngineTables, Instance, NotAuthorized, NotFound, Process, Task, Tenancy
 from workflows.administration.service_accounts import statutory_processes
 from workflows.administration.service_accounts.authentication import (
     ACTOR_PREFIX,
@@ -259,7 +259,7 @@ def _check_deployment(caller: Caller, target: CommandTarget) -> None:
 
 def _approved_receivers(session: Session, target: CommandTarget) -> Iterator[Process]:
     """Yield the administrators' own processes that use a message or signal. People may have started them."""
-    version = Base.metadata.tables["bpm_process_definition"].c
+    version = EngineTables.definitions.c
     custom_keys_query = select(version.key).where(
         version.key.not_in(STATUTORY), ~version.author.startswith(ACTOR_PREFIX)
     )

@@ -27,4 +27,4 @@ class InvalidText(DomainError):
     """A text is missing or too long. The fact `field` names it."""
 
     code = "evaluation_text_invalid"
-    user_message = N_("Enter a text of at most 4,000 characters.")
+    user_message = N_("Enter a text of at most 5,000 characters.")

@@ -13,9 +13,10 @@ from workflows.budget.ledger.notifications import announce_statements
 from workflows.budget.ledger.permissions import budget_access_of
 from workflows.budget.ledger.states import LedgerAction
 from workflows.core.database.command_context import Context
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.money import MAX_SATANG
 
-MAX_TEXT: Final = 4000
+MAX_TEXT: Final = MAX_REASON_LENGTH
 
 
 def lock_year(uow: Context, year_id: int) -> BudgetYear:

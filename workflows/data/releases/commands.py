@@ -11,10 +11,11 @@ from sqlalchemy import insert, select
 
 from engine import UnitOfWork
 from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.data.errors import InvalidField
 from workflows.data.models import Measure
 from workflows.data.permissions import access_of, readable_measure
-from workflows.data.releases.description import MAX_LINE_LENGTH, ReleaseTerms
+from workflows.data.releases.description import ReleaseTerms
 from workflows.data.releases.errors import ReleaseOutdated
 from workflows.data.releases.listeners import notify
 from workflows.data.releases.models import Release, ReleasedValue
@@ -67,7 +68,7 @@ def release(uow: UnitOfWork, measure_id: int, terms: ReleaseTerms, *, preview_ha
 def withdraw(uow: UnitOfWork, measure_id: int, reason: str = "") -> None:
     """Remove a measure from the public site. Nothing happens if it is not public."""
     measure = _lock_measure(uow, measure_id)
-    if len(reason) > MAX_LINE_LENGTH:
+    if len(reason) > MAX_REASON_LENGTH:
         raise InvalidField(field="reason")
     if last := find_release(uow.session, measure_id):
         _add_release_row(

@@ -11,17 +11,18 @@ from typing import Any, Final
 from sqlalchemy import Executable, Row, case, or_, select, text
 from sqlalchemy.orm import Session
 
-from engine import Base, JobKind, read_variables
+from engine import EngineTables, JobKind, read_variables
 from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
 from workflows.deadlines.due_dates.states import DeadlineEventKind
 
-INSTANCES: Final = Base.metadata.tables["bpm_process_instance"]
-DEFINITIONS: Final = Base.metadata.tables["bpm_process_definition"]
-TASKS: Final = Base.metadata.tables["bpm_task"]
+INSTANCES: Final = EngineTables.instances
+DEFINITIONS: Final = EngineTables.definitions
+TASKS: Final = EngineTables.tasks
 _INSTANCE = INSTANCES.c
 _DEFINITION = DEFINITIONS.c
 _TASK = TASKS.c
-_HISTORY, _JOB = (Base.metadata.tables[name].c for name in ("bpm_history", "bpm_job"))
+_HISTORY = EngineTables.history.c
+_JOB = EngineTables.jobs.c
 
 WAIT_ENDINGS: Final = ("message_received", "signal_received", "timer_fired", "job_finished", "job_threw_error")
 MIGRATIONS: Final = ("instance_migrated", "migration_undone")

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from engine import NotAuthorized, Task, TaskNotActive
 from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.entry_notes.errors import NothingToWithdraw
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.deadlines.conversation.errors import (
     ConversationClosed,
     NotAColleague,
@@ -33,7 +34,7 @@ from workflows.organization.positions.capacities import Directory, capacities_of
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-MAX_TEXT_LENGTH: Final = 2_000
+MAX_TEXT_LENGTH: Final = MAX_REASON_LENGTH  # A note can be the reason of a request or of its refusal.
 MAX_NOTES_BY_PERSON: Final = 100
 MAX_NOTES: Final = 500
 """The most notes on one task. A full conversation still accepts answers and grants, so that it can be settled."""

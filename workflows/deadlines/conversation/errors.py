@@ -15,10 +15,10 @@ class NoteNotFound(DomainError):
 
 
 class NoteRefused(DomainError):
-    """Expected a note of 1 to 2,000 characters."""
+    """Expected a note that is neither empty nor too long."""
 
     code = "note_refused"
-    user_message = N_("Write a note of at most 2,000 characters.")
+    user_message = N_("Write a note of at most 5,000 characters.")
 
 
 class TooManyNotes(DomainError):

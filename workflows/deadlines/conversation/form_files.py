@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select
 
-from engine import Base, Task, TaskState
+from engine import EngineTables, Task, TaskState
 from workflows.core.files.errors import FileRefused
 from workflows.core.form_values import mapping
 from workflows.deadlines.conversation.models import CaseFile
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 MAX_FILES_PER_TASK: Final = 100
 """The most files that one task receives, including those that were replaced."""
 _PREFIX: Final = "case-file:"
-_INSTANCES: Final = Base.metadata.tables["bpm_process_instance"]
+_INSTANCES: Final = EngineTables.instances
 _MAX_COMPLETIONS_READ: Final = 1_000
 
 

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import or_, select, text
 from sqlalchemy.orm import Session
 
-from engine import Base, Task
+from engine import EngineTables, Task
 from workflows.core import process_ids
 from workflows.core.database.read_cache import once_per_reading
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 TASK_SIDE: Final = "task"
-TASKS: Final = Base.metadata.tables["bpm_task"]
+TASKS: Final = EngineTables.tasks
 IS_COMPLETED: Final = text("state = 'completed'")  # A literal, so that the partial indexes apply.
 _HISTORY_LIMIT: Final = 200
 

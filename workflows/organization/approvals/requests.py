@@ -13,6 +13,7 @@ from typing_extensions import override
 
 from engine import SYSTEM
 from workflows.core.errors import N_, DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.approvals.authors import lacks_independent_check
 from workflows.organization.approvals.commands import ApprovalTarget, Command, command_of, payload_of
 from workflows.organization.approvals.lifecycle import RequestQueue, as_requester
@@ -28,8 +29,6 @@ from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-MAX_NOTE_LENGTH: Final = 1_000
-
 
 class AlreadyRequested(DomainError):
     """Expected no other request about this, but one is waiting. Confirm, refuse or withdraw that one first."""
@@ -39,10 +38,10 @@ class AlreadyRequested(DomainError):
 
 
 class NoteRequired(DomainError):
-    """Expected a reason of at most 1,000 characters for the refusal."""
+    """Expected a reason for the refusal that is neither empty nor too long."""
 
     code = "refusal_note_required"
-    user_message = N_("Say what needs correcting, in at most 1,000 characters.")
+    user_message = N_("Say what needs correcting, in at most 5,000 characters.")
 
 
 class ReplacedValuesChanged(DomainError):
@@ -164,7 +163,7 @@ def _notify_heads(uow: UnitOfWork, request: ApprovalRequest) -> None:
 
 def refuse(uow: UnitOfWork, number: int, note: str) -> ApprovalRequest:
     """Refuse another person's request with a reason. Raises `NoteRequired`, and what `confirm` raises."""
-    if not 0 < len(note.strip()) <= MAX_NOTE_LENGTH:
+    if not 0 < len(note.strip()) <= MAX_REASON_LENGTH:
         raise NoteRequired(field="note")
     return _QUEUE.answer(uow, number, RequestState.REFUSED, note.strip())
 

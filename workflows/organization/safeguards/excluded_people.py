@@ -14,7 +14,7 @@ from sqlalchemy import Row, select
 from sqlalchemy.orm import Session
 
 import engine
-from engine import Base, Task, TaskState
+from engine import EngineTables, Task, TaskState
 from workflows.core.database.read_cache import once_per_reading
 
 if TYPE_CHECKING:
@@ -89,6 +89,6 @@ def round_task_ids(session: Session, task: Task) -> list[str]:
 
 @once_per_reading
 def _tasks_at(session: Session, instance_id: str, *element_ids: str) -> Sequence[Row[Any]]:
-    tasks = Base.metadata.tables["bpm_task"]
+    tasks = EngineTables.tasks
     query = select(tasks).where(tasks.c.instance_id == int(instance_id), tasks.c.element_id.in_(element_ids))
     return session.connection().execute(query.order_by(tasks.c.id)).all()

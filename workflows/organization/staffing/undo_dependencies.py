@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, func, literal, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Base, TaskFilter, TaskState
+from engine import SYSTEM, Base, EngineTables, TaskFilter, TaskState
 from workflows.core.hooks import Hook
 from workflows.imports.models import StoredImport
 from workflows.imports.undo import (
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
 OFFICES_IN_PLANS: Final = Hook[Callable[[Session, str], Iterable[str]]]("offices in plans")
 """Takes a province, and returns the codes of the units that its plans and the plans of clusters name."""
-_AUDIT_TABLES: Final = ("bpm_history", "content_change", "opinion_act", "clock_event")
+_AUDIT_TABLES: Final = (EngineTables.history.name, "content_change", "opinion_act", "clock_event")
 
 
 def staff_dependencies(
@@ -95,7 +95,7 @@ def _actors(session: Session, terms: Sequence[PositionAppointment], since: dt.da
 
 def _assignees(uow: UnitOfWork, terms: Sequence[PositionAppointment]) -> Iterator[str]:
     """Yield the people who hold open tasks in an imported position."""
-    task = Base.metadata.tables["bpm_task"].c
+    task = EngineTables.tasks.c
     current = [
         term for term in terms if term.valid_from <= uow.now and (term.valid_to is None or term.valid_to > uow.now)
     ]

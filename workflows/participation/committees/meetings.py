@@ -18,6 +18,7 @@ from engine import UnitOfWork
 from workflows.core.calendar import day_of, read_calendar
 from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.bodies import DecisionBody
 from workflows.organization.geography import areas_or_nation
 from workflows.organization.structure.installation_scope import planner_of
@@ -115,7 +116,7 @@ def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
 def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
     """Cancel a meeting that has resolved nothing. Its agenda items become pending again."""
     meeting = _lock_unresolved_meeting(uow, meeting_id)
-    reason = validate_text(reason, "reason", MAX_LINE_LENGTH, required=True)
+    reason = validate_text(reason, "reason", MAX_REASON_LENGTH, required=True)
     meeting.recorded_by = uow.actor.id
     MEETING.stop(uow, meeting, reason)
     note_withdrawal(uow, MEETING_ENTRY, meeting.id, reason)
@@ -179,5 +180,5 @@ def _apply_schedule(uow: UnitOfWork, meeting: Meeting, schedule: Schedule) -> No
     meeting.day = schedule.day
     meeting.starts = schedule.starts
     meeting.place = validate_text(schedule.place, "place", MAX_LINE_LENGTH, required=True)
-    meeting.reason = validate_text(schedule.reason, "reason", MAX_LINE_LENGTH)
+    meeting.reason = validate_text(schedule.reason, "reason", MAX_REASON_LENGTH)
     check_notice(meeting, meeting.called_on or day_of(uow.now))

@@ -15,6 +15,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, ConcurrentUpdate, NotAuthorized
 from workflows.core.calendar import day_of, end_of
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.thai import tidy
 from workflows.organization.positions.capacities import Directory
 from workflows.organization.roles import group
@@ -31,7 +32,6 @@ if TYPE_CHECKING:
 
 SHORTENED: Final = "comment_period_shortened"
 MAX_NUMBER_LENGTH: Final = 80
-MAX_REASON_LENGTH: Final = 2000
 
 
 @dataclass(frozen=True, slots=True)

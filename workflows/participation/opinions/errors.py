@@ -124,10 +124,10 @@ class LossChanged(DomainError):
 
 
 class LossReasonRefused(DomainError):
-    """Expected a reason of at most 1,000 characters, but it is empty or too long; correct it."""
+    """Expected a reason, but it is empty or too long; correct it."""
 
     code = "loss_reason_refused"
-    user_message = N_("Write the reason in words, using at most 1,000 characters.")
+    user_message = N_("Write the reason in words, using at most 5,000 characters.")
 
 
 class NothingChosen(DomainError):
@@ -156,4 +156,4 @@ class WithholdingRefused(DomainError):
     """Expected a ground and a reason for withholding, but the fact `field` is empty or is too long; give both."""
 
     code = "withholding_refused"
-    user_message = N_("To withhold, choose a ground and write a reason of at most 1,000 characters.")
+    user_message = N_("To withhold, choose a ground and write a reason of at most 5,000 characters.")

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from sqlalchemy import Executable, bindparam, func, select
 from sqlalchemy.orm import Session
 
-from engine import Base
+from engine import EngineTables
 from workflows.core.database.registers import Register
 
 _BATCH: Final = 64  # For a much longer list of IDs, PostgreSQL may scan the whole table.
@@ -31,8 +31,8 @@ def with_callers(session: Session, instance_ids: Collection[int]) -> dict[int, C
 
 
 def _select_chains() -> Executable:
-    instance = Base.metadata.tables["bpm_process_instance"].c
-    definition = Base.metadata.tables["bpm_process_definition"].c
+    instance = EngineTables.instances.c
+    definition = EngineTables.definitions.c
     columns = instance["id", "definition_id", "business_key", "parent_id", "parent_element_id"]
     starts = select(instance.id.label("start"), *columns).where(instance.id.in_(bindparam("ids", expanding=True)))
     chain = starts.cte("chain", recursive=True)

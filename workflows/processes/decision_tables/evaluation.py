@@ -26,9 +26,9 @@ from workflows.processes.decision_tables.contracts import CONTRACTS, OutputRow
 if TYPE_CHECKING:
     from engine import Grid, GridRule
 
-_DEFINITION, _FILE, _RESOURCE = (
-    engine.Base.metadata.tables[name].c for name in ("bpm_process_definition", "bpm_bundle_file", "bpm_resource")
-)
+_DEFINITION: Final = engine.EngineTables.definitions.c
+_FILE: Final = engine.EngineTables.bundle_files.c
+_RESOURCE: Final = engine.EngineTables.resources.c
 _TYPES: Final = {"string": (str,), "boolean": (bool,), "number": (int, Decimal)}
 # Results are stored in read-only editions of a plan, so they must not depend on the time.
 _NO_TIME: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)

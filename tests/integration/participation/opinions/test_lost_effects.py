@@ -151,7 +151,7 @@ def test_a_reason_is_checked_and_masked_and_a_redaction_loses_no_effect(hearing)
         redact_phrase(uow, round_, group, "ก่อสร้าง")
     assert status(hearing, 3).state == "stands"
     set_budget(hearing, BEFORE)
-    for reason in (" ", "-", "ก" * 1001):
+    for reason in (" ", "-", "ก" * 5001):
         with pytest.raises(LossReasonRefused):
             explain(hearing, group, 3, reason)
     with pytest.raises(LossChanged):

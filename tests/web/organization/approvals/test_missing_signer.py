@@ -171,8 +171,8 @@ def test_who_only_acts_as_governor_removes_and_appoints_nobody_of_her_rank_or_ab
     (link,) = page.xpath('//a[contains(@href, "/take-back/")]/@href')
     assert (head.get(link).status_code, head.post(link, {"reason": ""}).status_code) == (200, 422)
 
-    too_long = head.post(f"/people/{DEPUTY}", {"act": "call_off", "which": str(held), "why": "ก" * 2_001})
-    assert (too_long.status_code, "ก" * 2_001 in too_long.text) == (422, True)
+    too_long = head.post(f"/people/{DEPUTY}", {"act": "call_off", "which": str(held), "why": "ก" * 5_001})
+    assert (too_long.status_code, "ก" * 5_001 in too_long.text) == (422, True)
     head.post(f"/people/{DEPUTY}", {"act": "call_off", "which": str(held), "why": "บันทึกผิดคน"})
     head.post(f"/positions/{DEPUTIES}", {"act": "end", "which": f"holding:{held}", "v:reason": "ย้าย"})
     head.post(f"/people/{DEPUTY}", {"act": "leave", "v:reason": "ลาออก", **date_fields("end", TODAY + DAY)})

@@ -49,8 +49,8 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     key, twice = key_of(planner, "sum_mismatch"), key_of(planner, "duplicate")
     assert fetch_texts(planner, f"{LAMPANG}/projects", "//*[@data-double]") == ["อาจซ้ำกับโครงการอื่น"] * 2
     assert len(fetch_texts(planner, f"{LAMPANG}/projects", "//*[@data-to-mend]")) == 2
-    long = planner.post(FINDINGS, {"finding": key, "reason": "ก" * 1_001})
-    assert (long.status_code, "ก" * 1_001 in long.text) == (422, True)
+    long = planner.post(FINDINGS, {"finding": key, "reason": "ก" * 5_001})
+    assert (long.status_code, "ก" * 5_001 in long.text) == (422, True)
     assert [
         planner.post(FINDINGS, {"finding": one, "reason": why}).status_code
         for one, why in (

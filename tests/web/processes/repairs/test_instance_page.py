@@ -143,10 +143,10 @@ def test_ending_a_run_takes_its_tasks_away_and_needs_a_reason(office: Office, ad
 def test_a_reason_that_is_too_long_is_kept_as_typed(office: Office, admin: Browser) -> None:
     run = office.start().instance_id
 
-    answer = admin.confirm(f"/processes/runs/{run}/suspend", {"reason": "ย" * 1_001})
+    answer = admin.confirm(f"/processes/runs/{run}/suspend", {"reason": "ย" * 5_001})
 
     assert answer.status_code == 422
-    assert "ย" * 1_001 in answer.text
+    assert "ย" * 5_001 in answer.text
 
 
 def test_a_part_of_another_run_leads_to_the_whole(office: Office, admin: Browser) -> None:

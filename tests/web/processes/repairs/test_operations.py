@@ -157,7 +157,7 @@ def test_a_repair_of_something_else_leaves_the_case_open(office: Office, stuck: 
         ({"kind": "shell"}, "เลือกชนิดของค่า"),
         ({"name": ""}, "กรอกชื่อรายการข้อมูล"),
         ({"reason": " "}, "กรอกเหตุผล"),
-        ({"reason": "ก" * 1_001}, "เหตุผลยาวเกิน"),
+        ({"reason": "ก" * 5_001}, "เหตุผลยาวเกิน"),
     ],
     ids=lambda value: next(iter(value)) if isinstance(value, dict) else "",
 )

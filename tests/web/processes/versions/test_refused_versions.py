@@ -84,9 +84,9 @@ def test_entries_that_cannot_be_used_are_told_beside_their_field(
 
 
 def test_a_note_or_name_that_is_too_long_is_told_and_kept(admin: Browser) -> None:
-    answer = admin.deploy(("plan.bpmn", plan_diagram()), DECIDE_FILE, note="ก" * 1_001, version_tag="t" * 61)
+    answer = admin.deploy(("plan.bpmn", plan_diagram()), DECIDE_FILE, note="ก" * 5_001, version_tag="t" * 61)
 
     assert answer.status_code == 422
-    assert "ก" * 1_001 in answer.text
-    assert "“เปลี่ยนอะไร เพราะอะไร” ยาวได้ไม่เกิน 1,000 ตัวอักษร" in answer.text
+    assert "ก" * 5_001 in answer.text
+    assert "“เปลี่ยนอะไร เพราะอะไร” ยาวได้ไม่เกิน 5,000 ตัวอักษร" in answer.text
     assert "“ชื่อรุ่น” ยาวได้ไม่เกิน 60 ตัวอักษร" in answer.text

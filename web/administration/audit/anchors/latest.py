@@ -8,15 +8,17 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection
 
-from sqlalchemy import select, text
+from sqlalchemy import func, select, text
 from sqlalchemy.orm import Session
 
-from engine import UtcDateTime
+from engine import EngineTables
 from web.administration.audit.anchors.models import AnchorDelivery
 
-_LATEST = text("SELECT at FROM bpm_anchor ORDER BY sequence DESC LIMIT 1").columns(at=UtcDateTime())
-_LATEST_SEQUENCE = text("SELECT max(sequence) FROM bpm_anchor")
-_UNANCHORED_INSTANCE = text("SELECT id FROM bpm_process_instance WHERE NOT anchored LIMIT 1")
+_ANCHOR = EngineTables.anchors.c
+_INSTANCE = EngineTables.instances.c
+_LATEST = select(_ANCHOR.at).order_by(_ANCHOR.sequence.desc()).limit(1)
+_LATEST_SEQUENCE = select(func.max(_ANCHOR.sequence))
+_UNANCHORED_INSTANCE = select(_INSTANCE.id).where(text("NOT anchored")).limit(1)  # As the partial index spells it.
 
 
 def latest_anchor_at(session: Session) -> dt.datetime | None:

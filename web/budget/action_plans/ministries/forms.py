@@ -29,6 +29,7 @@ from workflows.budget.action_plans.ministries.models import MinistryAnswer
 from workflows.budget.action_plans.ministries.objections import RecordObjection, RecordObjectionWithdrawal
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.typed_values.years import parse_year
 from workflows.organization.approvals.commands import Command
 from workflows.organization.models import Unit
@@ -58,7 +59,9 @@ class AnswerForm(EditForm[Sequence[MinistryAnswer]]):
     answer = Choice(_l("Ministry's answer"), ANSWERS, radio=True, stored=False)
     amount = Money(_l("Supported (baht)"), required=False, hint=_IF_DIFFERENT, stored=False)
     year = Text(_l("Fiscal year"), limit=300, required=False, hint=_IF_DIFFERENT, stored=False)
-    reason = Text(_l("Reason"), limit=2000, required=False, hint=_l("Needed if the ministry declines."), stored=False)
+    reason = Text(
+        _l("Reason"), limit=MAX_REASON_LENGTH, required=False, hint=_l("Needed if the ministry declines."), stored=False
+    )
     letter = Text(_l("Letter number"), limit=100, stored=False)
     dated = Day(_l("Letter date"), within=UNTIL_TODAY, stored=False)
     scan = Upload(_l("Scan of the letter (optional)"), required=False)
@@ -121,7 +124,9 @@ class ObjectionForm(Form):
     name_prefix = "v:"
 
     reason = LongText(
-        _l("What the agency should change, and why"), limit=2000, hint=_l("The agency gets a task to reply.")
+        _l("What the agency should change, and why"),
+        limit=MAX_REASON_LENGTH,
+        hint=_l("The agency gets a task to reply."),
     )
     due_on = Day(_l("Reply due"))
     letter = Text(_l("Letter number"), limit=100)
@@ -143,7 +148,7 @@ class ReplyForm(Form):
     name_prefix = "v:"
 
     result = Choice(_l("Outcome"), REPLIES, radio=True)
-    reason = LongText(_l("Summary of the letter"), limit=2000)
+    reason = LongText(_l("Summary of the letter"), limit=MAX_REASON_LENGTH)
     letter = Text(_l("Letter number"), limit=100)
     dated = Day(_l("Letter date"), within=UNTIL_TODAY)
     file = Upload(

@@ -8,7 +8,7 @@ from werkzeug.datastructures import MultiDict
 
 from web.core.inputs import Button, Input, Many
 from web.core.record_forms import Form, Hidden, LongText
-from workflows.budget.action_plans.rules.overrides import MAX_REASON_LENGTH
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.plans.content.objects.rule_facts import FLAGS, Facts, Works
 
 

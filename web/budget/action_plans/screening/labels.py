@@ -28,7 +28,7 @@ PROBLEMS: Final = {
     ScreeningProblem.TOO_MUCH: _l("The amount is above the request. Check the number and its unit."),
     ScreeningProblem.UNSUPPORTED_AMOUNT: _l("An unsupported activity has no amount. Remove it, or choose Y1 or Y2."),
     ScreeningProblem.UNDIVIDED: _l("The row does not say which activity was cut. Enter this project in the grid."),
-    ScreeningProblem.REASON: _l("Shorten the reason to 1,000 characters."),
+    ScreeningProblem.REASON: _l("Shorten the reason to 5,000 characters."),
     ScreeningProblem.CHANGED: _l(
         "A colleague has changed this result. Check the history, and save again to replace it."
     ),

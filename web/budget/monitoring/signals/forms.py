@@ -19,6 +19,7 @@ from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.signals import commands
 from workflows.budget.monitoring.signals.models import Signal
 from workflows.core.calendar import day_of
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.structure.installation_scope import planner_of
 
 _WITHIN_A_YEAR: Final = {"earliest": {"day": TODAY, "days": 1}, "latest": limit_years_from_today(1)}
@@ -48,7 +49,7 @@ class DecisionForm(Form):
     to = Choice[str](_l("Who follows up"), radio=True)
     instruction = LongText(_l("Instruction"), limit=2000, required=False)
     due_on = Day(_l("Due date"), within=_WITHIN_A_YEAR)
-    reason = LongText(_l("Reason"), limit=2000)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH)
     until = Day(_l("Show it again on"), within=_WITHIN_A_YEAR)
     topic = Choice[str](_l("Topic"))
     project = Text(_l("Project"), limit=300)

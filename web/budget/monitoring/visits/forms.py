@@ -30,6 +30,7 @@ from workflows.budget.monitoring.visits.models import Visit
 from workflows.budget.monitoring.visits.photos import MAX_CAPTION
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 
 
 class VisitFields(Form):
@@ -103,7 +104,7 @@ class FollowUpForm(Form):
 
     name_prefix = "v:"
 
-    reason = LongText(_l("What the owner must do"), limit=2000)
+    reason = LongText(_l("What the owner must do"), limit=MAX_REASON_LENGTH)
     due_on = Day(_l("Due date"), within={"earliest": {"day": TODAY, "days": 1}, "latest": limit_years_from_today(1)})
 
     def __init__(self, read: Reading) -> None:

@@ -22,6 +22,7 @@ from workflows.budget.ledger.follow_up import carry_over_limits
 from workflows.budget.ledger.models import BudgetYear, YearActivity
 from workflows.budget.monitoring.year_end.settlement import Settlement
 from workflows.core.calendar import day_of
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.money import format_baht
 
 
@@ -32,7 +33,7 @@ class ExtensionForm(EditForm[Settlement]):
     merges = False  # The letter justifies the date, so concurrent edits are not merged.
 
     until = Day(_l("Last day of the carry-over"))
-    reason = LongText(_l("The Finance Ministry's letter"), limit=2000, stored=False)
+    reason = LongText(_l("The Finance Ministry's letter"), limit=MAX_REASON_LENGTH, stored=False)
 
     def __init__(self, read: Reading, year: BudgetYear) -> None:
         first, last = carry_over_limits(year)
@@ -76,7 +77,7 @@ class LeftoverForm(EditForm[YearPosition]):
             self.add(key, Money(f"{number}. {activity.name}", required=False, hint=hint, unit=_("baht")))
             # Do not ask to confirm a large amount, because the command refuses more than is left.
             self.change(key, asks=False)
-        self.add("reason", LongText(_("Reason"), limit=2000, stored=False))
+        self.add("reason", LongText(_("Reason"), limit=MAX_REASON_LENGTH, stored=False))
 
     @override
     def values_of(self, position: YearPosition, /) -> Mapping[str, object]:

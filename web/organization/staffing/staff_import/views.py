@@ -40,6 +40,7 @@ from web.organization.staffing.permissions import rules_for_current_user, staffs
 from web.organization.staffing.staff_import.command import ImportStaffList, Selection, StaffImportPreview
 from web.organization.staffing.views import blueprint
 from workflows.core.calendar import day_of
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.imports.drafts import draft_of
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
@@ -55,7 +56,6 @@ if TYPE_CHECKING:
     from workflows.organization.staff_import.preview import StaffImportChoices, StaffImportProposal
     from workflows.organization.staff_import.reader import StaffList
 
-MAX_REASON_LENGTH: Final = 1_000
 MAX_NAMES_SHOWN: Final = 100
 """The maximum number of people who are named below the totals of an import."""
 

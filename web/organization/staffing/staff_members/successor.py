@@ -24,7 +24,7 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Checklist, Text
 from web.core.text.formatting import bangkok_date, long_date
-from web.organization.staffing.forms import MAX_REASON_LENGTH, staffing_field_error
+from web.organization.staffing.forms import staffing_field_error
 from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.periods import TransferDay
 from web.organization.staffing.permissions import check_position, rules_for_current_user
@@ -33,7 +33,7 @@ from web.organization.staffing.terms import Term, as_terms
 from web.organization.staffing.views import blueprint
 from workflows.core.errors import DomainError
 from workflows.core.fiscal_years import FIRST_FISCAL_MONTH
-from workflows.core.form_values import as_day
+from workflows.core.form_values import MAX_REASON_LENGTH, as_day
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.errors import PeriodRefused, PositionTaken

@@ -7,6 +7,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.inputs import Code, RecordId
 from web.core.record_forms import Form, LongText
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.participation.opinions.answers.effects import MAX_EFFECT_LENGTH
 from workflows.participation.opinions.listing import as_id
 from workflows.plans.models import Effect
@@ -52,7 +53,7 @@ class LossForm(Form):
 
     reason = LongText(
         _l("Reason"),
-        limit=MAX_EFFECT_LENGTH,
+        limit=MAX_REASON_LENGTH,
         height=3,
         hint=_l(
             "Once the edition is submitted, approvers and the public read this reason and you cannot change it. "

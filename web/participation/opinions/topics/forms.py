@@ -24,6 +24,7 @@ from web.core.text.labels import DISPOSITIONS
 from web.core.text.typed_text import clean_text
 from web.participation.opinions.current_round import RoundPage
 from web.participation.opinions.inputs import number_or_zero
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.participation.opinions import listing
 from workflows.participation.opinions.answers.group_commands import get_or_create_named_group
 from workflows.participation.opinions.answers.groups import MAX_NAME_LENGTH, GroupAnswer, get_group
@@ -76,7 +77,7 @@ class AnswerForm(Form):
     )
     reason = LongText(
         _l("Reason"),
-        limit=MAX_OPINION_LENGTH,
+        limit=MAX_REASON_LENGTH,
         hint=_l("The topic's name and this reason become public. Write plainly, without names or numbers of persons."),
     )
     # an opening phrase to insert into the reason

@@ -8,6 +8,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.inputs import Button, Code, Many, Parameter
 from web.core.record_forms import Checkbox, Choice, Day, Form, LongText, Text
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.plans.content.objects.funders import CLUSTER_SOURCE
 from workflows.plans.content.offers.answering import MAX_FUNDER_LENGTH, OfferReply
 from workflows.plans.content.offers.events import Act
@@ -41,7 +42,7 @@ class OfferForm(Form):
 class ExplanationForm(Form):
     """Why one side leaves a disagreement as it is."""
 
-    explanation = LongText(_l("Reason (shown to the other side)"), limit=MAX_TEXT_LENGTH, height=3)
+    explanation = LongText(_l("Reason (shown to the other side)"), limit=MAX_REASON_LENGTH, height=3)
     basis = Code()
 
 
@@ -53,7 +54,9 @@ def _offer_and_turn(value: str) -> tuple[int, int]:
 class ReplyForm(Form):
     """The receiver's answer. The page draws the outcomes, because merging has choices of its own."""
 
-    reason = LongText(_l("Reason (shown to the sender)"), limit=MAX_TEXT_LENGTH, required=False, one_of=True, height=3)
+    reason = LongText(
+        _l("Reason (shown to the sender)"), limit=MAX_REASON_LENGTH, required=False, one_of=True, height=3
+    )
     due = Day(_l("Revision due"), required=False, one_of=True)
     funder = Text(_l("Who should fund it"), limit=MAX_FUNDER_LENGTH, required=False, one_of=True)
     to_cluster = Checkbox(

@@ -19,6 +19,7 @@ from web.core.task_forms.date_limits import TODAY, Days
 from web.core.task_forms.decisions import OBSERVATIONS
 from web.core.text.translated_names import translated
 from workflows.core.errors import DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.errors import ObservationRequired, ReasonRequired
 from workflows.plans.queries.registers import DecisionView
@@ -53,8 +54,8 @@ class CorrectionForm(Form):
         required=False,
         within={"earliest": limit_years_from_today(-5), "latest": limit_years_from_today(1)},
     )
-    comment = LongText(_l("Reason or opinion"), limit=5_000, required=False)
-    reason = LongText(_l("Reason for correction"), limit=2000, hint=_READ_BY_OTHERS)
+    comment = LongText(_l("Reason or opinion"), limit=MAX_REASON_LENGTH, required=False)
+    reason = LongText(_l("Reason for correction"), limit=MAX_REASON_LENGTH, hint=_READ_BY_OTHERS)
 
     def __init__(
         self, recorded: DecisionView, outcome_labels: Mapping[str, str], task_fields: Mapping[str, Field], days: Days
@@ -97,7 +98,7 @@ class WithdrawalForm(Form):
     name_prefix = "v:"
 
     is_chosen = Button(name="recall")
-    reason = LongText(_l("Reason for withdrawal"), limit=2000, hint=_READ_BY_OTHERS)
+    reason = LongText(_l("Reason for withdrawal"), limit=MAX_REASON_LENGTH, hint=_READ_BY_OTHERS)
 
 
 def _resolution_date_limits(body: str) -> DateRange:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from engine import Actor, NotAuthorized
 from workflows.budget.action_plans.rules.checks import check_projects
@@ -17,6 +17,7 @@ from workflows.budget.action_plans.rules.results import OVERRIDE
 from workflows.budget.action_plans.rules.versions import load_rule_tables, pinned_version
 from workflows.core.calendar import BANGKOK
 from workflows.core.errors import N_, DomainError
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.checks.finding_responses import FindingGone
 from workflows.plans.content.errors import ContentRefused
@@ -29,8 +30,6 @@ from workflows.plans.models import Document
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
-
-MAX_REASON_LENGTH: Final = 1_000
 
 
 class AnswersIncomplete(DomainError):

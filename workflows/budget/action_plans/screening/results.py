@@ -17,6 +17,7 @@ from workflows.budget.action_plans.screening.errors import ScreeningProblem
 from workflows.budget.action_plans.screening.models import ScreeningEntry
 from workflows.budget.action_plans.screening.submission import RequestedActivity, SubmittedActionPlan, find_submission
 from workflows.budget.ledger.states import ScreeningOutcome
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.plans.content.annual.requests import requested_by_activity
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import content_from_file
@@ -28,7 +29,6 @@ Y1: Final = ScreeningOutcome.Y1.value
 Y2: Final = ScreeningOutcome.Y2.value
 UNSUPPORTED: Final = ScreeningOutcome.UNSUPPORTED.value
 OUTCOMES: Final = (Y1, Y2, UNSUPPORTED)
-MAX_REASON_LENGTH: Final = 1_000
 
 
 @dataclass(frozen=True, slots=True)

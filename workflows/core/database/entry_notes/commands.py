@@ -2,21 +2,18 @@
 
 from __future__ import annotations
 
-from typing import Final
-
 from workflows.core.database.command_context import Context
 from workflows.core.database.entry_notes.models import EntryNote, NoteAction
-
-MAX_REASON: Final = 4000
+from workflows.core.form_values import MAX_REASON_LENGTH
 
 
 def add_note(uow: Context, kind: str, key: object, action: NoteAction, reason: str, *, value: str = "") -> EntryNote:
-    """Record that the actor has withdrawn or corrected an entry. The reason is cut at `MAX_REASON` characters."""
+    """Record that the actor has withdrawn or corrected an entry. An overlong reason is cut."""
     note = EntryNote(
         kind=kind,
         entry_key=str(key),
         action=action,
-        reason=reason.replace("\0", "").strip()[:MAX_REASON],
+        reason=reason.replace("\0", "").strip()[:MAX_REASON_LENGTH],
         value=value,
         author=uow.actor.id,
         capacity=uow.actor.capacity or "",

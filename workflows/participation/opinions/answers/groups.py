@@ -15,10 +15,10 @@ from sqlalchemy import ColumnElement, select, update
 from sqlalchemy.orm import Session
 
 from workflows.core.database.ids import is_valid_id
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.thai import tidy
 from workflows.participation.opinions.answers.reason_templates import ensure_specific_reason
 from workflows.participation.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged, GroupRefused
-from workflows.participation.opinions.register import MAX_OPINION_LENGTH
 from workflows.participation.opinions.rounds import (
     Round,
     check_drafter,
@@ -132,7 +132,7 @@ def answer_group(
     is_passed_on = answer.disposition == Disposition.PASSED_ON
     reason = answer.reason.strip()
     passed_to = tidy(answer.passed_to) if is_passed_on else ""
-    if not any(map(str.isalpha, reason)) or len(reason) > MAX_OPINION_LENGTH:
+    if not any(map(str.isalpha, reason)) or len(reason) > MAX_REASON_LENGTH:
         raise AnswerRefused(field="reason")
     if is_passed_on and not 0 < len(passed_to) <= MAX_NAME_LENGTH:
         raise AnswerRefused(field="passed_to")

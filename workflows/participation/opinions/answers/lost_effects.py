@@ -13,10 +13,11 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from sqlalchemy import ColumnElement, Select, bindparam, delete, exists, select
 from sqlalchemy.orm import Session
 
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.thai import tidy
 from workflows.participation.opinions import contacts
 from workflows.participation.opinions.answers.effect_status import EffectCheck, EffectStatus, current_edition
-from workflows.participation.opinions.answers.effects import MAX_EFFECT_LENGTH, effects_of
+from workflows.participation.opinions.answers.effects import effects_of
 from workflows.participation.opinions.errors import EffectsLost, LossChanged, LossReasonRefused
 from workflows.participation.opinions.models import LossReason
 from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
@@ -142,7 +143,7 @@ def explain_losses(
     ]
     if not losses or revision not in {None, losses_revision(losses)}:
         raise LossChanged
-    if not any(map(str.isalpha, reason)) or len(reason) > MAX_EFFECT_LENGTH:
+    if not any(map(str.isalpha, reason)) or len(reason) > MAX_REASON_LENGTH:
         raise LossReasonRefused(field="reason")
     for effect, status in losses:
         session.execute(delete(LossReason).filter_by(effect_id=effect.id, loss=status.loss_hash))

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import ColumnElement, update
 
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.personal_data.patterns import THREAT
 from workflows.participation.opinions.answers.agency_tasks import end_idle_tasks
 from workflows.participation.opinions.answers.groups import regroup
@@ -25,7 +26,6 @@ if TYPE_CHECKING:
 
 MISTAKE: Final = "mistake"
 GROUNDS: Final = ("personal", "sensitive", "abuse", THREAT, "spam", MISTAKE)
-MAX_REASON_LENGTH: Final = 1000
 _BATCH_SIZE: Final = 5000
 
 

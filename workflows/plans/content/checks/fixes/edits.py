@@ -10,8 +10,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.typed_values.numbers import parse_baht, parse_indicator_value
 from workflows.core.typed_values.years import parse_year
@@ -41,7 +42,6 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 B = TypeVar("B", bound=Body)
-_MAX_REASON_LENGTH: Final = 1_000
 
 
 class FixAction(StrEnum):
@@ -248,7 +248,7 @@ def classify_pair(finding: ContentFinding, editor: Editor, choice: str) -> None:
 
 def dismiss(finding: ContentFinding, editor: Editor, reason: str) -> None:
     """Dismiss a finding that the writers cannot repair."""
-    if len(reason) > _MAX_REASON_LENGTH or not any(map(str.isalnum, reason)):
+    if len(reason) > MAX_REASON_LENGTH or not any(map(str.isalnum, reason)):
         raise InvalidValue(FixInputProblem.REASON)
     record_answer(editor.uow, editor.copy, finding, reason=reason)
 

@@ -9,18 +9,18 @@ from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
 
-from tests.support.api.client import Api
-from tests.support.plans.paper_records import LoneOffice
-from web import create_app
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.evaluation import fill
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.evaluation import fill
+from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
     time_page,
 )
+from tests.support.api.client import Api
+from tests.support.plans.paper_records import LoneOffice
+from web import create_app
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.core.display.people_directory import OrganizationDirectory
 
 PAGE_SIZE = 100

@@ -47,7 +47,7 @@ def time_request(browser: Any, url: str, expected: str) -> float:
     began = time.perf_counter()
     response = browser.get(url)
     elapsed = time.perf_counter() - began
-    assert response.status_code == 200, response.status  # noqa: PLR2004
+    assert response.status_code == 200, response.status
     assert expected in response.text, f"{url} lacks {expected}"
     return elapsed * 1000
 

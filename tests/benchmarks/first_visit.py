@@ -19,11 +19,11 @@ import psutil
 import requests
 from lxml import html
 
+from tests.benchmarks.measuring import latency_rows
 from tests.support.simulation.demo import running_demo
 from web.benchmarks.application.memory import measure_worker_memory
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import latency_rows
 from web.benchmarks.served import NotServed
 from web.benchmarks.timing import Timings
 from web.simulation.demo.people import ADMINISTRATOR, GOVERNOR, MINISTRY, PLANNER

@@ -17,16 +17,16 @@ from http import HTTPStatus
 from http.client import HTTPConnection
 from types import SimpleNamespace
 
+from tests.benchmarks.measuring import (
+    database_and_folder,
+    latency_rows,
+)
 from tests.support.api.client import Api
 from tests.support.engine.bpmn import bundle, process
 from web.benchmarks.application.clients import complete
 from web.benchmarks.application.http import prepare, signed_in
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
-    database_and_folder,
-    latency_rows,
-)
 from web.benchmarks.served import HOST, SECRET, RunningServer, serve_module
 from web.benchmarks.timing import Timings
 from web.benchmarks.workloads import installation

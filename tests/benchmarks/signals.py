@@ -11,13 +11,13 @@ from contextlib import closing
 from sqlalchemy import func, select, update
 
 from engine import SYSTEM, ProcessEngine
+from tests.benchmarks.measuring import (
+    as_in_production,
+)
+from tests.benchmarks.monitoring_data import ALL_UNITS, build
 from tests.support.clock import ManualClock
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
-    as_in_production,
-)
-from web.benchmarks.scenarios.monitoring_data import ALL_UNITS, build
 from workflows import install
 from workflows.budget.monitoring.signals.models import SignalCheck, SignalItem
 from workflows.budget.monitoring.signals.recompute import RecomputeSignals

@@ -15,17 +15,17 @@ from geothai import districts
 from sqlalchemy import func, select
 
 from engine import SYSTEM, ProcessEngine
-from tests.support.product import Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.insight import NOW, load_demo
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.insight import NOW, load_demo
+from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
     seconds_since,
     time_request,
 )
+from tests.support.product import Product
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.organization.accounts.demo import create_demo_accounts
 from workflows.core.province_table import province_rows
 from workflows.data.imports.applying import compare

@@ -19,16 +19,16 @@ from unittest.mock import patch
 from sqlalchemy import text
 
 from engine import Cache
-from tests.support.product import Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.insight_history import fill
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.insight_history import fill
+from tests.benchmarks.measuring import (
     database_and_folder,
     latency_rows,
     seconds_since,
     time_request,
 )
+from tests.support.product import Product
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.workloads.bulk import run_maintenance
 from web.organization.accounts.demo import create_demo_accounts
 from web.simulation.demo.people import ADMINISTRATOR
@@ -56,7 +56,7 @@ def _empty_caches() -> None:
     """Empty the product's `Cache` objects and cached functions. Compiled templates and SQL stay, as do disk caches."""
     for cache in gc.get_objects():
         if type(cache) is Cache:
-            cache._values.clear()  # noqa: SLF001 - the product itself never empties a cache
+            cache._values.clear()
         elif type(cache) is CACHED_FUNCTION and cache.__module__.partition(".")[0] in {"engine", "workflows", "web"}:
             cache.cache_clear()
 

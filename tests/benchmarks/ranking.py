@@ -8,17 +8,17 @@ from collections.abc import Iterator
 from contextlib import closing
 from typing import Any
 
-from tests.support.budget.action_plans import ActionOffice
-from tests.support.budget.ranking import MILLION, add_projects, submit_cycle
-from tests.support.web import token_of
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
     time_request,
 )
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.ranking import MILLION, add_projects, submit_cycle
+from tests.support.web import token_of
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from workflows.organization.geography import clusters, provinces
 
 PROJECTS = 500

@@ -7,17 +7,17 @@ import time
 from collections.abc import Iterator
 from contextlib import closing
 
-from tests.support.participation.surveys import csv_file, form_rows, results_of, submit
-from tests.support.plans.paper_records import LoneOffice
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
     seconds_since,
     time_page,
 )
+from tests.support.participation.surveys import csv_file, form_rows, results_of, submit
+from tests.support.plans.paper_records import LoneOffice
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from workflows.simulation.replay.participation.surveys import add_survey
 
 

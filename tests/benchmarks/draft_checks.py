@@ -6,9 +6,9 @@ import time
 from collections.abc import Iterator
 from contextlib import closing
 
+from tests.benchmarks.measuring import database_and_folder
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import database_and_folder
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.deadlines.impact.impact import draft_impact
 from workflows.install import open_engine

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import closing
 
-from tests.support.budget.project_changes import ChangeOffice
-from tests.support.participation.partnerships import pledge, recorded
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.measuring import (
     database_and_folder,
     latency_rows,
     time_page,
 )
+from tests.support.budget.project_changes import ChangeOffice
+from tests.support.participation.partnerships import pledge, recorded
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.workloads.bulk import run_maintenance
 
 PAGES = {"list": "/participation/TH-55/partnerships", "summary": "/budget/1/summary", "public": "/p/TH-55/support"}

@@ -6,16 +6,16 @@ import time
 from collections.abc import Iterator
 from contextlib import closing
 
-from tests.support.participation.invitations import MEETING, links_of, planner, to_the_invitations
-from tests.support.product import Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
     seconds_since,
 )
+from tests.support.participation.invitations import MEETING, links_of, planner, to_the_invitations
+from tests.support.product import Product
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

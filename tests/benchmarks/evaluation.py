@@ -8,18 +8,18 @@ from collections.abc import Iterator
 from contextlib import closing
 from http import HTTPStatus
 
-from tests.support.budget.evaluation import PLAN, YEAR, register_old_plan
-from tests.support.budget.ledger import funded_year
-from tests.support.plans.paper_records import LoneOffice
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
     seconds_since,
     time_page,
 )
+from tests.support.budget.evaluation import PLAN, YEAR, register_old_plan
+from tests.support.budget.ledger import funded_year
+from tests.support.plans.paper_records import LoneOffice
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from workflows.budget.evaluation.commands import conclude_evaluation
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports

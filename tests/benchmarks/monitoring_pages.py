@@ -10,16 +10,16 @@ from contextlib import closing
 
 from sqlalchemy import select
 
-from tests.support.product import Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
     time_request,
 )
-from web.benchmarks.scenarios.monitoring_data import ALL_UNITS, build
+from tests.benchmarks.monitoring_data import ALL_UNITS, build
+from tests.support.product import Product
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.budget.monitoring.signals.recompute import recompute_signals

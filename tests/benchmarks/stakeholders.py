@@ -7,19 +7,19 @@ import time
 from collections.abc import Iterator
 from contextlib import closing
 
-from tests.support.imports.list_files import workbook
-from tests.support.participation.stakeholders import HEAD
-from tests.support.participation.surveys import submit
-from tests.support.plans.paper_records import LoneOffice
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
     seconds_since,
     time_page,
 )
+from tests.support.imports.list_files import workbook
+from tests.support.participation.stakeholders import HEAD
+from tests.support.participation.surveys import submit
+from tests.support.plans.paper_records import LoneOffice
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from workflows.participation.stakeholders.imports import MAX_ROWS
 from workflows.participation.stakeholders.queries import list_stakeholders
 

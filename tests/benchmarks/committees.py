@@ -7,15 +7,15 @@ from collections.abc import Iterator
 from contextlib import closing
 from http import HTTPStatus
 
-from tests.support.participation.committees import SIX_SEATS, MeetingInSession, make_packs, office_with_matters
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.measuring import (
     database_and_folder,
     latency_rows,
     seconds_since,
     time_page,
 )
+from tests.support.participation.committees import SIX_SEATS, MeetingInSession, make_packs, office_with_matters
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from workflows.participation.committees.agenda import add_free_item
 from workflows.participation.committees.quorum_and_votes import Rules
 from workflows.participation.committees.resolutions import Attendance, record_attendance

@@ -19,15 +19,15 @@ from dataclasses import replace
 from typing import Any
 from unittest.mock import patch
 
-from tests.support.pages.form_users import FormUsers
-from tests.support.product import Product
-from web.benchmarks.rows import Measurement
-from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
+from tests.benchmarks.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
 )
+from tests.support.pages.form_users import FormUsers
+from tests.support.product import Product
+from web.benchmarks.rows import Measurement
+from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.workloads import content_plans
 from web.benchmarks.workloads.bulk import run_maintenance
 from web.core.composition import EXTENSION

@@ -10,12 +10,12 @@ from collections.abc import Iterator
 from contextlib import closing
 from functools import partial
 
+from tests.benchmarks.measuring import (
+    database_and_folder,
+)
 from tests.support.plans.paper_records import LoneOffice, ago, decided
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
-from web.benchmarks.scenarios.measuring import (
-    database_and_folder,
-)
 from web.benchmarks.timing import Timings
 from workflows.core.fiscal_years import to_common_year
 from workflows.organization.approvals.requests import run_as_operator

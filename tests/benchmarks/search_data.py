@@ -16,8 +16,8 @@ from typing import Any
 from sqlalchemy import delete, insert, select, update
 
 from engine import Base, UnitOfWork
+from tests.benchmarks import monitoring_data
 from tests.support.product import Product
-from web.benchmarks.scenarios import monitoring_data
 from web.core.help import guide
 from workflows.core.search.indexing import build_index_row, insert_entries
 from workflows.core.search.models import SearchChange
