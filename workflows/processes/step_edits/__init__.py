@@ -1,6 +1,6 @@
 """Common edits of a draft, each as one function of its files: insert, read, change and remove a step."""
 
-from workflows.processes.step_edits.assignees import first_role_in, group_templates_by_level, selected_candidate_group
+from workflows.processes.step_edits.assignees import candidate_group_of_task, first_role_in, group_templates_by_level
 from workflows.processes.step_edits.change import change_step
 from workflows.processes.step_edits.conditions import read_conditions
 from workflows.processes.step_edits.due_dates import read_due
@@ -45,6 +45,7 @@ __all__ = [
     "StepSettings",
     "Subject",
     "UnitDue",
+    "candidate_group_of_task",
     "change_step",
     "condition_subjects",
     "first_role_in",
@@ -56,7 +57,6 @@ __all__ = [
     "remove_step",
     "returns_for_existing_approval",
     "returns_for_new_approval",
-    "selected_candidate_group",
     "unit_choices",
     "unused_forms",
 ]

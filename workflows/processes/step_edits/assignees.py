@@ -1,8 +1,8 @@
-"""Determines which roles can do a new step at a place in a process, and builds their candidate groups.
+"""Finds the roles that can do a step, and writes and reads their candidate groups.
 
-A candidate group names the position that may take a task, as `role@unit`. It is usually a FEEL expression that reads
-the unit from a process variable, such as `="planner@" + unit`. A role's level is the kind of unit that has the role,
-such as a province.
+A candidate group names the position that may take a task, as `role@unit`. In a diagram it is a FEEL expression, such as
+`="governor@" + unit`. All roles of one level (a kind of unit, such as a province) find their unit in the same way, so
+each level has one template, such as `="{role}@" + unit`. A role can do a step if its level has a template there.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from engine import Element, Expression
+from engine import Element, Expression, Process
 from workflows.organization.assignees import (
     AT_LEVEL,
     FEATURE_PROCESSES,
@@ -31,47 +31,29 @@ from workflows.processes.step_edits.outline import SelectedStep, setting_text
 from workflows.processes.step_edits.settings import MAX_ROLES
 from workflows.processes.step_edits.templates import RECIPIENTS
 
-# Captures the role and the rest of `"role@fixed-unit"` or `"role@" + variable`.
-_POSITION: Final = re.compile(r'"(\w+)(@[\w-]+"|@"\s*\+\s*[\w.]+)')
+# Matches `"role@fixed-unit"` and `"role@" + variable`.
+_POSITION: Final = re.compile(r'"(?P<role>\w+)(?P<unit>@[\w-]+"|@"\s*\+\s*[\w.]+)')
+_AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
 
 
 def group_templates_by_level(selected: SelectedStep) -> dict[UnitKind, str]:
-    """Return the kinds of units whose roles can work here, each with a template of their candidate group."""
+    """Return the levels whose roles can work at the selected step, each with the template of their candidate group."""
     process = selected.process
-    # For each kind of unit, the part of the expression that follows the role.
-    unit_suffixes = dict[UnitKind, str]()
-    kinds = unit_kinds_of(process)
-    # Start with the units that tasks in the same scope already use.
-    for element in (selected.step, *process.elements.values()):
-        for position in _positions_in(_reusable_groups(element)) if element.scope == selected.step.scope else ():
-            match = _POSITION.fullmatch(position)
-            if match and (role := find_role(match[1])):
-                unit_suffixes.setdefault(role.level, match[2])
-    unit_suffixes |= {kind: f'@" + {variable}' for variable, kind in kinds.items() if kind is not None}
-    # In a custom process, a variable whose kind of unit is not known may hold any of several kinds.
-    if process.id not in {*PLANNING_PROCESSES, *FEATURE_PROCESSES}:
-        if kinds[UNIT_VARIABLE] is None:
-            for kind in (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION):
-                unit_suffixes.setdefault(kind, f'@" + {UNIT_VARIABLE}')
-        if kinds[OFFICE_VARIABLE] is None and kinds[UNIT_VARIABLE] in (None, UnitKind.PROVINCE):
-            for kind in IN_PROVINCES:
-                unit_suffixes.setdefault(kind, f'@" + {OFFICE_VARIABLE}')
-    unit_suffixes[UnitKind.NATION] = f'@{NATION}"'
-    templates = {kind: f'="{{role}}{unit}' for kind, unit in unit_suffixes.items()}
-    # These processes run for both provinces and clusters, so the expression must suit either level.
+    templates = _templates_of_nearby_tasks(selected)
+    for variable, level in unit_kinds_of(process).items():
+        if level is not None:
+            templates[level] = _template_for_variable(variable)
+    for level, variable in _undecided_levels(process).items():
+        templates.setdefault(level, _template_for_variable(variable))
+    templates[UnitKind.NATION] = f'="{{role}}@{NATION}"'
     if process.id in PROCESSES_FOR_BOTH_LEVELS:
-        shared = dict.fromkeys((UnitKind.PROVINCE, UnitKind.CLUSTER), AT_LEVEL)
-        return shared | {kind: template for kind, template in templates.items() if kind not in shared}
+        both_levels = dict.fromkeys((UnitKind.PROVINCE, UnitKind.CLUSTER), AT_LEVEL)
+        return both_levels | templates | both_levels  # They come first, and they win.
     return templates
 
 
-def selected_candidate_group(selected: SelectedStep) -> str:
-    """Return the selected step's candidate group, or an empty string if it depends on the step's own loop."""
-    return candidate_group_of_task(selected.step)
-
-
 def candidate_group_of_task(task: Element) -> str:
-    """Return a task's candidate group for use in another task, like `selected_candidate_group`."""
+    """Return a task's candidate group for use in another task, or an empty string if it reads the task's own loop."""
     return setting_text(_reusable_groups(task))
 
 
@@ -81,7 +63,7 @@ def candidate_group_for_role(selected: SelectedStep, role_code: str) -> str:
     Raises:
         StepEditRefused: The role cannot work here.
     """
-    if not role_code and (current_group := selected_candidate_group(selected)):
+    if not role_code and (current_group := candidate_group_of_task(selected.step)):
         return current_group
     role = find_role(role_code)
     templates = group_templates_by_level(selected)
@@ -121,6 +103,39 @@ def first_role_in(group: str) -> str:
     """Return the first role that a candidate group names, or an empty string."""
     match = re.search(r"\b(\w+)@", group)
     return match[1] if match else ""
+
+
+def _templates_of_nearby_tasks(selected: SelectedStep) -> dict[UnitKind, str]:
+    """Return the templates that the selected step, and then the other tasks of its scope, already use."""
+    step = selected.step
+    tasks = (step, *(task for task in selected.process.elements.values() if task.scope == step.scope))
+    positions = (position for task in tasks for position in _positions_in(_reusable_groups(task)))
+    templates = dict[UnitKind, str]()
+    for match in filter(None, map(_POSITION.fullmatch, positions)):
+        if role := find_role(match["role"]):
+            templates.setdefault(role.level, f'="{{role}}{match["unit"]}')
+    return templates
+
+
+def _undecided_levels(process: Process) -> dict[UnitKind, str]:
+    """Return the levels that an office's own process can still choose, each with the variable that holds the unit.
+
+    The first task for an area decides whether the process runs for provinces, clusters or regions. The first task for
+    an office in a province decides for which kind of office it runs.
+    """
+    if process.id in PLANNING_PROCESSES | FEATURE_PROCESSES:
+        return {}
+    decided = unit_kinds_of(process)
+    levels = dict[UnitKind, str]()
+    if decided[UNIT_VARIABLE] is None:
+        levels |= dict.fromkeys(_AREAS, UNIT_VARIABLE)
+    if decided[OFFICE_VARIABLE] is None and decided[UNIT_VARIABLE] in (None, UnitKind.PROVINCE):
+        levels |= dict.fromkeys(IN_PROVINCES, OFFICE_VARIABLE)
+    return levels
+
+
+def _template_for_variable(variable: str) -> str:
+    return f'="{{role}}@" + {variable}'
 
 
 def _reusable_groups(task: Element) -> Expression | None:

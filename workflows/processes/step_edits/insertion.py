@@ -13,8 +13,8 @@ from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, Role
 from workflows.processes.deploy_rules.lost_results import names_read
 from workflows.processes.step_edits import templates
 from workflows.processes.step_edits.assignees import (
+    candidate_group_of_task,
     candidate_groups_for,
-    selected_candidate_group,
 )
 from workflows.processes.step_edits.due_dates import write_due
 from workflows.processes.step_edits.edit import Edit, StepEditRefused
@@ -79,7 +79,7 @@ def _add_return(writer: StepWriter, selected: SelectedStep, approval: str, key: 
     writer.diagram.rename(flow, templates.RETURN)
     if target == CORRECTION:
         is_beside_approval = templates.result_key(selected.step).startswith("approval")
-        writer.add_correction(approval, flow, "" if is_beside_approval else selected_candidate_group(selected))
+        writer.add_correction(approval, flow, "" if is_beside_approval else candidate_group_of_task(selected.step))
 
 
 def _depends_on_selected_step(selected: SelectedStep, group: str) -> bool:

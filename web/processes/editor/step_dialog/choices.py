@@ -24,12 +24,12 @@ from workflows.processes.step_edits import (
     NewStep,
     SelectedStep,
     Subject,
+    candidate_group_of_task,
     condition_subjects,
     group_templates_by_level,
     read_step,
     returns_for_existing_approval,
     returns_for_new_approval,
-    selected_candidate_group,
 )
 
 CHANGE: Final = "change"
@@ -76,12 +76,12 @@ class StepChoices:
     @cached_property
     def current_assignee(self) -> str:
         """Who does the selected step, or an empty string if a new step cannot go to the same people."""
-        return describe_setting_value(selected_candidate_group(self._selected))
+        return describe_setting_value(candidate_group_of_task(self._selected.step))
 
     @cached_property
     def current_roles(self) -> list[str]:
         """The names of the selected step's roles, if it has a list of them."""
-        return listed_roles(selected_candidate_group(self._selected))
+        return listed_roles(candidate_group_of_task(self._selected.step))
 
     @cached_property
     def roles(self) -> dict[str, str]:
