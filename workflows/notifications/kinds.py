@@ -77,8 +77,8 @@ class MessageKind(StrEnum):
     `release_outdated` has `group` and `released_year` (the ID of the budget year).
 
     `own_matter` has `business_key` and `how` (`returned`, or the case's final state). If they are known, it adds `name`
-    (the step that caused this), `word` (the label of that step's outcome) and `reason`. A project change adds its ID as
-    `project_change` and the requester's `group`.
+    (the step that caused this), `word` (the label of that step's outcome) and `reason`, and `refused` after a refusal.
+    A project change adds its ID as `project_change` and the requester's `group`.
 
     `stuck` has `incident`, `code`, `name` (of the step) and `business_key` (of the instance). For a broken seal it
     instead has `seal` (the hash), `edition` and the plan's `business_key`. When LINE's monthly quota is used up, it has

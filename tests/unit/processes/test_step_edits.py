@@ -120,7 +120,7 @@ def test_the_paths_that_bypass_a_new_step(errors, new, place, joining, repeating
     (found,) = find_bypasses(parsed(files), parsed(PLAN))
 
     assert ([one.source for one in found.joining], [one.source for one in found.repeating]) == (joining, repeating)
-    assert found.branching == [("must_review", "sign_unchanged")]
+    assert found.branching == []  # An unchanged plan ends apart, and so bypasses nothing.
     assert errors(files) == set()
 
 

@@ -159,7 +159,8 @@ def test_nobody_answers_twice_in_a_round_and_a_return_starts_a_new_one(product):
     assert f"{product.holder(HEAD).name}: <strong>เห็นชอบ" in browser(product, GOVERNOR).get(f"/tasks/{second.id}").text
 
     first, second = answer(product, *answer(product, second, "return"))
-    assert lists_with(product, head.id, second) == [TaskList.TO_DO]
+    assert [TaskList.TO_DO in lists_with(product, head.id, task) for task in (first, second)] == [True, False]
+    assert browser(product, PLANNER).get("/tasks?tab=waiting&process=all").text.count("พิจารณา</") == 1
     assert "รอบก่อน" in browser(product, GOVERNOR).get(f"/tasks/{second.id}?detail=all").text
     answer(product, first)
     assert answer(product, second) == []

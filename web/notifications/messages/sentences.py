@@ -392,6 +392,8 @@ def _case_update(facts: Mapping[str, object], _unit: str) -> str:
         sentence = _("The last step of the case you started was withdrawn, so its result no longer stands.")
     elif facts.get("withdrawn"):
         sentence = _("This result has since been withdrawn.")
+    elif facts.get("refused"):
+        sentence = _("The case you started was refused.")
     elif how == "applied":
         sentence = _("Your change request was approved and applied.")
     elif how == "rejected":

@@ -321,7 +321,9 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "similar_job_type": _field("work-type"),
     "notice_incomplete": _REMOVE,
     "total_without_plan": _field("work-type"),
-    "own_request": Remedy(FixAction.NONE),  # These two are fixed in the step's dialog.
+    "own_request": Remedy(FixAction.NONE),  # These four are fixed in the step's dialog.
+    "condition_never_holds": Remedy(FixAction.NONE),
+    "correction_without_fields": Remedy(FixAction.NONE),
     "not_by_unknown_step": Remedy(FixAction.NONE),
     "unknown_due_step": _field("due-step", "due-kind"),
     "buddhist_year": _field("timerEventDefinitionValue", "wait-kind", "due-expression", "due-kind"),

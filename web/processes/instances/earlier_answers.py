@@ -1,8 +1,7 @@
-"""The panel above a task that shows the answers of earlier steps and any repairs.
+"""The panel above a task that shows the answers of earlier steps, what has changed in them, and any repairs.
 
-For a plan, the panel shows only what the office has added to the shipped process (the one that comes with the
-application): extra steps, and extra fields in the shipped forms. A round is one pass through a step, which is repeated
-when work is returned for correction.
+A round is one pass through a step, which is repeated when work is returned for correction. A plan passes many steps, so
+its panel shows the work that led to the task, and folds the steps before that.
 """
 
 from __future__ import annotations
@@ -10,10 +9,10 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cache, lru_cache
 from itertools import takewhile
-from typing import Final
+from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
 from flask_login import current_user
@@ -21,6 +20,7 @@ from flask_login import current_user
 from engine import HistoryEntry, Process, Task, TaskState
 from web.core.composition import Reading, directory
 from web.core.display.instance_labels import element_names
+from web.core.permissions.partner_masking import is_partner_by_key
 from web.core.task_panels.slots import Contribution
 from web.core.text.labels import history_entry_label
 from web.processes.repairs.values import InstanceValues
@@ -29,15 +29,23 @@ from web.processes.text.expressions.instance_data import (
     DescribedData,
     LabelledValue,
     describe_instance_data,
+    format_known_value,
     known_values_of_bundle,
 )
+from web.processes.text.expressions.known_values import KnownValues
 from web.processes.text.repairs import describe_applied_repair
+from workflows.core.form_values import mapping
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.deadlines.conversation.form_files import is_file_answer
 from workflows.organization.custom_cases import is_multi_instance_step
 from workflows.organization.safeguards.excluded_people import has_rounds, round_task_ids
+from workflows.organization.supervision import is_outside_office
+from workflows.plans.access.masked_variables import masked_variables
 from workflows.processes import definitions
+from workflows.processes.decision_tasks import SHIPPED_DECISIONS
 from workflows.processes.deploy_rules.lost_results import answers_in
+from workflows.processes.deploy_rules.paths import ProcessGraph
+from workflows.processes.rounds import is_decision, runs_side_by_side
 
 MAX_ENTRIES_SHOWN: Final = 50
 _TASK_COMPLETED = "task_completed"
@@ -56,118 +64,81 @@ class EarlierStep:
     task_id: str = ""  # Empty for a repair.
 
 
+class ChangedAnswer(NamedTuple):
+    """An answer that differs from that of the step's previous round."""
+
+    label: str
+    before: str
+    now: str
+
+
+@dataclass(slots=True)
+class Sections:
+    """The parts of the panel, each with the oldest step first."""
+
+    current: list[EarlierStep] = field(default_factory=list)
+    previous_round: list[EarlierStep] = field(default_factory=list)
+    older: list[EarlierStep] = field(default_factory=list)  # a plan's steps before the work that led to the task
+    replaced: list[EarlierStep] = field(default_factory=list)
+
+
 def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel of earlier answers for a user who may do the task or has done it.
 
-    The shipped steps of a plan are left out, because they have their own panels.
+    A planning process to which the office has added no step has none, because the plan's panels show its records.
     """
     person = current_user.person_id
-    is_involved = task.is_offered_to(person, current_user.actor.groups) or person in (task.assignee, task.completed_by)
-    if not is_involved:
+    if not (task.is_offered_to(person, current_user.actor.groups) or person in (task.assignee, task.completed_by)):
         return None
     process = read.deployments.process(task.definition_id)
-    # `PLANNING_CYCLE_PROCESSES` lists the IDs of the shipped processes.
-    is_shipped = task.process_id in PLANNING_CYCLE_PROCESSES
-    if is_shipped and not added_steps(process):
+    is_plan = task.process_id in PLANNING_CYCLE_PROCESSES
+    if is_plan and not added_steps(process):
         return None
-    entries = read.history.latest(
-        task.instance_id,
-        limit=MAX_ENTRIES_SHOWN + 1,
-        kinds=(_TASK_COMPLETED,) if is_shipped else (_TASK_COMPLETED, _REPAIRED),
-    )
-    earlier_entries = list(_entries_before_task(read, task, entries[:MAX_ENTRIES_SHOWN]))
-    shown_entries = (entries_of_additions(process, task, earlier_entries) if is_shipped else earlier_entries)[::-1]
-    if not shown_entries:
+    kinds = (_TASK_COMPLETED,) if is_plan else (_TASK_COMPLETED, _REPAIRED)
+    history = read.history.latest(task.instance_id, limit=MAX_ENTRIES_SHOWN + 1, kinds=kinds)
+    earlier = list(_entries_before_task(read, task, history[:MAX_ENTRIES_SHOWN]))
+    shown = _readable_in_plan(process, task, earlier) if is_plan else earlier
+    if not shown:
         return None
     known_values = known_values_of_bundle(read.deployments.bundle(task.definition_id))
-    names = element_names(process)
-    latest = {entry.element_id: entry for entry in entries[::-1] if entry.kind == _TASK_COMPLETED}
-    rounds = _latest_rounds(read, process, shown_entries)
     # Each person is shown under the name that they had at the time.
-    people = directory().names_then(read.session, sorted({entry.actor for entry in shown_entries}))
-    steps: list[EarlierStep] = []
-    previous_round: list[EarlierStep] = []
-    replaced_steps: list[EarlierStep] = []
-    for entry in shown_entries:
-        answers = added_answers(process, entry) if is_shipped else entry.details.get("variables")
-        if entry.kind == _REPAIRED:
-            title = history_entry_label(entry.kind, entry.actor)
-            describe_value = InstanceValues(known_values.of_all_steps(), {}).describe
-            repairs_line = LabelledValue(
-                _("Repairs made"), [describe_applied_repair(entry.details, names, describe_value)]
-            )
-            lines = [repairs_line, LabelledValue(_("Reason"), [str(entry.details.get("reason") or "–")])]
+    people = directory().names_then(read.session, sorted({entry.actor for entry in shown}))
+    names = element_names(process)
+    latest_task_ids = _latest_task_ids(read, process, history, shown)
+    first_of_work = _start_of_work(process, task, earlier) if is_plan else 0
+    sections = Sections()
+    for entry in reversed(shown):
+        step = _describe_entry(entry, people.at(entry.actor, entry.at), names, known_values)
+        if not step.data.lines:
+            continue
+        current_ids = latest_task_ids.get(entry.element_id) if entry.kind == _TASK_COMPLETED else None
+        if current_ids and step.task_id not in current_ids:
+            sections.replaced.append(replace(step, round_label=_("replaced since")))
+        elif current_ids and (entry.element_id == task.element_id or _is_outdated_decision(process, entry, earlier)):
+            sections.previous_round.append(replace(step, round_label=_("previous round")))
         else:
-            title = names.get(entry.element_id or "", "")
-            lines = list(
-                describe_instance_data(
-                    answers if isinstance(answers, Mapping) else {}, known_values.results_of_step(entry.element_id)
-                ).lines
-            )
-        section = steps
-        round_label = ""
-        if entry.kind == _TASK_COMPLETED and (
-            entry.element_id in rounds or not is_multi_instance_step(process, entry.element_id or "")
-        ):
-            if latest[entry.element_id].seq != entry.seq and entry.details["task"] not in rounds.get(
-                entry.element_id, ()
-            ):
-                section = replaced_steps
-                round_label = _("replaced since")
-            elif entry.element_id == task.element_id or _is_outdated_decision(process, entry, earlier_entries):
-                section = previous_round
-                round_label = _("previous round")
-        if lines:
-            task_id = str(entry.details.get("task", ""))
-            section.append(
-                EarlierStep(
-                    title, people.at(entry.actor, entry.at), entry.at, DescribedData(lines, ()), round_label, task_id
-                )
-            )
-    last = shown_entries[-1]
-    is_returned = last is earlier_entries[0] and last.details.get("outcome") == "return"
+            (sections.older if entry.seq < first_of_work else sections.current).append(step)
+    if sections == Sections():
+        return None
+    last = shown[0]
+    is_returned = last.seq == earlier[0].seq and last.details.get("outcome") == "return"
     context = {
-        "steps": [*steps, *previous_round],
-        "past": replaced_steps,
-        "is_cut": len(entries) > MAX_ENTRIES_SHOWN,
+        "sections": sections,
+        "changes": list(_changed_answers(process, task, shown, known_values)),
+        "is_cut": len(history) > MAX_ENTRIES_SHOWN,
         "is_returned": is_returned,
     }
-    title = _panel_title(last if last is earlier_entries[0] else None, people.at(last.actor, last.at), names)
-    return (
-        Contribution("processes/slots/earlier.html", context, title)
-        if steps or previous_round or replaced_steps
-        else None
-    )
+    title = _("Answers from earlier steps")
+    if is_returned:
+        returner = {"who": people.at(last.actor, last.at), "step": names.get(last.element_id or "", "")}
+        title = _("%(who)s returned this for correction at “%(step)s”", **returner)
+    return Contribution("processes/slots/earlier.html", context, str(title))
 
 
-def _is_outdated_decision(process: Process, entry: HistoryEntry, entries: Sequence[HistoryEntry]) -> bool:
-    """Return whether an entry is a decision, and every path to it passes a step that has been done since."""
-    if not entry.details.get("outcome"):
-        return False
-    later_steps = {other.element_id for other in entries if other.kind == _TASK_COMPLETED and other.seq > entry.seq}
-    later_steps.discard(entry.element_id)
-    flows = process.flows.values()
-    reached = process.elements.keys() - {flow.target for flow in flows}
-    while following := {flow.target for flow in flows if flow.source in reached} - reached - later_steps:
-        reached |= following
-    return entry.element_id in process.elements and entry.element_id not in reached
-
-
-def _latest_rounds(read: Reading, process: Process, entries: Sequence[HistoryEntry]) -> dict[str | None, list[str]]:
-    """Return the task IDs of the last round of each step that all must answer. `entries` are oldest first."""
-    last_task_ids = {
-        entry.element_id: str(entry.details["task"])
-        for entry in entries
-        if entry.kind == _TASK_COMPLETED and has_rounds(process.elements.get(entry.element_id or ""))
-    }
-    return {step: round_task_ids(read.session, read.tasks.get(task_id)) for step, task_id in last_task_ids.items()}
-
-
-def _panel_title(last_entry: HistoryEntry | None, actor_name: str, names: Mapping[str, str]) -> str:
-    if last_entry is None or last_entry.details.get("outcome") != "return":
-        return str(_("Answers from earlier steps"))
-    step = names.get(last_entry.element_id or "", "")
-    return str(_("%(who)s returned this for correction at “%(step)s”", who=actor_name, step=step))
+def added_steps(process: Process) -> frozenset[str]:
+    """Return the IDs of the user tasks that the shipped planning process does not have."""
+    tasks = (element.id for element in process.elements.values() if element.user_task is not None)
+    return frozenset(tasks) - _shipped_steps(process.id)
 
 
 def _entries_before_task(read: Reading, task: Task, entries: Sequence[HistoryEntry]) -> Iterator[HistoryEntry]:
@@ -186,41 +157,123 @@ def _entries_before_task(read: Reading, task: Task, entries: Sequence[HistoryEnt
             and entry.at <= task.created_at
         ):
             answers = answers_in_version(read, earlier_task, entry.details.get("variables"), task.definition_id)
-            # Files have their own line on the task page.
-            typed = {key: answer for key, answer in answers.items() if not is_file_answer(answer)}
-            yield replace(entry, details={**entry.details, "variables": typed})
+            yield replace(
+                entry, details={**entry.details, "variables": answers, "groups": earlier_task.candidate_groups}
+            )
 
 
-def added_steps(process: Process) -> frozenset[str]:
-    """Return the IDs of the user tasks that the shipped process does not have."""
-    shipped = _shipped_steps(process.id)
-    return frozenset(
-        element_id
-        for element_id, element in process.elements.items()
-        if element.user_task is not None and element_id not in shipped
-    )
+def _readable_in_plan(process: Process, task: Task, entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
+    """Return the entries that a plan's task shows, with the answers that its people may read.
+
+    Added steps and the plan's decisions show everything. Other steps show the added steps that directly precede them.
+    A partner reads the shipped fields only of its own position's tasks, because they hold other offices' data.
+    """
+    added = added_steps(process)
+    if task.element_id not in added and (process.id, task.element_id) not in SHIPPED_DECISIONS:
+        return list(takewhile(lambda entry: entry.element_id in added, entries))
+    is_partner = is_partner_by_key(task.business_key or "") or any(map(is_outside_office, task.candidate_groups))
+    readable = []
+    for entry in entries:
+        answers = mapping(entry.details["variables"])
+        if entry.element_id not in added and entry.details["groups"] != task.candidate_groups:
+            hidden = _shipped_fields(process, entry.element_id or "", answers) if is_partner else ()
+            answers = masked_variables(process.id, {key: answers[key] for key in answers if key not in hidden})
+        readable.append(replace(entry, details={**entry.details, "variables": answers}))
+    return readable
 
 
-def entries_of_additions(process: Process, task: Task, entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
-    """Return the entries before a task that no panel of the plan shows, newest first.
+def _start_of_work(process: Process, task: Task, entries: Sequence[HistoryEntry]) -> int:
+    """Return the number of the history entry with which the work that led to a plan's task begins.
 
-    A shipped step gets the added steps that directly precede it. An added step gets every entry with answers from an
-    added step or an added field.
+    For an added step, that is the latest shipped step before it that decided nothing. A shipped step has its own panel
+    for that, so only the added steps that directly precede it count.
     """
     added = added_steps(process)
     if task.element_id not in added:
-        return list(takewhile(lambda entry: entry.element_id in added, entries))
-    return [entry for entry in entries if added_answers(process, entry)]
+        return next((entry.seq + 1 for entry in entries if entry.element_id not in added), 0)
+    shipped_before = ProcessGraph(process).leading_to([task.element_id], ()) - added
+    return next((entry.seq for entry in entries if entry.element_id in shipped_before and not is_decision(entry)), 0)
 
 
-def added_answers(process: Process, entry: HistoryEntry) -> Mapping[str, object]:
-    """Return a step's answers in the fields that its shipped form does not have."""
-    answers = entry.details.get("variables")
-    element = process.elements.get(entry.element_id or "")
-    if not isinstance(answers, Mapping) or element is None or element.user_task is None:
-        return {}
-    shipped = _shipped_fields(element.user_task.form_id or "") if element.id in _shipped_steps(process.id) else ()
-    return {name: value for name, value in answers.items() if name not in shipped}
+def _latest_task_ids(
+    read: Reading, process: Process, history: Sequence[HistoryEntry], shown: Sequence[HistoryEntry]
+) -> dict[str | None, list[str]]:
+    """Return the tasks of each step's latest round. A step whose tasks do not replace each other is left out."""
+    latest: dict[str | None, list[str]] = {
+        entry.element_id: [str(entry.details["task"])]
+        for entry in reversed(history)
+        if entry.kind == _TASK_COMPLETED and not is_multi_instance_step(process, entry.element_id or "")
+    }
+    for entry in shown:
+        element = process.elements.get(entry.element_id or "")
+        if entry.kind == _TASK_COMPLETED and entry.element_id not in latest and has_rounds(element):
+            latest[entry.element_id] = round_task_ids(read.session, read.tasks.get(str(entry.details["task"])))
+    return latest
+
+
+def _describe_entry(
+    entry: HistoryEntry, actor_name: str, names: Mapping[str, str], known_values: KnownValues
+) -> EarlierStep:
+    if entry.kind == _REPAIRED:
+        describe_value = InstanceValues(known_values.of_all_steps(), {}).describe
+        title = history_entry_label(entry.kind, entry.actor)
+        lines: Sequence[LabelledValue] = [
+            LabelledValue(_("Repairs made"), [describe_applied_repair(entry.details, names, describe_value)]),
+            LabelledValue(_("Reason"), [str(entry.details.get("reason") or "–")]),
+        ]
+    else:
+        # Files have their own line on the task page.
+        answers = mapping(entry.details["variables"])
+        typed = {key: answer for key, answer in answers.items() if not is_file_answer(answer)}
+        title = names.get(entry.element_id or "", "")
+        lines = describe_instance_data(typed, known_values.results_of_step(entry.element_id)).lines
+    task_id = str(entry.details.get("task", ""))
+    return EarlierStep(title, actor_name, entry.at, DescribedData(lines, ()), task_id=task_id)
+
+
+def _changed_answers(
+    process: Process, task: Task, entries: Sequence[HistoryEntry], known_values: KnownValues
+) -> Iterator[ChangedAnswer]:
+    """Yield what has changed in the repeated work since the task's step last saw it, or else since the last round."""
+    completions = [entry for entry in entries if entry.kind == _TASK_COMPLETED]
+    last_seen = next((entry.seq for entry in completions if entry.element_id == task.element_id), 0)
+    rounds: dict[str, list[HistoryEntry]] = {}
+    for entry in completions:
+        step = entry.element_id or ""
+        if step != task.element_id and not is_decision(entry) and not runs_side_by_side(process, step):
+            rounds.setdefault(step, []).append(entry)
+    for step, (latest, *earlier) in reversed(rounds.items()):
+        if not earlier or latest.seq < last_seen:
+            continue
+        previous = next((entry for entry in earlier if entry.seq < last_seen), earlier[0])
+        for value in known_values.results_of_step(step):
+            old, new = (mapping(entry.details["variables"]).get(value.name) for entry in (previous, latest))
+            before, now = (", ".join(format_known_value(answer, value)) or "–" for answer in (old, new))
+            if is_file_answer(old) and is_file_answer(new) and old != new:
+                yield ChangedAnswer(value.label, before, _("another file"))
+            elif before != now:
+                yield ChangedAnswer(value.label, before, now)
+
+
+def _is_outdated_decision(process: Process, entry: HistoryEntry, entries: Sequence[HistoryEntry]) -> bool:
+    """Return whether an entry is a decision, and every path to it passes a step that has been done since."""
+    if not entry.details.get("outcome"):
+        return False
+    later_steps = {other.element_id for other in entries if other.kind == _TASK_COMPLETED and other.seq > entry.seq}
+    later_steps.discard(entry.element_id)
+    flows = process.flows.values()
+    reached = process.elements.keys() - {flow.target for flow in flows}
+    while following := {flow.target for flow in flows if flow.source in reached} - reached - later_steps:
+        reached |= following
+    return entry.element_id in process.elements and entry.element_id not in reached
+
+
+def _shipped_fields(process: Process, step_id: str, answers: Mapping[str, object]) -> frozenset[str]:
+    """Return the keys of a shipped step's own fields. If this version lacks the step, all its answers count."""
+    step = process.elements.get(step_id)
+    if step is None or step.user_task is None:
+        return frozenset(answers)
+    return _keys_of_shipped_form(step.user_task.form_id or "")
 
 
 @cache
@@ -229,5 +282,5 @@ def _shipped_steps(process_id: str) -> frozenset[str]:
 
 
 @lru_cache(maxsize=256)
-def _shipped_fields(form_id: str) -> frozenset[str]:
+def _keys_of_shipped_form(form_id: str) -> frozenset[str]:
     return frozenset(name.partition(".")[0] for name in answers_in(json.loads(definitions.form(form_id) or b"{}")))

@@ -106,6 +106,7 @@ def _cause_facts(uow: UnitOfWork, instance: Instance, event: Row[Any]) -> dict[s
         "name": step.name if step else None,
         "word": _outcome_label(last),
         "reason": last.details.get("comment", ""),
+        **({"refused": True} if last.details.get("outcome") == "reject" else {}),
     }
 
 

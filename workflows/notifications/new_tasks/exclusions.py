@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import partial
-from itertools import cycle
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select, tuple_
@@ -53,22 +53,36 @@ def _refresh(instance_id: str, uow: UnitOfWork) -> None:
 
 
 def _duplicate_offers(uow: UnitOfWork, tasks: Sequence[Task]) -> Iterator[tuple[Task, str]]:
-    """Yield the tasks to omit from each person's inbox, so that it has one of a round's equal, unclaimed tasks.
+    """Yield the tasks to omit from each person's inbox, so that it has only one of a round's unclaimed tasks.
 
     The candidates get the tasks in turn, so that two deputies do not work on the same one. They may still do any of
     them. Somebody who is appointed later sees them all until one changes.
     """
-    groups: dict[tuple[object, ...], list[Task]] = {}
+    rounds: dict[str, list[Task]] = {}
     for task in tasks:
         if not task.assignee and (round_ids := round_task_ids(uow.session, task)):
-            groups.setdefault((round_ids[0], frozenset(task.candidate_groups)), []).append(task)
-    for equal_tasks in (group for group in groups.values() if len(group) > 1):
-        excluded = excluded_people(uow.session, equal_tasks[0])
-        holders = holders_of_any(uow.session, equal_tasks[0].candidate_groups, uow.now)
-        substitutes_last = sorted(holders, key=lambda holder: holder.order is not None)
-        people = dict.fromkeys(holder.person for holder in substitutes_last if holder.person not in excluded)
-        for person, offered in zip(people, cycle(equal_tasks)):
-            yield from ((task, person) for task in equal_tasks if task is not offered)
+            rounds.setdefault(round_ids[0], []).append(task)
+    for round_tasks in (unclaimed for unclaimed in rounds.values() if len(unclaimed) > 1):
+        offers = Counter[str]()
+        # People with only one possible task go first, so that the others fill the gaps.
+        for person, possible in sorted(_tasks_by_candidate(uow, round_tasks).items(), key=lambda pair: len(pair[1])):
+            offered = min(possible, key=lambda task: offers[task.id])
+            offers[offered.id] += 1
+            yield from ((task, person) for task in possible if task is not offered)
+
+
+def _tasks_by_candidate(uow: UnitOfWork, round_tasks: Sequence[Task]) -> dict[str, list[Task]]:
+    """Return the tasks of a round that each person may take, with substitutes after the appointed holders."""
+    excluded = excluded_people(uow.session, round_tasks[0])
+    groups = sorted({group for task in round_tasks for group in task.candidate_groups})
+    positions: dict[str, set[str]] = {}
+    for holder in sorted(holders_of_any(uow.session, groups, uow.now), key=lambda holder: holder.order is not None):
+        positions.setdefault(holder.person, set()).add(holder.position)
+    return {
+        person: [task for task in round_tasks if not held.isdisjoint(task.candidate_groups)]
+        for person, held in positions.items()
+        if person not in excluded
+    }
 
 
 def _release_if_excluded(uow: UnitOfWork, task: Task) -> Task:

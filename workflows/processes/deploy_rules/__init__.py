@@ -10,5 +10,5 @@ application's main codes, with their messages:
 - `outcomes` reports `outcome_without_way` and `outcome_not_recordable`, and `lost_results` reports `result_gone`.
 - `playable` reports `task_doubled`, `unit_unknown`, `name_never_set` and `field_unfillable`.
 - `shared_results` warns with `result_shared` and `answers_not_collected`, `blank_answers` with `answer_may_be_blank`,
-  and `job_types` with `similar_job_type`.
+  `dialog_steps` with `condition_never_holds` and `correction_without_fields`, and `job_types` with `similar_job_type`.
 """

@@ -36,7 +36,7 @@ class Bypass:
     joining: Sequence[SequenceFlow]  # Flows that reach the next step without the task, probably by mistake.
     # Flows that return to the next step without repeating a non-approval task.
     repeating: Sequence[SequenceFlow]
-    branching: Sequence[Edge]  # Edges that branch off earlier and can reach an end without the task.
+    branching: Sequence[Edge]  # Edges that branch off earlier and rejoin the work after the task.
 
 
 def find_bypasses(process: Process, in_force: Process | None) -> list[Bypass]:
@@ -120,18 +120,20 @@ def _bypass(step: Element, graph: ProcessGraph, in_force: Process) -> Bypass:
             joining.extend(repeating_flows(graph, target))
         else:
             repeating.extend(repeating_flows(graph, target))
-    # Find the earlier choices from which a case can end without returning to the new task.
+    # Find the earlier choices from which a case gets to the work after the new task. A path that ends apart does not.
     upstream = earlier & graph.leading_to([step.id], blocked_edges)
     upstream_edges = {edge for element_id in upstream - {process.id} for edge in graph.edges_leaving(element_id)}
     reported = {(flow.source, flow.target) for flow in joining} | intended
-    can_end_without_step = graph.leading_to(graph.end_event_ids(), upstream_edges | reported) - upstream
+    afterwards = graph.reachable(upstream_edges, step.id) - upstream
+    later_work = [other.id for other in graph.elements if other.id in afterwards and (other.user_task or other.call)]
+    rejoining = graph.leading_to(later_work, upstream_edges | reported) - upstream
     choices = (
         edge
         for element in graph.elements
         if element.id in upstream and element is not step
         for edge in _alternative_edges(element, process)
     )
-    branching = [edge for edge in choices if edge[1] in can_end_without_step and edge not in reported]
+    branching = [edge for edge in choices if edge[1] in rejoining and edge not in reported]
     return Bypass(step, joining, repeating, branching)
 
 

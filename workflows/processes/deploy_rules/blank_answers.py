@@ -12,8 +12,10 @@ from typing import TYPE_CHECKING, Final
 
 from engine import FeelError, Rule, Severity, compile_expression
 from workflows.core.calendar import BANGKOK
+from workflows.processes.conditional_steps import guards_of
 from workflows.processes.deploy_rules.lost_results import expressions_read, names_read
 from workflows.processes.deploy_rules.outcomes import fields_of
+from workflows.processes.step_conditions import read_clauses
 
 if TYPE_CHECKING:
     from engine import Element, Process
@@ -46,6 +48,8 @@ def blank_answers(
             optional.setdefault(name, []).append((step, field))
     if not optional:
         return
+    for guarded_step, name in _answers_that_skip_a_step(process):
+        yield from ((step, _label_of(field), guarded_step) for step, field in optional.pop(name, ()))
     tables_handle_blanks = any(
         _CELL_FOR_BLANKS.search(content) for name, content in files.items() if name.endswith(".dmn")
     )
@@ -64,9 +68,20 @@ def blank_answers(
                 if (_is_undefined_for_blanks(text) if reads_single_name else field["type"] in _ORDERED_FIELD_TYPES)
             ]
             reader = process.flows[element_id].source if element_id in process.flows else element_id
-            yield from ((step, str(field.get("label") or field["key"]), reader) for step, field in risky_fields)
+            yield from ((step, _label_of(field), reader) for step, field in risky_fields)
             if risky_fields:
                 del optional[name]  # Report each answer only once.
+
+
+def _answers_that_skip_a_step(process: Process) -> Iterator[tuple[str, str]]:
+    """Yield each conditional step of the step dialog with the variables whose blank value would skip it."""
+    for step_id, guard in guards_of(process).items():
+        clauses = read_clauses(guard.applying_flow.condition.text) if guard.applying_flow.condition else []
+        yield from ((step_id, clause.condition.subject) for clause in clauses if not clause.is_met_by_missing_value)
+
+
+def _label_of(field: Field) -> str:
+    return str(field.get("label") or field["key"])
 
 
 def _is_undefined_for_blanks(condition: str) -> bool:

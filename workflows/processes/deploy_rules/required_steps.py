@@ -68,8 +68,8 @@ REQUIRED_STEP_UNIT: Final = Rule(
 )
 STEP_WITH_BASIS_GONE: Final = Rule(
     "step_with_basis_gone",
-    "`{name}` has a legal basis ({law}), but this version removes it.",
-    "Undo that, or say in the proposal how the law is complied with without it.",
+    "This version removes `{name}`, which cites {law}. The step is not marked as required by law.",
+    "Check whether that law needs the step, and say so in the proposal.",
     Severity.WARNING,
 )
 _AGAINST_THE_LAW: Final = (

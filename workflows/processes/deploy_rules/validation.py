@@ -37,6 +37,11 @@ from workflows.processes.decision_tasks import deciding_bodies
 from workflows.processes.deploy_rules.added_steps import STEP_ON_SINGLE_PATH
 from workflows.processes.deploy_rules.blank_answers import ANSWER_MAY_BE_BLANK, blank_answers
 from workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES, DeclaredSteps
+from workflows.processes.deploy_rules.dialog_steps import (
+    CONDITION_NEVER_HOLDS,
+    CORRECTION_WITHOUT_FIELDS,
+    check_dialog_steps,
+)
 from workflows.processes.deploy_rules.form_rules import (
     FORM_FIELD_KEY,
     FORM_FIELD_SETTING,
@@ -193,6 +198,8 @@ DOMAIN_RULES: Final = {
         RESULT_SHARED,
         ANSWERS_NOT_COLLECTED,
         ANSWER_MAY_BE_BLANK,
+        CONDITION_NEVER_HOLDS,
+        CORRECTION_WITHOUT_FIELDS,
     )
 }
 """The rules by code, for pages that show their messages in Thai."""
@@ -250,6 +257,7 @@ def definition_rules(
         *authority,
         check_shared_results,
         check_blank_answers,
+        check_dialog_steps,
         check_untyped_tasks,
         known_due_steps,
         check_buddhist_years,

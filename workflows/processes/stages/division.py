@@ -14,7 +14,8 @@ from itertools import takewhile
 from typing import Final
 
 from engine import Element, ElementKind, Process
-from workflows.processes.stages.marks import find_stage_marks
+from workflows.processes.conditional_steps import guards_of
+from workflows.processes.stages.marks import NEXT_STAGE_PREFIX, find_stage_marks
 from workflows.processes.stages.reading_order import reading_order
 
 MAX_UNMARKED_STAGES: Final = 8
@@ -155,6 +156,7 @@ def _assign_stages(process: Process, order: Mapping[str, list[str]], starts: Map
         ):
             marked.setdefault(scope, code)
             scope = process.elements[scope].scope
+    _mark_inserted_steps(process, order, marked)
     stage_of: dict[str, str] = {}
     current = next(iter(starts.values()))
     for element_id, sources in order.items():
@@ -164,6 +166,26 @@ def _assign_stages(process: Process, order: Mapping[str, list[str]], starts: Map
         current = marked.get(element_id, current)
         stage_of[element_id] = current
     return stage_of
+
+
+def _mark_inserted_steps(process: Process, order: Mapping[str, list[str]], marked: dict[str, str]) -> None:
+    """Begin a stage at a step that was inserted before the stage's first step."""
+    guards = guards_of(process)
+    for step_id in (key for key in reversed(list(order)) if key.startswith(NEXT_STAGE_PREFIX)):
+        guard = guards.get(step_id)
+        following = _next_element(process, guard.merge.id if guard else step_id)
+        is_own_gateway = following in process.elements and process.elements[following].default_flow is not None
+        if is_own_gateway and following not in marked:
+            following = _next_element(process, following)
+        if following in marked and step_id not in marked:
+            marked[guard.entry.id if guard else step_id] = marked[following]
+
+
+def _next_element(process: Process, element_id: str) -> str:
+    """Return the target of an element's default or only flow, or an empty string."""
+    element = process.elements[element_id]
+    flow = process.flows.get(element.default_flow or (element.outgoing[0] if len(element.outgoing) == 1 else ""))
+    return flow.target if flow else ""
 
 
 def _is_first_step(process: Process, before: list[str]) -> bool:

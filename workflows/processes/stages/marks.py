@@ -13,6 +13,8 @@ from typing import Final
 from engine import Process
 from workflows.processes import definitions
 
+NEXT_STAGE_PREFIX: Final = "before_"
+"""The start of the ID of a step that was inserted before another one, and so belongs to that step's stage."""
 _STAGE_PROPERTY: Final = "saanphaen:stage"
 _CUSTOM_NAME_PROPERTY: Final = "saanphaen:stageName"
 _MERGED_STAGES: Final[Mapping[str, str]] = {

@@ -1,14 +1,19 @@
 """Common edits of a draft, each as one function of its files: insert, read, change and remove a step."""
 
-from workflows.processes.step_edits.assignees import candidate_group_of_task, first_role_in, group_templates_by_level
+from workflows.processes.step_conditions import Condition, read_conditions
+from workflows.processes.step_edits.assignees import (
+    candidate_group_of_task,
+    first_role_in,
+    group_templates_by_level,
+    offered_roles,
+)
 from workflows.processes.step_edits.change import change_step
-from workflows.processes.step_edits.conditions import read_conditions
 from workflows.processes.step_edits.due_dates import read_due
-from workflows.processes.step_edits.edit import Edit, StepEditRefused, unused_forms
+from workflows.processes.step_edits.edit import Edit, StepConditionRefused, StepEditRefused, unused_forms
 from workflows.processes.step_edits.insertion import insert_step
 from workflows.processes.step_edits.offered_returns import returns_for_existing_approval, returns_for_new_approval
 from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
-from workflows.processes.step_edits.reading import StepSettings, read_step
+from workflows.processes.step_edits.reading import StepSettings, has_refusal, read_step
 from workflows.processes.step_edits.removal import remove_step
 from workflows.processes.step_edits.settings import (
     KEEP_DUE,
@@ -18,7 +23,6 @@ from workflows.processes.step_edits.settings import (
     MAX_NOTICE,
     MAX_ROLES,
     MAX_UNIT_DUES,
-    Condition,
     NewStep,
     UnitDue,
 )
@@ -41,6 +45,7 @@ __all__ = [
     "Edit",
     "NewStep",
     "SelectedStep",
+    "StepConditionRefused",
     "StepEditRefused",
     "StepSettings",
     "Subject",
@@ -50,7 +55,9 @@ __all__ = [
     "condition_subjects",
     "first_role_in",
     "group_templates_by_level",
+    "has_refusal",
     "insert_step",
+    "offered_roles",
     "read_conditions",
     "read_due",
     "read_step",

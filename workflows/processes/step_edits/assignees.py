@@ -8,7 +8,7 @@ each level has one template, such as `="{role}@" + unit`. A role can do a step i
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import Final
 
 from engine import Element, Expression, Process
@@ -20,20 +20,65 @@ from workflows.organization.assignees import (
     PROCESSES_FOR_BOTH_LEVELS,
     UNIT_VARIABLE,
     candidate_groups_of,
+    has_instances_per_unit,
     has_task_per_role,
     list_items,
     unit_kinds_of,
 )
 from workflows.organization.geography import NATION
-from workflows.organization.roles import IN_PROVINCES, READ_ONLY_ROLES, UnitKind, find_role
-from workflows.processes.step_edits.edit import StepEditRefused
+from workflows.organization.roles import IN_PROVINCES, READ_ONLY_ROLES, Role, UnitKind, find_role, is_custom_role
+from workflows.processes.step_edits.edit import ApproverMayNotRead, StepRoleRefused
 from workflows.processes.step_edits.outline import SelectedStep, setting_text
 from workflows.processes.step_edits.settings import MAX_ROLES
 from workflows.processes.step_edits.templates import RECIPIENTS
 
 # Matches `"role@fixed-unit"` and `"role@" + variable`.
 _POSITION: Final = re.compile(r'"(?P<role>\w+)(?P<unit>@[\w-]+"|@"\s*\+\s*[\w.]+)')
+# Matches the group of a task that each asked office gets, such as `agency.role + "@" + agency.unit`.
+_ASKED_OFFICE: Final = re.compile(r'\.role \+ "@"')
+_LEVEL_OF_PLAN: Final = {"provincial-plan": UnitKind.PROVINCE, "cluster-plan": UnitKind.CLUSTER}
 _AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
+_NATIONAL_PLANNING_AGENCY: Final = "nesdc"
+
+
+def offered_roles(selected: SelectedStep, roles: Collection[Role]) -> list[str]:
+    """Return the codes of the roles that the dialog lists at the selected step, level by level.
+
+    A process that runs in each province or cluster leaves out the national bodies that none of its tasks names, such
+    as the Cabinet's secretariat. The national planning agency and the roles that administrators added stay.
+    """
+    process = selected.process
+    named = {first_role_in(position) for task in process.elements.values() for position in _positions_of(task)}
+
+    def is_offered(role: Role) -> bool:
+        if role.level is UnitKind.NATION and has_instances_per_unit(process):
+            return role.code in {_NATIONAL_PLANNING_AGENCY, *named} or is_custom_role(role.code)
+        return role.code not in READ_ONLY_ROLES
+
+    levels = group_templates_by_level(selected)
+    return [role.code for level in levels for role in roles if role.level is level and is_offered(role)]
+
+
+def require_readers(selected: SelectedStep, role_codes: Sequence[str], *, is_before: bool) -> None:
+    """Check that the approvers of work on a plan may read it. An empty code stands for the selected step's people.
+
+    A plan's partners, such as agencies and neighbouring units, read only what their own office has entered.
+
+    Raises:
+        ApproverMayNotRead: One of the approvers is a partner, and the work is not that partner's own.
+    """
+    if selected.process.id not in PLANNING_PROCESSES:
+        return
+    partner_levels = set(IN_PROVINCES)
+    if own_level := _LEVEL_OF_PLAN.get(selected.process.id):
+        partner_levels |= set(_LEVEL_OF_PLAN.values()) - {own_level}
+    group = candidate_group_of_task(selected.step)
+    for code in role_codes:
+        role = find_role(code or first_role_in(group))
+        is_partner = role.level in partner_levels if role else bool(_ASKED_OFFICE.search(group))
+        is_own_work = not is_before and code in {"", first_role_in(group)}
+        if is_partner and not is_own_work:
+            raise ApproverMayNotRead(field="role")
 
 
 def group_templates_by_level(selected: SelectedStep) -> dict[UnitKind, str]:
@@ -61,14 +106,14 @@ def candidate_group_for_role(selected: SelectedStep, role_code: str) -> str:
     """Return the candidate group for a role. Without a role, it is that of the selected step.
 
     Raises:
-        StepEditRefused: The role cannot work here.
+        StepRoleRefused: The role cannot work here.
     """
     if not role_code and (current_group := candidate_group_of_task(selected.step)):
         return current_group
     role = find_role(role_code)
     templates = group_templates_by_level(selected)
     if role is None or role_code in READ_ONLY_ROLES or role.level not in templates:
-        raise StepEditRefused(f"Expected a role that can work in this process, but got {role_code!r}.", field="role")
+        raise StepRoleRefused(f"Expected a role that can work in this process, but got {role_code!r}.", field="role")
     return templates[role.level].format(role=role_code, level=role.level)
 
 
@@ -76,25 +121,23 @@ def candidate_groups_for(selected: SelectedStep, roles: Sequence[str], *, everyo
     """Return the candidate group for one role, or the list of groups for several.
 
     Raises:
-        StepEditRefused: A role cannot work here, or `everyone` is set for fewer than two roles.
+        StepRoleRefused: A role cannot work here, or `everyone` is set for fewer than two roles.
     """
     roles = roles if everyone else list(dict.fromkeys(roles))
     if len(roles) == 1 and not everyone:
         return candidate_group_for_role(selected, roles[0])
     if not 1 < len(roles) <= MAX_ROLES or not all(roles):
-        raise StepEditRefused(f"Expected 2 to {MAX_ROLES} roles, but got {roles}.", field="role")
+        raise StepRoleRefused(f"Expected 2 to {MAX_ROLES} roles, but got {roles}.", field="role")
     return f"=[{', '.join(candidate_group_for_role(selected, role).removeprefix('=') for role in roles)}]"
 
 
 def read_roles(selected: SelectedStep) -> tuple[str, ...]:
     """Return the roles of a task or notify step, or none if `candidate_groups_for` would write them differently."""
-    step = selected.step
-    recipients = next((mapping.source for mapping in step.inputs if mapping.target == RECIPIENTS), None)
-    positions = _positions_in(_reusable_groups(step) if step.user_task else recipients)
+    positions = _positions_of(selected.step)
     roles = tuple(map(first_role_in, positions))
     try:
         written = [candidate_group_for_role(selected, role).removeprefix("=") for role in roles if role]
-    except StepEditRefused:
+    except StepRoleRefused:
         return ()
     return roles if written == positions else ()
 
@@ -136,6 +179,12 @@ def _undecided_levels(process: Process) -> dict[UnitKind, str]:
 
 def _template_for_variable(variable: str) -> str:
     return f'="{{role}}@" + {variable}'
+
+
+def _positions_of(step: Element) -> list[str]:
+    """Return the FEEL expressions for the positions that do a task or receive a notice."""
+    recipients = next((mapping.source for mapping in step.inputs if mapping.target == RECIPIENTS), None)
+    return _positions_in(_reusable_groups(step) if step.user_task else recipients)
 
 
 def _reusable_groups(task: Element) -> Expression | None:

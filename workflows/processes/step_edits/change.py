@@ -8,14 +8,17 @@ from dataclasses import replace
 from engine import ChangeRefused
 from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames
 from workflows.processes.step_edits import templates
-from workflows.processes.step_edits.assignees import candidate_groups_for
+from workflows.processes.step_edits.assignees import candidate_groups_for, require_readers
+from workflows.processes.step_edits.conditions import write_conditions
 from workflows.processes.step_edits.due_dates import write_due
-from workflows.processes.step_edits.edit import Edit, StepEditRefused
-from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
+from workflows.processes.step_edits.edit import Edit, StepReturnRefused, StepRoleRefused
+from workflows.processes.step_edits.offered_returns import returns_for_existing_approval
+from workflows.processes.step_edits.outline import CORRECTION, SelectedStep, is_refusal, setting_text
 from workflows.processes.step_edits.reading import StepSettings, read_selected, return_flow_of
 from workflows.processes.step_edits.removal import edit_without_leftovers, remove_unreachable
 from workflows.processes.step_edits.requesters import exclude_requester, update_exclusions
 from workflows.processes.step_edits.settings import NewStep, checked_name, checked_notice
+from workflows.processes.step_edits.subjects import condition_subjects
 from workflows.processes.step_edits.writer import StepWriter
 
 
@@ -23,6 +26,8 @@ def change_step(
     files: Mapping[str, bytes], file: str, step: str, new: NewStep, *, names: RoleNames = SHIPPED_ROLE_NAMES
 ) -> Edit:
     """Write those settings of a step that are editable and differ from what `read_step` returns.
+
+    Conditions in an older form are always written anew, so that the step does what the dialog says about it.
 
     Raises:
         ChangeRefused: The step does not exist, or is neither a user task nor a notify step.
@@ -33,6 +38,8 @@ def change_step(
     if current is None:
         raise ChangeRefused(why="unknown")
     changed = _changed_settings(current, new)
+    if "only_if" in current.editable and _has_older_conditions(selected, current.step):
+        changed.add("only_if")
     if not changed:
         return Edit(files, {file: files[file]}, step)
     writer = StepWriter(files, file, names)
@@ -44,8 +51,8 @@ def change_step(
     if "only_if" in changed:
         writer.set_conditions(step, new.only_if)
     if "return_to" in changed:
-        if new.return_to not in current.return_targets:
-            raise StepEditRefused(f"Expected a return to one of {current.return_targets}.", field="return_to")
+        if new.return_to not in returns_for_existing_approval(selected):
+            raise StepReturnRefused(field="return_to")
         _change_return(writer, step, new.return_to)
         remove_unreachable(diagram, original)
         update_exclusions(diagram, files, file, [new.return_to, *writer.plain_tasks])
@@ -73,6 +80,13 @@ def _changed_settings(current: StepSettings, new: NewStep) -> set[str]:
     return {name for name in current.editable if differs[name]}
 
 
+def _has_older_conditions(selected: SelectedStep, step: NewStep) -> bool:
+    if selected.guard is None:
+        return False
+    stored = setting_text(selected.guard.applying_flow.condition)
+    return stored != f"={write_conditions(step.only_if, condition_subjects(selected))}"
+
+
 def _change_texts(writer: StepWriter, selected: SelectedStep, new: NewStep, changed: set[str]) -> None:
     """Write the settings that do not affect the drawing."""
     step = selected.step.id
@@ -88,15 +102,18 @@ def _change_roles(writer: StepWriter, selected: SelectedStep, new: NewStep) -> N
     """Give a step to other roles, and move a task with its gateways to the lane of the first one."""
     task = selected.step
     if not new.role:
-        raise StepEditRefused("Expected at least one role, but got none.", field="role")
+        raise StepRoleRefused("Expected at least one role, but got none.", field="role")
     group = candidate_groups_for(selected, new.roles, everyone=new.everyone)
+    if templates.result_key(task).startswith("approval"):
+        require_readers(selected, new.roles, is_before=True)
     lane = writer.lane_for(group, task.id)
     writer.set_roles(task.id, group, everyone=new.everyone)
     if task.user_task is not None and task.scope == selected.process.id and lane != writer.find(task.id).lane:
         decision = selected.outcome_branching(task)
         gateways = [decision.gateway.id] if decision else []
+        ends = [flow.target for flow in decision.other_flows if is_refusal(flow)] if decision else []
         guard = selected.guard.element_ids if selected.guard else []
-        writer.diagram.put_into_lanes(dict.fromkeys((task.id, *gateways, *guard), lane))
+        writer.diagram.put_into_lanes(dict.fromkeys((task.id, *gateways, *ends, *guard), lane))
 
 
 def _change_return(writer: StepWriter, step: str, target: str) -> None:

@@ -1,73 +1,57 @@
-"""Writes the conditions of a step as one FEEL expression, and reads them back.
+"""Writes the conditions of a step as one FEEL expression, which `workflows.processes.step_conditions` reads back.
 
-The expression is true or false even if an answer is blank. A blank answer is neither more nor less than any value, and
-a blank checkbox is not ticked. An unknown total meets every condition on the total, so that it skips no review.
+A missing value meets every condition on it, so that an empty answer or an unknown total skips no approval.
 """
 
 from __future__ import annotations
 
 import datetime as dt
 import json
-import re
 from collections.abc import Sequence
 from typing import Final
 
 from workflows.core.fiscal_years import to_common_year
 from workflows.core.typed_values.numbers import parse_number
-from workflows.processes.step_edits.edit import StepEditRefused
-from workflows.processes.step_edits.settings import MAX_CONDITIONS, MAX_NAME, Condition, is_printable
-from workflows.processes.step_edits.subjects import ORDERINGS, TOTAL, VARIABLE_PATH, Subject
+from workflows.processes.step_conditions import AND, ORDERINGS, Condition, can_hold, read_conditions
+from workflows.processes.step_edits.edit import ConditionNeverHolds, StepConditionRefused
+from workflows.processes.step_edits.settings import MAX_CONDITIONS, MAX_NAME, is_printable
+from workflows.processes.step_edits.subjects import TOTAL, Subject
 
-_AND: Final = " and "
 _MAX_DIGITS: Final = 28
 _FIRST_BUDDHIST_YEAR: Final = 2400
-_LITERAL: Final = r'(?:date\("[0-9-]{10}"\)|"(?:[^"\\\x00-\x1f]|\\["\\nt])*"|-?[0-9]+(?:\.[0-9]+)?|true)'
-_NAME: Final = rf"(?P<name>{VARIABLE_PATH})"
-_LIST: Final = rf"\[(?P<values>{_LITERAL}(?:, {_LITERAL})*)\]"
-_OR_UNKNOWN_TOTAL: Final = f"({TOTAL} = null or "
-_CLAUSES: Final = (
-    re.compile(rf"{_NAME}(?: != null and (?P=name)(?= [<>]))? (?P<sign>[<>!]?=|[<>]) (?P<values>{_LITERAL})"),
-    re.compile(rf"{_NAME} (?P<sign>in) {_LIST}"),
-    re.compile(rf"(?P<sign>not)\({_NAME} in {_LIST}\)"),
-    re.compile(rf"{_NAME} != null and \(some choice in (?P=name) satisfies choice (?P<sign>in) {_LIST}\)"),
-)
-_OPERATOR_BY_SIGN: Final = {"=": "in", "!=": "not in", "not": "not in"}
 
 
 def write_conditions(conditions: Sequence[Condition], subjects: Sequence[Subject]) -> str:
     """Return the expression, without a leading `=`, that is true if all conditions hold.
 
     Raises:
-        StepEditRefused: The condition at the index `row` is not valid.
+        StepConditionRefused: The condition at the index `row` is not valid.
     """
     subjects_by_name = {subject.name: subject for subject in subjects}
     clauses = []
     for row, condition in enumerate(conditions):
         subject = subjects_by_name.get(condition.subject)
         clause = _write_clause(condition, subject) if subject and row < MAX_CONDITIONS else ""
-        if not clause:
-            raise StepEditRefused(f"Expected a valid condition, but got {condition}.", field="only_if", row=row)
-        clauses.append(f"{_OR_UNKNOWN_TOTAL}{clause})" if condition.subject == TOTAL else clause)
-    return _AND.join(clauses)
+        if subject is None or not clause:
+            raise StepConditionRefused(f"Expected a valid condition, but got {condition}.", field="only_if", row=row)
+        clauses.append(f"({subject.name} = null or {clause})" if subject.can_be_missing else clause)
+    return AND.join(clauses)
 
 
-def read_conditions(text: str) -> tuple[Condition, ...] | None:
-    """Return the conditions in an expression, or None if the step dialog cannot show it."""
-    rest = _AND + text.strip().removeprefix("=").lstrip()
-    conditions = []
-    while rest:
-        is_total = rest.startswith(_AND + _OR_UNKNOWN_TOTAL)
-        opening, closing = (_AND + _OR_UNKNOWN_TOTAL, ")") if is_total else (_AND, "")
-        match = next(filter(None, [pattern.match(rest, len(opening)) for pattern in _CLAUSES]), None)
-        if match is None or not rest.startswith(opening + match[0] + closing) or is_total != (match["name"] == TOTAL):
-            return None
-        if (match["sign"], match["values"]) == ("!=", "true"):
-            conditions.append(Condition(match["name"], "in", ("false",)))
-        else:
-            values = tuple(map(_read_literal, re.findall(_LITERAL, match["values"])))
-            conditions.append(Condition(match["name"], _OPERATOR_BY_SIGN.get(match["sign"], match["sign"]), values))
-        rest = rest[match.end() + len(closing) :]
-    return tuple(conditions)
+def require_possible(expression: str, subjects: Sequence[Subject]) -> None:
+    """Check that a case with all its values can meet the conditions that `write_conditions` has written.
+
+    Raises:
+        ConditionNeverHolds: The condition at the index `row` contradicts those before it, or the limits of its field.
+    """
+    subjects_by_name = {subject.name: subject for subject in subjects}
+    conditions = read_conditions(expression) or ()
+    for row, condition in enumerate(conditions):
+        subject = subjects_by_name[condition.subject]
+        so_far = [earlier for earlier in conditions[: row + 1] if earlier.subject == subject.name]
+        # A checklist can hold several values at once.
+        if subject.kind != "choices" and not can_hold([*subject.limits, *so_far], subject.options):
+            raise ConditionNeverHolds(field="only_if", row=row)
 
 
 def _write_clause(condition: Condition, subject: Subject) -> str:
@@ -80,8 +64,7 @@ def _write_clause(condition: Condition, subject: Subject) -> str:
     if operator not in subject.operators or not literals or not all(literals) or (literals[1:] and not takes_list):
         return ""
     if operator in ORDERINGS:
-        comparison = f"{name} {operator} {listed}"
-        return comparison if name == TOTAL else f"{name} != null and {comparison}"
+        return f"{name} {operator} {listed}"
     if subject.kind == "choices":
         return f"{name} != null and (some choice in {name} satisfies choice in [{listed}])"
     if listed == "false":
@@ -119,8 +102,3 @@ def _write_date(value: str) -> str:
     except (ValueError, OverflowError):
         return ""
     return f'date("{date}")' if value[:4].isdigit() else ""
-
-
-def _read_literal(literal: str) -> str:
-    text = literal.removeprefix("date(").removesuffix(")")
-    return str(json.loads(text)) if text.startswith('"') else text

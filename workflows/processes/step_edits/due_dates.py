@@ -10,7 +10,7 @@ from engine import Process
 from workflows.organization.assignees import PLANNING_PROCESSES
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.cycle_dates import CYCLE_DUE
-from workflows.processes.step_edits.edit import StepEditRefused
+from workflows.processes.step_edits.edit import StepEditRefused, UnitDueRefused
 from workflows.processes.step_edits.settings import DEFAULT_DUE, KEEP_DUE, MAX_UNIT_DUES, NewStep, UnitDue
 from workflows.processes.step_edits.subjects import unit_choices
 
@@ -41,7 +41,7 @@ def write_due(new: NewStep, process: Process, current: str = "") -> str:
     for row, unit_due in enumerate(new.unit_dues):
         due = _write_literal(unit_due.due, process)
         if not (due and unit_due.units and remaining_units.issuperset(unit_due.units)) or row >= MAX_UNIT_DUES:
-            raise StepEditRefused(f"Expected units with one due date, but got {unit_due}.", field="unit_dues", row=row)
+            raise UnitDueRefused(f"Expected units with one due date, but got {unit_due}.", field="unit_dues", row=row)
         remaining_units.difference_update(unit_due.units)
         branches.append(f"if unit in {json.dumps(list(dict.fromkeys(unit_due.units)))} then {due} else ")
     expression = "".join(branches) + usual

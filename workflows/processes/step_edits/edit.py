@@ -16,6 +16,51 @@ class StepEditRefused(DomainError):
     user_message = N_("The step cannot be inserted. Check its name, role, due date and where returned work goes.")
 
 
+class StepRoleRefused(StepEditRefused):
+    """Expected roles that can work at this place in the process."""
+
+    code = "step_role_refused"
+    user_message = N_("Choose a role from the list.")
+
+
+class ApproverMayNotRead(StepEditRefused):
+    """Expected an approver who may read the work, but this role is outside the unit that writes the plan."""
+
+    code = "approver_may_not_read"
+    user_message = N_("This role may not read the work that it would approve. Choose a role of the plan's own unit.")
+
+
+class StepReturnRefused(StepEditRefused):
+    """Expected one of the steps to which the dialog offers to return the work."""
+
+    code = "step_return_refused"
+    user_message = N_("Work cannot be returned to this step. Choose another one.")
+
+
+class StepConditionRefused(StepEditRefused):
+    """Expected a value that is known at this step, and a comparison that suits it."""
+
+    code = "step_condition_refused"
+    user_message = N_("This condition cannot be used here. Change or remove it.")
+
+
+class ConditionNeverHolds(StepEditRefused):
+    """Expected conditions that some case can meet, but none can."""
+
+    code = "step_condition_never_holds"
+    user_message = N_(
+        "With this condition, the step could never take place, because a case must meet all conditions. "
+        "To accept one of several values, list them in one condition."
+    )
+
+
+class UnitDueRefused(StepEditRefused):
+    """Expected units of this process, each with one valid due date."""
+
+    code = "step_unit_due_refused"
+    user_message = N_("Give each unit only one due date.")
+
+
 @dataclass(frozen=True, slots=True)
 class Edit:
     """An edit that is not saved yet. Pass `changes` to `drafts.save`."""

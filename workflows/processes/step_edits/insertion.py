@@ -1,7 +1,7 @@
 """Inserts a task, an approval or a notify step into a process draft, with its form, gateways and return flow.
 
-An approval is a task whose assignee either approves the work or returns it to an earlier task. A candidate group is the
-expression for the position that may take a task.
+An approval is a task whose assignee agrees, returns the work to an earlier task or, in an office's own process, refuses
+the request. A candidate group is the expression for the position that may take a task.
 """
 
 from __future__ import annotations
@@ -11,13 +11,16 @@ from collections.abc import Mapping
 from engine import ChangeRefused
 from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames
 from workflows.processes.deploy_rules.lost_results import names_read
+from workflows.processes.stages.marks import NEXT_STAGE_PREFIX
 from workflows.processes.step_edits import templates
 from workflows.processes.step_edits.assignees import (
     candidate_group_of_task,
     candidate_groups_for,
+    require_readers,
 )
 from workflows.processes.step_edits.due_dates import write_due
-from workflows.processes.step_edits.edit import Edit, StepEditRefused
+from workflows.processes.step_edits.edit import Edit
+from workflows.processes.step_edits.offered_returns import return_of_new_approval
 from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
 from workflows.processes.step_edits.requesters import exclude_requester, update_exclusions
 from workflows.processes.step_edits.settings import NewStep, checked_name, checked_notice
@@ -47,19 +50,31 @@ def insert_step(
     group = candidate_groups_for(selected, new.roles, everyone=is_task and new.everyone)
     if before and _depends_on_selected_step(selected, group):
         raise ChangeRefused(why="too_early")
+    if is_approval:
+        require_readers(selected, new.roles, is_before=bool(before))
+    joins_next_stage = bool(before) or after.startswith(NEXT_STAGE_PREFIX)
     places = [flow.id for flow in selected.insertion_flows(before=bool(before), approval=is_approval)] or [after]
     writer = StepWriter(files, file, names)
     diagram = writer.diagram
     if new.notice is None:
-        step, key = writer.add_task(places, name, group, beside=selected.step.id, approval=is_approval)
+        return_to = return_of_new_approval(selected, new.return_to, before=bool(before)) if is_approval else ""
+        objections = [templates.RETURN_OUTCOME] if return_to else []
+        objections += [templates.REFUSAL_OUTCOME] if is_approval and selected.allows_refusal else []
+        step, key = writer.add_task(
+            places, name, group, beside=selected.step.id, objections=objections, joins_next_stage=joins_next_stage
+        )
         diagram.assign(step, "due", due)
-        if is_approval:
-            _add_return(writer, selected, step, key, _return_target(selected, new.return_to, before=bool(before)))
+        if return_to:
+            _add_return(writer, selected, step, key, return_to)
+        if templates.REFUSAL_OUTCOME in objections:
+            _add_refusal(writer, step, key)
         if new.everyone:
             writer.set_roles(step, group, everyone=True)
     else:
         lane = writer.find(selected.step.id).lane
-        step = diagram.insert(templates.NOTIFY_FRAGMENT, places[0], name=name, lane=lane, joining=places[1:])
+        notice = templates.NOTIFY_FRAGMENT
+        fragment = templates.joining_next_stage(notice) if joins_next_stage else notice
+        step = diagram.insert(fragment, places[0], name=name, lane=lane, joining=places[1:])
         diagram.set_header(step, templates.NOTICE_HEADER, checked_notice(new.notice))
         diagram.map_input(step, templates.RECIPIENTS, group)
     if new.only_if:
@@ -75,11 +90,20 @@ def _add_return(writer: StepWriter, selected: SelectedStep, approval: str, key: 
     # `ways` are a step's outgoing flows. An approval's only flow leads to its gateway.
     gateway = writer.find(approval).ways[0].target
     flow = writer.diagram.connect(gateway, approval if target == CORRECTION else target)
-    writer.diagram.decide(flow, templates.return_condition(key, everyone=False))
+    writer.diagram.decide(flow, templates.objection_condition(key, templates.RETURN_OUTCOME, everyone=False))
     writer.diagram.rename(flow, templates.RETURN)
     if target == CORRECTION:
         is_beside_approval = templates.result_key(selected.step).startswith("approval")
         writer.add_correction(approval, flow, "" if is_beside_approval else candidate_group_of_task(selected.step))
+
+
+def _add_refusal(writer: StepWriter, approval: str, key: str) -> None:
+    """Draw the flow on which a new approval ends the case."""
+    gateway = writer.find(approval).ways[0].target
+    end = writer.diagram.insert(templates.REFUSAL_END_FRAGMENT, gateway)
+    flow = next(way.id for way in writer.find(gateway).ways if way.target == end)
+    writer.diagram.decide(flow, templates.objection_condition(key, templates.REFUSAL_OUTCOME, everyone=False))
+    writer.diagram.rename(flow, templates.REFUSE)
 
 
 def _depends_on_selected_step(selected: SelectedStep, group: str) -> bool:
@@ -90,12 +114,3 @@ def _depends_on_selected_step(selected: SelectedStep, group: str) -> bool:
         output.target for other in others for output in other.outputs
     }
     return step.work is not None and not results.isdisjoint(names_read(group.removeprefix("=")))
-
-
-def _return_target(selected: SelectedStep, requested_target: str, *, before: bool) -> str:
-    targets = selected.return_targets(before=before)
-    if requested_target and requested_target not in targets:
-        raise StepEditRefused(
-            f"Expected a return to one of {targets}, but got {requested_target!r}.", field="return_to"
-        )
-    return requested_target or targets[0]

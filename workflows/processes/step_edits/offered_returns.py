@@ -1,14 +1,13 @@
 """Chooses the return targets that the step dialog offers: those that the check of legally required steps accepts.
 
-Each return is tried on the parsed process, because drawing it would take twenty times as long as the check. The first
-target is always offered, because it is the recommended or the current one. A return that is not offered can still be
-drawn in the diagram, and its proposal then needs a justification.
+Each return is tried on the parsed process, because drawing it would take twenty times as long as the check. A return
+that is not offered can still be drawn in the diagram, and its proposal then needs a justification.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Final
@@ -17,6 +16,7 @@ from engine import Element, ElementKind, Process, SequenceFlow
 from workflows.processes.deploy_rules.exemptions import shipped_graph
 from workflows.processes.deploy_rules.paths import ProcessGraph
 from workflows.processes.deploy_rules.required_steps import weakened_steps
+from workflows.processes.step_edits.edit import StepReturnRefused
 from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
 from workflows.processes.step_edits.reading import read_selected, return_flow_of
 
@@ -26,37 +26,58 @@ _APPROVED_FLOW: Final = "trial approval"
 _RETURN_FLOW: Final = "trial return"
 
 
-def returns_for_new_approval(selected: SelectedStep, *, before: bool) -> list[str]:
-    """Return the targets to offer for an approval that is inserted before or after the selected step."""
-    targets = selected.return_targets(before=before)
-    flows = selected.insertion_flows(before=before, approval=True)
-    if not flows:
-        return targets
-    return _lawful(selected.process, targets, partial(_with_approval, selected.process, flows))
+def returns_for_new_approval(selected: SelectedStep, *, before: bool) -> Iterator[str]:
+    """Yield the targets for an approval that is inserted before or after the selected step, the recommended one first.
+
+    A new correction step is offered only if there is no better target. An office's own process may have no target.
+    """
+    lawful = filter(_check_for_new_approval(selected, before=before), selected.return_targets(before=before))
+    return (target for rank, target in enumerate(lawful) if target != CORRECTION or rank == 0)
+
+
+def return_of_new_approval(selected: SelectedStep, requested: str, *, before: bool) -> str:
+    """Return the requested target, or else the recommended one, which is empty if there is none.
+
+    Raises:
+        StepReturnRefused: The requested target is not offered.
+    """
+    if requested in {"", CORRECTION}:
+        recommended = next(returns_for_new_approval(selected, before=before), "")
+        if requested in {"", recommended}:
+            return recommended
+        raise StepReturnRefused(field="return_to")
+    is_lawful = _check_for_new_approval(selected, before=before)
+    if requested in selected.return_targets(before=before) and is_lawful(requested):
+        return requested
+    raise StepReturnRefused(field="return_to")
 
 
 def returns_for_existing_approval(selected: SelectedStep) -> list[str]:
-    """Return the targets to offer for the selected step. The list is empty if its return cannot be changed."""
+    """Return the targets for the selected step, the current one first. There are none if it cannot be changed."""
     settings = read_selected(selected)
     flow = return_flow_of(selected)
-    if settings is None or flow is None:
+    if settings is None or flow is None or not settings.return_targets:
         return []
-    return _lawful(selected.process, settings.return_targets, partial(_with_return, selected.process, flow))
+    current, *others = settings.return_targets
+    return [current, *filter(_legal_check(selected.process, partial(_with_return, selected.process, flow)), others)]
 
 
-def _lawful(process: Process, targets: Sequence[str], with_return_to: Callable[[str], Process]) -> list[str]:
-    """Return the targets that weaken no further required step.
+def _check_for_new_approval(selected: SelectedStep, *, before: bool) -> Callable[[str], bool]:
+    flows = selected.insertion_flows(before=before, approval=True)
+    if not flows:
+        return lambda _target: True
+    return _legal_check(selected.process, partial(_with_approval, selected.process, flows))
+
+
+def _legal_check(process: Process, with_return_to: Callable[[str], Process]) -> Callable[[str], bool]:
+    """Return a function that tells whether a return to a target weakens no further required step.
 
     The reference is the shipped diagram if there is one, because an office's steps can hide its lawful exemptions.
     """
     shipped = shipped_graph(process.id)
     reference = shipped.process if shipped else process
     already_weakened = weakened_steps(process, reference)
-    return [
-        target
-        for target in targets
-        if target in (targets[0], CORRECTION) or weakened_steps(with_return_to(target), reference) <= already_weakened
-    ]
+    return lambda target: target == CORRECTION or weakened_steps(with_return_to(target), reference) <= already_weakened
 
 
 def _with_approval(process: Process, flows: Sequence[SequenceFlow], target: str) -> Process:

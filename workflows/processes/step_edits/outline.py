@@ -13,6 +13,8 @@ from typing import Final
 
 from engine import ChangeRefused, DiagramSteps, Element, ElementKind, Expression, SequenceFlow, walk_from
 from workflows.core.job_types import NOTIFY, PLAN_FACTS
+from workflows.core.process_ids import SHIPPED
+from workflows.organization.assignees import is_standalone
 from workflows.processes.conditional_steps import SPLIT_PREFIX, guards_of
 from workflows.processes.deploy_rules.added_steps import repeating_flows
 from workflows.processes.deploy_rules.lost_results import StepResults, names_read
@@ -58,6 +60,11 @@ class SelectedStep:
         self._graph = ProcessGraph(process)
         # The elements that an instance can reach without passing through the selected step.
         self._earlier = self._graph.reachable(self._graph.edges_leaving(self.entry.id))
+
+    @property
+    def allows_refusal(self) -> bool:
+        """Whether an approval here can end the case. An end in a sub-process would let the case go on."""
+        return is_standalone(self.process) and self.step.scope == self.process.id
 
     def is_earlier(self, element: str) -> bool:
         """Return whether a case can reach an element without passing through the selected step."""
@@ -150,7 +157,16 @@ class SelectedStep:
         # A task that runs only under a condition comes after those that every case has passed.
         direct.sort(key=lambda key: all(_condition(self.process.flows[flow]) for flow in elements[key].incoming))
         recommended = [step_id for step_id in existing_targets if step_id in tasks]
-        return list(dict.fromkeys((*recommended, *direct, CORRECTION, *earlier)))
+        return list(dict.fromkeys((*recommended, *direct, *self._with_correction(earlier))))
+
+    def _with_correction(self, earlier: list[str]) -> list[str]:
+        """Add a new correction step where it can be of use. It has only remarks, so it cannot change any form.
+
+        The records of a shipped process are corrected on their own pages. An office's own process has only its forms.
+        """
+        if self.process.id in SHIPPED:
+            return [CORRECTION, *earlier]
+        return earlier if earlier or self.allows_refusal else [CORRECTION]
 
     def _can_repeat(self, step: str) -> bool:
         """Return whether returned work can pass a step again without getting stuck, splitting or being sent twice."""
@@ -192,7 +208,7 @@ class SelectedStep:
     def _choose_approved_flow(self, task: Element, gateway: Element, flows: Sequence[SequenceFlow]) -> SequenceFlow:
         """Choose the flow that approved work takes.
 
-        Prefer a flow that is no return, then one that can reach an end without repeating the task, then one whose
+        Prefer a flow that is no objection, then one that can reach an end without repeating the task, then one whose
         condition tests for approval, then the default flow.
         """
         entry = self.guards[task.id].entry if task.id in self.guards else task
@@ -201,7 +217,7 @@ class SelectedStep:
         return max(
             flows,
             key=lambda flow: (
-                not is_return(flow),
+                not (is_return(flow) or is_refusal(flow)),
                 flow.target in ending,
                 bool(re.search(r'(?<!!)=\s*"(approve|sign)"', _condition(flow))),
                 flow.id == gateway.default_flow,
@@ -212,6 +228,11 @@ class SelectedStep:
 def is_return(flow: SequenceFlow) -> bool:
     """Return whether a flow's condition tests for the outcome that returns the work."""
     return '"return"' in _condition(flow) and not _NOT_RETURNED.search(_condition(flow))
+
+
+def is_refusal(flow: SequenceFlow) -> bool:
+    """Return whether a flow's condition tests for the outcome that refuses the request."""
+    return _condition(flow).endswith('.outcome = "reject"')
 
 
 def setting_text(expression: Expression | None) -> str:

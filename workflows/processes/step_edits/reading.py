@@ -11,14 +11,15 @@ from workflows.core.process_ids import SHIPPED
 from workflows.organization.assignees import candidate_groups_of, has_task_per_role
 from workflows.organization.safeguards.excluded_people import excluded_steps
 from workflows.processes.conditional_steps import SPLIT_PREFIX
+from workflows.processes.step_conditions import Condition, read_conditions
 from workflows.processes.step_edits import templates
 from workflows.processes.step_edits.assignees import read_roles
-from workflows.processes.step_edits.conditions import read_conditions, write_conditions
+from workflows.processes.step_edits.conditions import write_conditions
 from workflows.processes.step_edits.due_dates import read_due
 from workflows.processes.step_edits.edit import StepEditRefused
-from workflows.processes.step_edits.outline import SelectedStep, is_return, setting_text
+from workflows.processes.step_edits.outline import CORRECTION, SelectedStep, is_refusal, is_return, setting_text
 from workflows.processes.step_edits.requesters import requesting_tasks
-from workflows.processes.step_edits.settings import Condition, NewStep
+from workflows.processes.step_edits.settings import NewStep
 from workflows.processes.step_edits.subjects import condition_subjects
 
 
@@ -68,7 +69,8 @@ def read_selected(selected: SelectedStep) -> StepSettings | None:
             everyone=has_task_per_role(task),
             allow_requester=is_approval and not excludes_requester,
         )
-        loop = templates.loop(templates.result_key(task), setting_text(candidate_groups_of(task)))
+        groups = setting_text(candidate_groups_of(task))
+        loop = templates.loop(templates.result_key(task), groups, list(objection_flows(selected)))
         has_known_roles = task.multi_instance is None or (task.multi_instance == loop and bool(role))
         has_requester = is_approval and (excludes_requester or bool(requesting_tasks(selected)))
         editable |= {
@@ -81,11 +83,25 @@ def read_selected(selected: SelectedStep) -> StepSettings | None:
     return StepSettings(step, frozenset(name for name, is_editable in editable.items() if is_editable), targets)
 
 
+def objection_flows(selected: SelectedStep) -> dict[str, SequenceFlow]:
+    """Return an approval's flows for a return and for a refusal, by outcome, if it has exactly one for each."""
+    decision = selected.outcome_branching(selected.step)
+    flows = decision.other_flows if decision else ()
+    candidates = {
+        templates.RETURN_OUTCOME: list(filter(is_return, flows)),
+        templates.REFUSAL_OUTCOME: list(filter(is_refusal, flows)),
+    }
+    return {outcome: found[0] for outcome, found in candidates.items() if len(found) == 1}
+
+
 def return_flow_of(selected: SelectedStep) -> SequenceFlow | None:
     """Return the flow on which an approval returns the work, if it has exactly one."""
-    decision = selected.outcome_branching(selected.step)
-    flows = list(filter(is_return, decision.other_flows)) if decision else []
-    return flows[0] if len(flows) == 1 else None
+    return objection_flows(selected).get(templates.RETURN_OUTCOME)
+
+
+def has_refusal(selected: SelectedStep) -> bool:
+    """Return whether the selected step is an approval that can refuse the request."""
+    return templates.REFUSAL_OUTCOME in objection_flows(selected)
 
 
 def _is_own_step(selected: SelectedStep) -> bool:
@@ -100,21 +116,24 @@ def _return_targets(selected: SelectedStep) -> tuple[str, ...]:
     if flow is None or not _is_own_step(selected) or not selected.entry.incoming:
         return ()
     current = next((step for step, guard in selected.guards.items() if guard.entry.id == flow.target), flow.target)
-    return tuple(dict.fromkeys((current, *selected.return_targets(before=True))))
+    targets = selected.return_targets(before=True)
+    useful = (target for target in targets if target != CORRECTION or target == targets[0])
+    return tuple(dict.fromkeys((current, *useful)))
 
 
 def _can_collect_answers(selected: SelectedStep) -> bool:
-    """Return whether the step's result can change between one answer and a list, because only its return reads it."""
+    """Return whether the step's result can change between one answer and a list, because only its flows read it."""
     task = selected.step
     key = templates.result_key(task)
     if not key or task.standard_loop is not None:
         return False
-    flow = return_flow_of(selected)
-    condition = templates.return_condition(key, everyone=task.multi_instance is not None)
+    flows = objection_flows(selected)
     readers = {element.id for element, _setting, text in expressions_in(selected.process) if key in text} - {task.id}
-    if flow is None:
-        return not readers
-    return readers == {flow.id} and setting_text(flow.condition) == condition
+    return readers == {flow.id for flow in flows.values()} and all(
+        setting_text(flow.condition)
+        == templates.objection_condition(key, outcome, everyone=task.multi_instance is not None)
+        for outcome, flow in flows.items()
+    )
 
 
 def _read_only_if(selected: SelectedStep) -> tuple[Condition, ...] | None:

@@ -6,6 +6,7 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
+from workflows.processes.step_conditions import Condition
 from workflows.processes.step_edits.edit import StepEditRefused
 
 MAX_NAME: Final = 255
@@ -18,15 +19,6 @@ DEFAULT_DUE: Final = "working-days:5"
 KEEP_DUE: Final = "keep"
 """As `due`, this stands for the due date that the step already calculates."""
 _INVALID_XML_CHARACTERS: Final = re.compile("[\x00-\x08\x0b-\x1f\ud800-\udfff\ufffe\uffff]")
-
-
-@dataclass(frozen=True, slots=True)
-class Condition:
-    """A comparison of a variable. The operator is `in` or `not in`, or else `>`, `>=`, `<` or `<=` with one value."""
-
-    subject: str
-    operator: str
-    values: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)

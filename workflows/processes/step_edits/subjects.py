@@ -7,7 +7,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from engine import ONE_WORD, Element, Process
+from engine import Element, Process
+from workflows.core.form_values import mapping
 from workflows.core.job_types import PLAN_FACTS_PROCESSES, PLAN_TOTAL
 from workflows.organization.assignees import PROCESSES_FOR_BOTH_LEVELS, UNIT_VARIABLE, unit_kinds_of
 from workflows.organization.geography import clusters, provinces, regions
@@ -15,13 +16,12 @@ from workflows.organization.roles import UnitKind
 from workflows.processes.deploy_rules.form_rules import read_forms
 from workflows.processes.deploy_rules.lost_results import CONTEXT_ENTRY
 from workflows.processes.deploy_rules.outcomes import Form, fields_of
+from workflows.processes.step_conditions import ORDERINGS, VARIABLE_PATH, Condition
 from workflows.processes.step_edits.outline import SelectedStep
 from workflows.processes.step_edits.templates import result_key
 
 TOTAL: Final = PLAN_TOTAL
 UNIT: Final = UNIT_VARIABLE
-VARIABLE_PATH: Final = rf"{ONE_WORD}(?:\.{ONE_WORD})*"
-ORDERINGS: Final = (">", ">=", "<", "<=")
 _KIND_BY_FIELD_TYPE: Final = {
     "number": "number",
     "radio": "choice",
@@ -43,6 +43,12 @@ class Subject:
     label: str = ""
     step: str = ""
     options: Mapping[str, str] = field(default_factory=dict)  # the labels of the possible values
+    limits: tuple[Condition, ...] = ()  # the minimum and the maximum of a number
+
+    @property
+    def can_be_missing(self) -> bool:
+        """Whether a case may lack the value. A box that is not ticked is an answer, and every case has its unit."""
+        return self.kind not in {"unit", "boolean", "choices"}
 
     @property
     def operators(self) -> tuple[str, ...]:
@@ -69,7 +75,7 @@ def condition_subjects(selected: SelectedStep, *, before: bool = True) -> list[S
     """Return the values that a case has just before or just after the selected step."""
     subjects = dict[str, Subject]()
     if selected.process.id in PLAN_FACTS_PROCESSES:
-        subjects[TOTAL] = Subject(TOTAL, "number")
+        subjects[TOTAL] = Subject(TOTAL, "number", limits=(Condition(TOTAL, ">=", ("0",)),))
     if units := unit_choices(selected.process):
         subjects[UNIT] = Subject(UNIT, "unit", options=units)
     forms = read_forms(selected.files)
@@ -98,7 +104,13 @@ def _answers(task: Element, form: Form) -> Iterator[Subject]:
         has_time = kind == "date" and question.get("subtype", "date") != "date"
         if not has_time and (options or kind not in {"choice", "choices"}):
             label = question.get("label") or question.get("dateLabel") or question["key"]
-            yield Subject(name, kind, str(label), task.id, options)
+            yield Subject(name, kind, str(label), task.id, options, _limits(name, question) if kind == "number" else ())
+
+
+def _limits(name: str, question: Form) -> tuple[Condition, ...]:
+    rules = mapping(question.get("validate"))
+    limits = ((">=", rules.get("min")), ("<=", rules.get("max")))
+    return tuple(Condition(name, sign, (str(limit),)) for sign, limit in limits if isinstance(limit, int | float))
 
 
 def _options(question: Form) -> dict[str, str]:
@@ -116,10 +128,10 @@ def _variable_of(task: Element, key: str) -> str:
     The result of an inserted approval is left out. Only its own gateway may read it, because it becomes a list when
     all of several roles must approve.
     """
-    for mapping in task.outputs:
-        if mapping.source.text.strip() == key:
-            return mapping.target
-        for entry, source in CONTEXT_ENTRY.findall(mapping.source.text):
-            if source.strip() == key and mapping.target != result_key(task):
-                return f"{mapping.target}.{entry}"
+    for output in task.outputs:
+        if output.source.text.strip() == key:
+            return output.target
+        for entry, source in CONTEXT_ENTRY.findall(output.source.text):
+            if source.strip() == key and output.target != result_key(task):
+                return f"{output.target}.{entry}"
     return key if task.brings_all or not task.outputs else ""

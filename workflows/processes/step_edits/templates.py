@@ -4,17 +4,24 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Sequence
 from typing import Final
 
 from engine import Element, Expression, MultiInstance
 from workflows.core.job_types import NOTIFY, PLAN_FACTS
 from workflows.processes.conditional_steps import SPLIT_PREFIX
+from workflows.processes.stages.marks import NEXT_STAGE_PREFIX
 
 # Thai labels: "Approve", "Return for correction", "Correct according to the remarks" and "No".
 APPROVE: Final = "เห็นชอบ"
 RETURN: Final = "ส่งกลับแก้ไข"
 CORRECT: Final = "แก้ไขตามข้อสังเกต"
 NO: Final = "ไม่ใช่"
+# "Refuse and end the case" and "Rejected".
+REFUSE: Final = "ไม่เห็นชอบและยุติเรื่อง"
+REFUSED: Final = "ไม่ได้รับความเห็นชอบ"
+RETURN_OUTCOME: Final = "return"
+REFUSAL_OUTCOME: Final = "reject"
 ROLE_VARIABLE: Final = "role"
 """The variable with the position of one task, where each of several roles gets its own."""
 RECIPIENTS: Final = "recipients"
@@ -38,12 +45,17 @@ _OUTCOME_FIELD: Final = {
     "key": "outcome",
     "label": "ผลตรวจ",
     "validate": {"required": True},
-    "values": [
-        {"label": APPROVE, "value": "approve", "explain": "ไปขั้นตอนถัดไป"},
-        {"label": RETURN, "value": "return", "reasonRequired": True, "quiet": True},
-    ],
     "saanphaen": {"role": "outcome", "reason": "comment"},
 }
+_APPROVAL_OPTION: Final = {"label": APPROVE, "value": "approve", "explain": "ไปขั้นตอนถัดไป"}
+OBJECTIONS: Final = {RETURN_OUTCOME: RETURN, REFUSAL_OUTCOME: REFUSE}
+"""The labels of the outcomes with which an approver does not agree. Each needs a reason and has its own flow."""
+REFUSAL_END_FRAGMENT: Final = f"""<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL">
+<bpmn:process id="piece" isExecutable="true"><bpmn:startEvent id="start" />
+<bpmn:sequenceFlow id="begin" sourceRef="start" targetRef="refused" />
+<bpmn:endEvent id="refused" name="{REFUSED}"><bpmn:terminateEventDefinition /></bpmn:endEvent>
+</bpmn:process></bpmn:definitions>""".encode()
+"""An end that also withdraws the tasks of parallel branches."""
 _COMMENT_FIELD: Final = {
     "id": "comment",
     "type": "textarea",
@@ -61,11 +73,18 @@ def fragment(key: str, *, approval: bool) -> bytes:
     ).encode()
 
 
-def form(key: str, *, approval: bool) -> bytes:
-    """Return the form with the ID `key`."""
-    components = [_OUTCOME_FIELD, _COMMENT_FIELD] if approval else [_COMMENT_FIELD]
+def form(key: str, objections: Sequence[str]) -> bytes:
+    """Return the form with the ID `key`. With any of the `OBJECTIONS`, it is the form of an approval."""
+    options = [{"label": OBJECTIONS[code], "value": code, "reasonRequired": True, "quiet": True} for code in objections]
+    outcome_field = {**_OUTCOME_FIELD, "values": [_APPROVAL_OPTION, *options]}
+    components = [outcome_field, _COMMENT_FIELD] if objections else [_COMMENT_FIELD]
     schema = {"type": "default", "id": key, "schemaVersion": 17, "components": components}
     return json.dumps(schema, ensure_ascii=False, indent=2).encode()
+
+
+def joining_next_stage(step_fragment: bytes) -> bytes:
+    """Return a task's or a notice's fragment with an ID that puts it into the stage of the step that follows it."""
+    return re.sub(rb'(id|Ref)="(task|notify)"', rf'\1="{NEXT_STAGE_PREFIX}\2"'.encode(), step_fragment)
 
 
 def result_key(task: Element) -> str:
@@ -78,27 +97,28 @@ def answer_variable(key: str) -> str:
     return f"{key}_answer"
 
 
-def loop(key: str, groups: str) -> MultiInstance:
-    """Return the loop that gives each of a list of groups its own task. The first return withdraws the others."""
+def loop(key: str, groups: str, objections: Sequence[str]) -> MultiInstance:
+    """Return the loop that gives each of a list of groups its own task. The first objection withdraws the others."""
     answer = answer_variable(key)
-    is_returned = Expression(f'{answer}.outcome = "return"', is_feel=True)
+    has_objected = " or ".join(f'{answer}.outcome = "{code}"' for code in objections)
     return MultiInstance(
         sequential=False,
         input_collection=Expression(groups.removeprefix("="), is_feel=True),
         input_element=ROLE_VARIABLE,
         output_collection=key,
         output_element=Expression(answer, is_feel=True),
-        completion_condition=is_returned if key.startswith("approval") else None,
+        completion_condition=Expression(has_objected, is_feel=True) if objections else None,
     )
 
 
-def return_condition(key: str, *, everyone: bool) -> str:
-    """Return the condition of an approval's return flow.
+def objection_condition(key: str, outcome: str, *, everyone: bool) -> str:
+    """Return the condition of an approval's flow for one of the `OBJECTIONS`.
 
-    A list of answers holds null for withdrawn tasks, and keeps the last round until the next one ends. So only this
-    condition may read it.
+    A list of answers holds null for withdrawn tasks, and keeps the last round until the next one ends. So only these
+    conditions may read it.
     """
-    return f'=some answer in {key} satisfies answer.outcome = "return"' if everyone else f'={key}.outcome = "return"'
+    answer = f"some answer in {key} satisfies answer" if everyone else key
+    return f'={answer}.outcome = "{outcome}"'
 
 
 def _single_element(tag: str, key: str, *, name: str = "", job_type: str = "", flow_name: str = "") -> bytes:

@@ -9,14 +9,15 @@ from itertools import count
 from engine import DiagramSteps, Step
 from workflows.organization.positions.lane_roles import role_named
 from workflows.organization.positions.role_names import RoleNames
+from workflows.processes.step_conditions import Condition
 from workflows.processes.step_edits import templates
 from workflows.processes.step_edits.assignees import candidate_group_of_task, first_role_in
-from workflows.processes.step_edits.conditions import write_conditions
+from workflows.processes.step_edits.conditions import require_possible, write_conditions
 from workflows.processes.step_edits.outline import SelectedStep, is_return
-from workflows.processes.step_edits.reading import return_flow_of
+from workflows.processes.step_edits.reading import objection_flows
 from workflows.processes.step_edits.removal import remove_guard
 from workflows.processes.step_edits.requesters import requesting_tasks
-from workflows.processes.step_edits.settings import DEFAULT_DUE, Condition
+from workflows.processes.step_edits.settings import DEFAULT_DUE
 from workflows.processes.step_edits.subjects import TOTAL, condition_subjects
 
 
@@ -43,16 +44,30 @@ class StepWriter:
         """Return a step with its lane and its outgoing flows."""
         return next(step for step in self.diagram.steps() if step.id == step_id)
 
-    def add_task(self, places: Sequence[str], name: str, group: str, *, beside: str, approval: bool) -> tuple[str, str]:
-        """Insert a task with a new form at the given flows or step. Return its ID and its result variable."""
-        key = self._unused_key("approval" if approval else "step", name)
-        self.forms[f"{key}.form"] = templates.form(key, approval=approval)
-        fragment = templates.fragment(key, approval=approval)
+    def add_task(
+        self,
+        places: Sequence[str],
+        name: str,
+        group: str,
+        *,
+        beside: str,
+        objections: Sequence[str] = (),
+        joins_next_stage: bool = False,
+    ) -> tuple[str, str]:
+        """Insert a task with a new form at the given flows or step. Return its ID and its result variable.
+
+        With any of `templates.OBJECTIONS`, the task is an approval. The caller draws their flows.
+        """
+        key = self._unused_key("approval" if objections else "step", name)
+        self.forms[f"{key}.form"] = templates.form(key, objections)
+        fragment = templates.fragment(key, approval=bool(objections))
+        if joins_next_stage:
+            fragment = templates.joining_next_stage(fragment)
         task = self.diagram.insert(
             fragment, places[0], name=name, lane=self.lane_for(group, beside), joining=places[1:]
         )
         self.diagram.assign(task, "role", group)
-        if not approval:
+        if not objections:
             self.plain_tasks.append(task)
         return task, key
 
@@ -62,7 +77,7 @@ class StepWriter:
             selected = self.select(approval)
             tasks = (task for task in requesting_tasks(selected) if task.scope == selected.step.scope)
             group = next(filter(None, map(candidate_group_of_task, (*tasks, selected.step))), "")
-        task, _key = self.add_task([return_flow], templates.CORRECT, group, beside=approval, approval=False)
+        task, _key = self.add_task([return_flow], templates.CORRECT, group, beside=approval)
         self.diagram.assign(task, "due", f'="{DEFAULT_DUE}"')
 
     def set_roles(self, step: str, group: str, *, everyone: bool) -> None:
@@ -73,19 +88,22 @@ class StepWriter:
             self.diagram.map_input(step, templates.RECIPIENTS, group)
             return
         key = templates.result_key(task)
+        flows = objection_flows(selected)
         self.diagram.assign(step, "role", f"={templates.ROLE_VARIABLE}" if everyone else group)
-        self.diagram.repeat(step, templates.loop(key, group) if everyone else None)
+        self.diagram.repeat(step, templates.loop(key, group, list(flows)) if everyone else None)
         if everyone == (task.multi_instance is not None):
             return
         answer = templates.answer_variable(key)
         self.diagram.rename_output(step, *((key, answer) if everyone else (answer, key)))
-        if flow := return_flow_of(selected):
-            self.diagram.decide(flow.id, templates.return_condition(key, everyone=everyone))
+        for outcome, flow in flows.items():
+            self.diagram.decide(flow.id, templates.objection_condition(key, outcome, everyone=everyone))
 
     def set_conditions(self, step: str, conditions: Sequence[Condition]) -> None:
         """Add, change or remove the guard around a step."""
         selected = self.select(step)
-        expression = write_conditions(conditions, condition_subjects(selected))
+        subjects = condition_subjects(selected)
+        expression = write_conditions(conditions, subjects)
+        require_possible(expression, subjects)
         if not conditions:
             remove_guard(self.diagram, selected.guard)
             return

@@ -104,6 +104,7 @@ export function startStepDialog(file, onSubmit) {
     const paragraphs = (sentences ?? [message]).map((textContent) => Object.assign(document.createElement("p"), { textContent }));
     findAll(form, "[data-step-sentences]")[0].replaceChildren(...paragraphs);
     findAll(form, "[data-step-impact]")[0].innerHTML = impact ?? "";
+    findAll(form, ".step-outcome")[0].removeAttribute("aria-busy");
   }
 
   function clearError() {
@@ -136,6 +137,7 @@ export function startStepDialog(file, onSubmit) {
   function onChanged() {
     clearError();
     arrange(form);
+    findAll(form, ".step-outcome")[0].setAttribute("aria-busy", "true");
     clearTimeout(previewTimer);
     previewTimer = window.setTimeout(preview, PREVIEW_DELAY_MS);
   }

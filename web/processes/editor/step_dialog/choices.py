@@ -15,7 +15,6 @@ from web.processes.roles import LEVELS
 from web.processes.text.expressions.known_values import KnownValue, plan_total_value, unit_value
 from web.processes.text.versions import describe_setting_value, listed_roles
 from workflows.organization.assignees import ACTION_PLAN, PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
-from workflows.organization.roles import READ_ONLY_ROLES
 from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR
 from workflows.processes.step_edits import (
     CORRECTION,
@@ -27,6 +26,8 @@ from workflows.processes.step_edits import (
     candidate_group_of_task,
     condition_subjects,
     group_templates_by_level,
+    has_refusal,
+    offered_roles,
     read_step,
     returns_for_existing_approval,
     returns_for_new_approval,
@@ -51,6 +52,9 @@ class StepChoices:
         if not self.is_new and self._stored is None:
             raise ChangeRefused(why="no_settings")
         self.initial = self._stored.step if self._stored else _INITIAL_STEP
+        # The name in the reader's language. The step keeps its stored name unless the user changes this one.
+        self.shown_name = " ".join(translated(self.initial.name).split())
+        self.allows_refusal = self._selected.allows_refusal if self.is_new else has_refusal(self._selected)
         self.selected_name = self._step_name(step)
         self.is_for_both_levels = self._process.id in PROCESSES_FOR_BOTH_LEVELS
         targets = self._stored.return_targets if self._stored else self._selected.return_targets(before=self.is_before)
@@ -60,8 +64,15 @@ class StepChoices:
         }
 
     @cached_property
+    def recommended_return(self) -> str:
+        """The target to which the work is returned unless the user chooses another, or nothing if there is none."""
+        if not self.is_new:
+            return self.initial.return_to
+        return next(returns_for_new_approval(self._selected, before=self.is_before), "")
+
+    @cached_property
     def offered_returns(self) -> dict[str, str]:
-        """The return targets that the dialog lists. Previews and saves skip the legal check that selects them."""
+        """The return targets that the dialog lists. Each takes a legal check, so previews and saves do not ask."""
         offered = (
             returns_for_new_approval(self._selected, before=self.is_before)
             if self.is_new
@@ -86,12 +97,8 @@ class StepChoices:
     @cached_property
     def roles(self) -> dict[str, str]:
         """The names of the roles that can work here, by code."""
-        return {
-            code: role_display_name(code)
-            for level in group_templates_by_level(self._selected)
-            for code, role in current_role_names().roles.items()
-            if role.level is level and code not in READ_ONLY_ROLES
-        }
+        offered = offered_roles(self._selected, current_role_names().roles.values())
+        return {code: role_display_name(code) for code in offered}
 
     @property
     def levels(self) -> dict[str, str]:

@@ -1,32 +1,45 @@
-"""Reads the step dialog's inputs as the settings of a step, and says at which input a refusal belongs."""
+"""The step dialog's form. Its template draws the inputs, and its script shows an error at the input of that name."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import re
+from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from typing_extensions import override
-from werkzeug.datastructures import MultiDict
 
-from web.core.inputs import Action, Code, Flag, Input, Many
+from web.core.composition import Reading
+from web.core.inputs import Action, ByKey, Code, Flag
+from web.core.record_forms import Choice, Form, Lines, LongText, Text
+from web.core.record_forms.field_set import Submission
 from web.processes.editor.step_dialog.choices import NEW_ROLE, StepChoices
+from web.processes.roles import describe_role_error
 from workflows.core.calendar.durations import read_duration
+from workflows.core.errors import DomainError
 from workflows.core.typed_values.dates import read_date
 from workflows.core.typed_values.numbers import BAHT, parse_number
+from workflows.organization.positions.role_names import RoleNameTaken
+from workflows.organization.staffing.added_roles import RoleInvalid
 from workflows.processes.step_edits import (
+    MAX_CONDITIONS,
     MAX_DAYS,
     MAX_NAME,
     MAX_NOTICE,
     MAX_ROLES,
+    MAX_UNIT_DUES,
     Condition,
     NewStep,
-    StepEditRefused,
+    StepConditionRefused,
     UnitDue,
 )
 
-Row = Mapping[str, Sequence[str]]
+_MAX_LIST_LENGTH: Final = 10_000  # characters
+_ROW_INPUT: Final = re.compile(r"(\d{1,3})\.\w+")
+# The input of a row at which the domain's refusal of that row is shown.
+_MAIN_COLUMNS: Final = {"only_if": "values", "unit_dues": "units"}
 # The attributes of `NewStep` that each setting of the dialog covers.
 _ATTRIBUTES: Final = {
     "name": ("name",),
@@ -40,155 +53,155 @@ _ATTRIBUTES: Final = {
 }
 
 
-class InputRefused(Exception):
-    """An input of the dialog cannot be used. `field` is its name, and `message` tells the user what to do."""
-
-    def __init__(self, field: str, message: str) -> None:
-        super().__init__(message)
-        self.field = field
-        self.message = message
-
-
-class _Rows(Input[list[Row]]):
-    """Repeated groups of inputs, which are named `<name>.<row>.<column>`."""
-
-    @override
-    def read(self, sent: MultiDict[str, str]) -> list[Row]:
-        rows: dict[str, dict[str, list[str]]] = {}
-        for name, values in sent.lists():
-            if name.startswith(f"{self.name}."):
-                row, _dot, column = name.rpartition(".")
-                rows.setdefault(row, {})[column] = values
-        return list(rows.values())
-
-
-class StepEdit(Action):
-    """The step to insert, change or remove. The dialog stays open and shows a refusal at its field."""
+class StepRequest(Action):
+    """What the editor asks for, and at which step."""
 
     act = Code()
     step = Code()
     preview = Flag()  # Only describe the step.
     store = Flag()  # Edit the stored draft instead of a diagram that comes with the request.
-    name = Code()
-    kind = Code()
-    who = Code()
-    role = Code()
-    other_roles = Many(str)
+
+
+class StepForm(Form):
+    """The settings of a step. The inputs of its rows are named `<list>.<row>.<column>`."""
+
+    name = Text(_l("Name"), limit=MAX_NAME)
+    kind = Choice(_l("Type of step"), {code: code for code in ("approval", "task", "notify")}, required=False)
+    who = Choice(_l("How many roles"), {code: code for code in ("one", "any", "all")}, required=False)
+    role = Text(_l("Role"), limit=MAX_NAME, required=False)
+    other_roles = Lines(_l("Another role"), limit=_MAX_LIST_LENGTH, required=False)
+    name_th = Text(_l("Role name in Thai"), limit=MAX_NAME, required=False)
+    name_en = Text(_l("In English (optional)"), limit=MAX_NAME, required=False)
+    level = Text(_l("Where the role exists"), limit=MAX_NAME, required=False)
+    notice = LongText(_l("Message"), limit=MAX_NOTICE, hide='=kind != "notify"')
+    due = Text(_l("Number of days"), limit=MAX_NAME, required=False)
+    due_kind = Text(_l("Due"), limit=MAX_NAME, required=False)
+    return_to = Text(_l("Returned work goes to"), limit=MAX_NAME, required=False)
     requester = Code()
-    only_if = _Rows()
-    due = Code()
-    due_kind = Code()
-    unit_dues = _Rows()
-    return_to = Code()
-    notice = Code()
-    name_th = Code()
-    name_en = Code()
-    level = Code()
+    condition_inputs = ByKey("only_if.")
+    unit_due_inputs = ByKey("unit_dues.")
+
+    def __init__(self, choices: StepChoices, *, is_preview: bool = False) -> None:
+        super().__init__()
+        self._choices = choices
+        self._settings = choices.initial
+        self._condition_rows = _row_names("only_if", self.condition_inputs)[: MAX_CONDITIONS + 1]
+        self._unit_due_rows = _row_names("unit_dues", self.unit_due_inputs)[: MAX_UNIT_DUES + 1]
+        for row in self._condition_rows:
+            self.add(f"{row}.subject", Choice(_("Value"), {name: name for name in choices.subjects}, required=False))
+            self.add(f"{row}.operator", Text(_("Comparison"), limit=MAX_NAME, required=False))
+            self.add(f"{row}.values", Lines(_("Compared with"), limit=_MAX_LIST_LENGTH, required=False))
+        for row in self._unit_due_rows:
+            self.add(f"{row}.units", Lines(_("In which unit"), limit=_MAX_LIST_LENGTH, required=False))
+            self.add(f"{row}.due", Text(_("Number of days"), limit=MAX_NAME, required=False))
+            self.add(f"{row}.due_kind", Text(_("Due"), limit=MAX_NAME, required=False))
+        if is_preview:  # The dialog describes a step before it has its texts.
+            self.change("name", required=False)
+            self.change("notice", required=False)
 
     @property
-    def roles(self) -> list[str]:
-        """The chosen role codes."""
-        return [self.role, *self.other_roles] if self._has_several_roles else [self.role]
+    def first_error(self) -> tuple[str, str]:
+        """The name of the first input that has an error, and the message. The name is empty if it concerns none."""
+        errors = ((control.field.key, control.error) for control in self.bound.walk() if control.error)
+        return next(errors, None) or ("", self.errors[0].message)
 
-    @property
-    def _has_several_roles(self) -> bool:
-        return self.who in {"any", "all"}
+    def settings(self, *, new_role: str = NEW_ROLE) -> NewStep:
+        """Return the settings of a valid form. `new_role` is the code of the role that the user has added."""
+        role, *other_roles = (new_role if code == NEW_ROLE else code for code in self._settings.roles)
+        return replace(self._settings, role=role, other_roles=tuple(other_roles))
 
-    def to_step(self, choices: StepChoices, *, new_role: str = NEW_ROLE) -> NewStep:
-        """Return the chosen settings. `new_role` is the code of the role that the user added.
+    @override
+    def submission(self) -> Submission:
+        """Join the inputs that share a name, such as the lists of several roles, into lines."""
+        submission = super().submission()
+        lists = (key for key, field in self.fields.items() if isinstance(field, Lines))
+        return submission | {key: ["\n".join(submission.get(key, ()))] for key in lists}
 
-        Raises:
-            InputRefused: An input is missing or unreadable.
-        """
-        role, *other_roles = (new_role if code == NEW_ROLE else code for code in self.roles)
-        if self._has_several_roles and not role:
-            raise InputRefused("role", _("Choose a role from the list."))
-        if self._has_several_roles and not (other_roles and all(other_roles)):
-            raise InputRefused("other_roles", _("Choose at least two roles, and leave none of them empty."))
-        if self.kind == "notify" and "{{" in self.notice:
-            raise InputRefused("notice", _("A notice is sent as typed and cannot include answers. Remove the braces."))
+    @override
+    def check(self, _read: Reading, /) -> None:
+        """Read the settings. Those that the dialog cannot edit keep their values."""
+        choices = self._choices
+        if "{{" in self.notice:
+            self.add_error("notice", _("A notice is sent as typed and cannot include answers. Remove the braces."))
         step = NewStep(
-            name=self.name,
-            role=role,
-            other_roles=tuple(other_roles),
+            name=choices.initial.name if self.name == choices.shown_name else self.name,
+            role=self.role,
+            other_roles=self._read_other_roles(),
             everyone=self.who == "all" and self.kind != "notify",
             approval=self.kind == "approval",
             allow_requester=self.requester == "allowed",
-            only_if=tuple(_read_condition(row, number, choices) for number, row in enumerate(self.only_if)),
-            due=_read_due(self.due_kind, self.due, "due"),
-            unit_dues=tuple(_read_unit_due(row, number, choices) for number, row in enumerate(self.unit_dues)),
+            only_if=tuple(map(self._read_condition, self._condition_rows)),
+            due=self._read_due("due"),
+            unit_dues=tuple(map(self._read_unit_due, self._unit_due_rows)),
             return_to=self.return_to,
-            notice=self.notice.replace("\r\n", "\n") if self.kind == "notify" else None,
+            notice=self.notice if self.kind == "notify" else None,
         )
         kept = (name for setting, names in _ATTRIBUTES.items() if not choices.can_edit(setting) for name in names)
-        return replace(step, **{name: getattr(choices.initial, name) for name in kept})
+        self._settings = replace(step, **{name: getattr(choices.initial, name) for name in kept})
+
+    @override
+    def show_refusal(self, error: DomainError) -> None:
+        field = str(error.facts.get("field", ""))
+        if isinstance(error, RoleInvalid | RoleNameTaken):
+            self.add_error(field, describe_role_error(error))
+        elif field in _MAIN_COLUMNS:
+            self.add_error(f"{field}.{error.facts.get('row', 0)}.{_MAIN_COLUMNS[field]}", _(error.user_message))
+        else:
+            super().show_refusal(error)
+
+    def _read_other_roles(self) -> tuple[str, ...]:
+        if self.who not in {"any", "all"}:
+            return ()
+        if not self.role:
+            self.add_error("role", _("Choose a role from the list."))
+        if not 0 < len(self.other_roles) < MAX_ROLES:
+            self.add_error("other_roles", _("Choose from 2 to %(number)s roles.", number=MAX_ROLES))
+        return self.other_roles
+
+    def _read_condition(self, row: str) -> Condition:
+        subject = self._choices.subjects.get(self.values[f"{row}.subject"])
+        operator = self.values[f"{row}.operator"]
+        field = f"{row}.values"
+        if subject is None:
+            self.add_error(f"{row}.subject", _("Choose what is compared."))
+            return Condition("", operator, ())
+        if operator not in subject.operators:
+            self.add_error(f"{row}.operator", _(StepConditionRefused.user_message))
+        if not self.values[field]:
+            self.add_error(field, _("Say what it is compared with."))
+        values = (self._read_value(text, subject.kind, field) for text in self.values[field])
+        return Condition(subject.name, operator, tuple(dict.fromkeys(values)))
+
+    def _read_value(self, text: str, kind: str, field: str) -> str:
+        if kind == "number":
+            if (number := parse_number(text, BAHT)) is not None:
+                return f"{number:f}"
+            self.add_error(field, _("Enter a number, such as 250,000 or 100 million."))
+        elif kind == "date":
+            if day := read_date(text):
+                return day.isoformat()
+            self.add_error(field, _("Enter a date with its day, month and year."))
+        return text
+
+    def _read_unit_due(self, row: str) -> UnitDue:
+        units = tuple(dict.fromkeys(self.values[f"{row}.units"]))
+        if not units or not self._choices.units.keys() >= set(units):
+            self.add_error(f"{row}.units", _("Choose the units that get this due date."))
+        return UnitDue(units, self._read_due(f"{row}.due"))
+
+    def _read_due(self, field: str) -> str:
+        """Return `<kind>:<days>` for a period. Every other option of the list is already a due date."""
+        kind: str = self.values[f"{field}_kind"]
+        if kind not in {"working-days", "calendar-days"}:
+            return kind
+        duration = read_duration(self.values[field])
+        if duration is None or not 1 <= duration.days <= MAX_DAYS:
+            self.add_error(field, _("Enter a number of days from 1 to %(number)s.", number=MAX_DAYS))
+            return ""
+        return f"{duration.kind or kind}:{duration.days}"
 
 
-def explain_refusal(error: StepEditRefused) -> InputRefused:
-    """Return the input and the message for a setting that the domain has refused."""
-    field = str(error.facts.get("field", ""))
-    messages = {
-        "name": _("Enter a name of at most %(number)s characters.", number=MAX_NAME),
-        "role": _("Choose a role from the list. A step can have at most %(number)s roles.", number=MAX_ROLES),
-        "due": _days_message(),
-        "return_to": _("Work cannot be returned to this step. Choose another one."),
-        "only_if": _("This condition cannot be used here. Change or remove it."),
-        "unit_dues": _("Give each unit only one due date."),
-        "notice": _("Enter a message of at most %(number)s characters.", number=MAX_NOTICE),
-    }
-    column = {"only_if": "values", "unit_dues": "units"}.get(field)
-    name = f"{field}.{error.facts.get('row', 0)}.{column}" if column else field
-    return InputRefused(name, messages.get(field) or _(error.user_message))
-
-
-def _first(row: Row, column: str) -> str:
-    return next(iter(row.get(column, ())), "")
-
-
-def _read_condition(row: Row, number: int, choices: StepChoices) -> Condition:
-    subject = choices.subjects.get(_first(row, "subject"))
-    if subject is None:
-        raise InputRefused(f"only_if.{number}.subject", _("Choose what is compared."))
-    operator = _first(row, "operator")
-    if operator not in subject.operators:
-        raise InputRefused(f"only_if.{number}.operator", _("This condition cannot be used here. Change or remove it."))
-    field = f"only_if.{number}.values"
-    values = [_read_value(text.strip(), subject.kind, field) for text in row.get("values", ()) if text.strip()]
-    if not values:
-        raise InputRefused(field, _("Say what it is compared with."))
-    return Condition(subject.name, operator, tuple(dict.fromkeys(values)))
-
-
-def _read_value(text: str, kind: str, field: str) -> str:
-    if kind == "number":
-        number = parse_number(text, BAHT)
-        if number is None:
-            raise InputRefused(field, _("Enter a number, such as 250,000 or 100 million."))
-        return f"{number:f}"
-    if kind == "date":
-        day = read_date(text)
-        if day is None:
-            raise InputRefused(field, _("Enter a date with its day, month and year."))
-        return day.isoformat()
-    return text
-
-
-def _read_unit_due(row: Row, number: int, choices: StepChoices) -> UnitDue:
-    units = tuple(dict.fromkeys(filter(None, row.get("units", ()))))
-    if not units or not choices.units.keys() >= set(units):
-        raise InputRefused(f"unit_dues.{number}.units", _("Choose the units that get this due date."))
-    return UnitDue(units, _read_due(_first(row, "due_kind"), _first(row, "due"), f"unit_dues.{number}.due"))
-
-
-def _read_due(kind: str, typed_days: str, field: str) -> str:
-    """Return `<kind>:<days>` for a period. Every other option of the list is already a due date."""
-    if kind not in {"working-days", "calendar-days"}:
-        return kind
-    duration = read_duration(typed_days)
-    if duration is None or not 1 <= duration.days <= MAX_DAYS:
-        raise InputRefused(field, _days_message())
-    return f"{duration.kind or kind}:{duration.days}"
-
-
-def _days_message() -> str:
-    return str(_("Enter a number of days from 1 to %(number)s.", number=MAX_DAYS))
+def _row_names(list_name: str, inputs: Mapping[str, str]) -> list[str]:
+    """Return the prefixes of the rows that were sent, such as `only_if.0`."""
+    matches = filter(None, map(_ROW_INPUT.fullmatch, inputs))
+    return list(dict.fromkeys(f"{list_name}.{match[1]}" for match in matches))

@@ -26,8 +26,7 @@ def describe_step(step: NewStep, choices: StepChoices, new_role_name: str = "") 
     if step.only_if:
         condition = describe_step_conditions(step.only_if, choices.known_values)
         sentences.insert(0, _("This step takes place only if: %(condition)s.", condition=condition))
-    if any(clause.subject == TOTAL for clause in step.only_if):
-        sentences.append(_("If a plan's total is unknown, the step is not skipped because of the total."))
+        sentences += _describe_missing_values(step, choices)
     if step.notice is None and (step.due or step.unit_dues):
         sentences.append(_("Due: %(due)s.", due=describe_due_dates(step.due, step.unit_dues)))
     if step.approval:
@@ -35,6 +34,15 @@ def describe_step(step: NewStep, choices: StepChoices, new_role_name: str = "") 
     if step.everyone:
         sentences += filter(None, _describe_shortages(step, choices))
     return sentences
+
+
+def _describe_missing_values(step: NewStep, choices: StepChoices) -> Iterator[str]:
+    for name in dict.fromkeys(condition.subject for condition in step.only_if):
+        if name == TOTAL:
+            yield _("If a plan's total is unknown, the step is not skipped because of the total.")
+        elif name in choices.subjects and choices.subjects[name].can_be_missing:
+            answer = choices.known_values[name].label
+            yield _("If “%(answer)s” is left empty, the step is not skipped because of it.", answer=answer)
 
 
 def _describe_shortages(step: NewStep, choices: StepChoices) -> list[str]:
@@ -58,10 +66,12 @@ def _describe_work(step: NewStep, roles: list[str]) -> str:
 def _describe_approval(step: NewStep, choices: StepChoices) -> Iterator[str]:
     if not step.allow_requester and choices.can_edit("allow_requester"):
         yield _("The person who submitted the work cannot approve it.")
-    target = step.return_to or next(iter(choices.return_targets), "")
+    target = step.return_to or choices.recommended_return
     if target == CORRECTION:
         yield _("Returned work is corrected in a new step, and then comes back here.")
     elif target in choices.return_targets:
         yield _("Returned work goes back to “%(step)s”.", step=choices.return_targets[target])
-    if step.everyone:
+    if step.everyone and target:
         yield _("If one returns it, the others' tasks are cancelled. After the correction, all are asked again.")
+    if choices.allows_refusal:
+        yield _("A refusal needs a reason. It ends the case at once, and the requester is told.")

@@ -23,6 +23,7 @@ from engine import (
     DiagramSteps,
     DraftChanged,
     DraftNotEditable,
+    ElementKind,
     LimitExceeded,
     UnitOfWork,
 )
@@ -75,7 +76,12 @@ def _add(steps: DiagramSteps, form_data: FormData) -> str:
 
 
 def _move(steps: DiagramSteps, form_data: FormData) -> str:
-    steps.move(form_data.get("step", ""), form_data.get("place", ""))
+    """Move a step. A person's task stays in its lane, because the same people still do it."""
+    step_id = form_data.get("step", "")
+    tasks = (step for step in steps.steps() if step.kind is ElementKind.USER_TASK and not step.depth)
+    lanes = {task.id: task.lane for task in tasks if task.id == step_id and task.lane}
+    steps.move(step_id, form_data.get("place", ""))
+    steps.put_into_lanes(lanes)
     return ""
 
 

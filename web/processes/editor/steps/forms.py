@@ -18,6 +18,7 @@ from web.core.composition import Reading
 from web.core.forms.page_forms import OFFICES
 from web.core.record_forms import Checkbox, Choice, LongText, Search, Text
 from web.core.task_forms import BoundForm
+from web.core.text.translated_names import translated
 from web.processes.editor.steps.due_fields import (
     days_field,
     due_date_from_values,
@@ -181,7 +182,7 @@ def _values_and_fields(
     step: Step, choices: Choices, results: Sequence[KnownValue], kept: Collection[str]
 ) -> tuple[dict[str, object], Fields]:
     """Return the initial values of a step's form, and the form's fields."""
-    form_values: dict[str, object] = {"name": step.name, **step.settings}
+    form_values: dict[str, object] = {"name": translated(step.name), **step.settings}
     fields: Fields = {"name": Text(_("Name"), limit=MAX_NAME_LENGTH, required=False)}
     labels = {
         "role": _("Assigned to"),

@@ -12,6 +12,7 @@ from web.core.composition import reading
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
+from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.drafts.file_pages import autosave_response, is_background_request
 from web.processes.editor.concurrent_edits import (
@@ -84,7 +85,9 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
             return page.render_step(row, form=bound), 422
 
     def change(steps: DiagramSteps, _form_data: FormData) -> str:
-        steps.rename(row.step.id, str(bound.values.get("name") or ""))
+        # The form shows the name in the reader's language, which must not replace the stored one.
+        if (new_name := str(bound.values.get("name") or "")) != translated(row.step.name):
+            steps.rename(row.step.id, new_name)
         for name, value in step_settings_from_form(
             row.step, bound.values, page.results(row), shared=page.is_shared
         ).items():

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import datetime as dt
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice
@@ -27,6 +28,7 @@ from engine import (
     Task,
     TaskList,
     TaskPage,
+    element_of,
     in_parts,
     mended,
     sought_words,
@@ -56,6 +58,7 @@ from workflows.deadlines.due_dates.queries import DEADLINE_STARTS, task_arrival_
 from workflows.organization.directory.task_search import match_people_and_positions
 from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.roles import unit_of
+from workflows.organization.safeguards.excluded_people import has_rounds
 from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.participation.meeting_days import meeting_days
 from workflows.plans.rules.steps import STAGES
@@ -191,6 +194,7 @@ class InboxRow(NamedTuple):
     decision_summary: str = ""  # The decision that a body has recorded in the task.
     case_number: str = ""
     meeting_day: dt.date | None = None
+    is_in_round: bool = False  # The task is one of several with which each of several roles answers one step.
 
 
 @dataclass(frozen=True, slots=True)
@@ -260,6 +264,7 @@ def read_inbox(
     arrival_times = task_arrival_times(read.session, page.items)
     case_numbers = case_numbers_of(read, page.items)
     meetings = meeting_days(read.session, page.items) if shows_meetings else {}
+    round_ids = _tasks_in_rounds(read, page.items) if criteria.tab is TaskList.WAITING else set()
     rows: list[InboxRow] = []
     for task in page.items:
         assignee = assignees.get(task.id, AssigneeLabel())
@@ -275,6 +280,7 @@ def read_inbox(
                 decision_summary=decided.get(task.id, ""),
                 case_number=case_numbers.get(task.id, ""),
                 meeting_day=meetings.get(task.id),
+                is_in_round=task.id in round_ids,
             )
         )
     if criteria.tab is TaskList.DONE:
@@ -383,18 +389,29 @@ def _group_by_urgency(rows: list[InboxRow], bounds: DueBounds) -> list[UrgencyGr
     for row in sorted(rows, key=lambda row: place_in_group(row.task, row.meeting_day)):
         rows_by_urgency.setdefault(bounds.group_of(row.task.due_at, row.arrived_at, row.meeting_day), []).append(row)
     return [
-        UrgencyGroup(name, len(rows_by_urgency[name]), _collapse_hidden_rows(rows_by_urgency[name]))
+        UrgencyGroup(name, len(rows_by_urgency[name]), _collapse_rows(rows_by_urgency[name]))
         for name in Urgency
         if name in rows_by_urgency
     ]
 
 
-def _collapse_hidden_rows(rows: list[InboxRow]) -> list[InboxRow]:
-    """Collapse a plan's tasks whose offices are hidden from the reader into one row with their count."""
+def _tasks_in_rounds(read: Reading, tasks: Sequence[Task]) -> set[str]:
+    """Return the IDs of the tasks that share a step which all of several roles must answer."""
+    counts = Counter((task.instance_id, task.element_id) for task in tasks)
+    shared = (task for task in tasks if counts[task.instance_id, task.element_id] > 1)
+    return {task.id for task in shared if has_rounds(element_of(read.session, task))}
+
+
+def _collapse_rows(rows: list[InboxRow]) -> list[InboxRow]:
+    """Show one row for the tasks of a round, and one for a plan's tasks whose offices are hidden from the reader."""
     row_groups: dict[tuple[str | None, str], list[InboxRow]] = {}
     for row in rows:
-        row_groups.setdefault((row.task.business_key, "" if row.is_hidden else row.task.id), []).append(row)
-    return [
-        first._replace(holder=_("invited offices (%(count)s)", count=len(others) + 1)) if others else first
-        for first, *others in row_groups.values()
-    ]
+        own_key = f"{row.task.instance_id}/{row.task.element_id}" if row.is_in_round else row.task.id
+        row_groups.setdefault((row.task.business_key, "" if row.is_hidden else own_key), []).append(row)
+    return [group[0]._replace(holder=_joint_holder(group)) if group[1:] else group[0] for group in row_groups.values()]
+
+
+def _joint_holder(rows: Sequence[InboxRow]) -> str:
+    if rows[0].is_hidden:
+        return str(_("invited offices (%(count)s)", count=len(rows)))
+    return ", ".join(dict.fromkeys(row.holder for row in rows))

@@ -3,25 +3,25 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import HistoryEntry, Task
+from engine import HistoryEntry, Process, Task
 from web.core.composition import Reading
 from web.core.task_forms import TaskForm
 from web.processes.tasks.form_drafts.renamed_answers import answers_in_version
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.process_ids import SHIPPED
 from workflows.organization.assignees import PLANNING_PROCESSES
-from workflows.organization.custom_cases import is_multi_instance_step
 from workflows.processes import definitions
+from workflows.processes.decision_tasks import SHIPPED_DECISIONS
 from workflows.processes.deploy_rules.lost_results import answers_in
+from workflows.processes.rounds import is_decision, runs_side_by_side
 
 _MAX_ENTRIES_READ: Final = 200
-_WITHOUT_DECISION: Final = frozenset({None, "submit", "done"})
 _COMMENT: Final = "comment"
 _TASK_CREATED = "task_created"
 _TASK_COMPLETED = "task_completed"
@@ -68,47 +68,96 @@ def with_own_last_answers(
 ) -> Mapping[str, object]:
     """Add the answers of this step's previous round, so that returned work comes back as it was sent.
 
-    A variable in which the step stores an answer wins, because a later step or a repair may have corrected it. So does
-    an input mapping. Decisions and their reasons start empty. Shipped steps prefill themselves through `source`.
+    Three things win over an old answer: a value from live records, an input mapping, and a variable in which the step
+    stores the answer, because a later step or a repair may have corrected it. Decisions and their reasons start empty.
     """
     process = read.deployments.process(task.definition_id)
-    is_shipped = task.process_id in SHIPPED and task.element_id in definitions.task_ids(task.process_id)
-    if is_shipped or is_multi_instance_step(process, task.element_id):
-        return variables
     step = process.elements[task.element_id]
-    answers = _last_answers(read, task, form)
-    stored = set(answers) if step.brings_all or not step.outputs else {output.target for output in step.outputs}
-    current = ((stored - {_COMMENT}) | {mapping.target for mapping in step.inputs}) & variables.keys()
+    outputs = {output.target for output in step.outputs}
+    is_shipped = task.process_id in SHIPPED and task.element_id in definitions.task_ids(task.process_id)
+    # A shipped step that has not stored its result is in its first round, which needs no query.
+    if is_shipped and (_is_formal_decision(task, form) or (outputs and outputs.isdisjoint(task.variables))):
+        return variables
+    last = _previous_round(read, process, task, only_if_returned=is_shipped) if form.written_keys() else None
+    if last is None:
+        return variables
+    answers = _answers_of(read, last, task)
+    answers = form.without_decision(answers) if is_decision(last) else answers
+    stored = set(answers) if step.brings_all or not step.outputs else outputs
+    live = {name for name, value in variables.items() if value and value != task.variables.get(name)}
+    current = ((stored - {_COMMENT}) | {mapping.target for mapping in step.inputs} | live) & variables.keys()
     return {**variables, **{key: answers[key] for key in answers.keys() & form.written_keys() - current}}
 
 
-def _last_answers(read: Reading, task: Task, form: TaskForm) -> Mapping[str, object]:
-    """Return the last answers at the task's step, unless the step was somebody else's then."""
-    last = _last_completion(read, task)
-    if last is None:
-        return {}
-    (earlier,) = read.tasks.named([str(last.details["task"])]).values()
-    if not task.is_offered_to(last.actor, earlier.candidate_groups):
-        return {}
-    answers = answers_in_version(read, earlier, last.details.get("variables"), task.definition_id)
-    return answers if last.details.get("outcome") in _WITHOUT_DECISION else form.without_decision(answers)
+def _is_formal_decision(task: Task, form: TaskForm) -> bool:
+    """Return whether a shipped step records a resolution or a signature, whose number and date are new each time."""
+    return form.schema.outcome is not None or (task.process_id, task.element_id) in SHIPPED_DECISIONS
+
+
+def _previous_round(read: Reading, process: Process, task: Task, *, only_if_returned: bool) -> HistoryEntry | None:
+    """Return the completion whose work the task repeats, unless the step was somebody else's then.
+
+    With `only_if_returned`, a step that comes round for new work, such as the next batch's circular, has none.
+    """
+    entries = _task_entries(read.session, read, task.instance_id)
+    completions = [entry for entry in entries if entry.kind == _TASK_COMPLETED]
+    own = [entry for entry in completions if entry.element_id == task.element_id]
+    is_side_by_side = runs_side_by_side(process, task.element_id)
+    if process.elements[task.element_id].multi_instance is not None:
+        own = _of_same_position(read, task, own)
+    elif is_side_by_side:
+        own = [entry for entry in _causes(entries, task.id) if entry.element_id == task.element_id]
+    if not own:
+        return None
+    last = own[0]
+    was_returned = any(entry.seq > last.seq and entry.details.get("outcome") == "return" for entry in completions)
+    if (only_if_returned or is_side_by_side) and not was_returned:
+        return None
+    return last if task.is_offered_to(last.actor, _task_of(read, last).candidate_groups) else None
+
+
+def _of_same_position(read: Reading, task: Task, completions: Sequence[HistoryEntry]) -> list[HistoryEntry]:
+    """Return a repeated step's completions for the task's position, if the positions tell its tasks apart."""
+    tasks = read.tasks.named([str(entry.details["task"]) for entry in completions])
+    pairs = ((entry, tasks[str(entry.details["task"])]) for entry in completions)
+    same = [(entry, earlier) for entry, earlier in pairs if earlier.candidate_groups == task.candidate_groups]
+    has_one_task_per_round = len({earlier.created_at for _entry, earlier in same}) == len(same)
+    return [entry for entry, _earlier in same] if has_one_task_per_round else []
+
+
+def _causes(entries: Sequence[HistoryEntry], task_id: str) -> Iterator[HistoryEntry]:
+    """Yield the completion that opened a task, then the one that opened the completed task, and so on."""
+    is_opened = False
+    for entry in entries:  # newest first
+        if entry.kind == _TASK_CREATED:
+            is_opened |= entry.details.get("task") == task_id
+        elif is_opened:
+            yield entry
+            task_id = str(entry.details["task"])
+            is_opened = False
 
 
 def keys_answered_before(read: Reading, task: Task) -> set[str]:
     """Return the keys of the fields that were filled in when the task's step was last completed."""
-    last = _last_completion(read, task)
-    if last is None:
-        return set()
-    (earlier,) = read.tasks.named([str(last.details["task"])]).values()
-    answers = answers_in_version(read, earlier, last.details.get("variables"), task.definition_id)
-    return {key for key, answer in answers.items() if answer is not None}
-
-
-def _last_completion(read: Reading, task: Task) -> HistoryEntry | None:
     entries = _task_entries(read.session, read, task.instance_id)
-    return next(
-        (entry for entry in entries if (entry.kind, entry.element_id) == (_TASK_COMPLETED, task.element_id)), None
-    )
+    own = (entry for entry in entries if (entry.kind, entry.element_id) == (_TASK_COMPLETED, task.element_id))
+    last = next(own, None)
+    return {key for key, answer in _answers_of(read, last, task).items() if answer is not None} if last else set()
+
+
+def _answers_of(read: Reading, completion: HistoryEntry, task: Task) -> Mapping[str, object]:
+    """Return the answers of a completion under the keys of the task's version."""
+    earlier = _task_of(read, completion)
+    return answers_in_version(read, earlier, completion.details.get("variables"), task.definition_id)
+
+
+def _task_of(read: Reading, completion: HistoryEntry) -> Task:
+    return _completed_task(read.session, read, str(completion.details["task"]))
+
+
+@once_per_reading
+def _completed_task(_session: Session, read: Reading, task_id: str) -> Task:
+    return read.tasks.named([task_id])[task_id]
 
 
 @once_per_reading

@@ -12,7 +12,7 @@ from __future__ import annotations
 import datetime as dt
 import re
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -43,9 +43,8 @@ from web.processes.text.word_lists import any_of
 from workflows.core.numbers import without_exponent
 from workflows.core.typed_values.dates import read_date
 from workflows.core.typed_values.numbers import BAHT
-
-if TYPE_CHECKING:
-    from workflows.processes.step_edits import Condition as StepCondition
+from workflows.processes.step_conditions import Condition as StepCondition
+from workflows.processes.step_conditions import read_conditions
 
 ALWAYS: Final = "always"
 OTHERWISE: Final = "default"
@@ -53,8 +52,10 @@ STRUCTURED: Final = "simple"
 FREE_EXPRESSION: Final = "other"
 _WITHOUT_VALUE: Final = frozenset({EMPTY, FILLED})
 _YES: Final = "true"
-_SOMEBODY_RETURNS: Final = re.compile(r'=(?:some answer in \w+ satisfies |approval_\w+_)answer\.outcome = "return"')
-_GUARDED: Final = re.compile(r"[= ]([\w.]+) != (?:true|null and \1 [<>])")
+_SOMEBODY_OBJECTS: Final = re.compile(
+    r'=(?:some answer in \w+ satisfies |approval_\w+_)answer\.outcome = "(return|reject)"'
+)
+_GUARDED: Final = re.compile(r"[= ]([\w.]+) != (?:true|null and \1 [<>])|\([\w.]+ = null or ")
 _DATE_OPERATORS: Final = {
     "<": _l("is before"),
     "<=": _l("is on or before"),
@@ -196,12 +197,11 @@ class ConditionForm:
 
 def describe_condition(text: str, values: Sequence[KnownValue]) -> str:
     """Describe a condition. One that the form cannot represent is quoted as an expression."""
-    from workflows.processes.step_edits import read_conditions
-
     condition = read_condition(text)
     values_by_name = {value.name: value for value in values}
-    if _SOMEBODY_RETURNS.fullmatch(text):
-        return str(_("one of the approvers returns the work"))
+    if objection := _SOMEBODY_OBJECTS.fullmatch(text):
+        is_return = objection[1] == "return"
+        return str(_("one of the approvers returns the work") if is_return else _("one of the approvers refuses"))
     # The dialog's expressions allow for blank answers, which readers need not be told.
     if (condition is None or _GUARDED.search(text)) and (step_conditions := read_conditions(text.removeprefix("="))):
         return describe_step_conditions(step_conditions, values_by_name)
