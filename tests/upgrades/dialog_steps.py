@@ -10,7 +10,6 @@ from tests.support.processes.customising import in_force
 from tests.upgrades.cases import approve_draft, new_office, waits_at
 from tests.upgrades.office import COMMENT, UNIT, Office
 from workflows.processes.step_edits import (
-    CORRECTION,
     TOTAL,
     Condition,
     NewStep,
@@ -46,7 +45,7 @@ _BOTH_APPROVE = NewStep(
     "governor",
     "calendar-days:10",
     approval=True,
-    return_to=CORRECTION,
+    return_to="request",
     other_roles=("deputy_governor",),
     everyone=True,
     only_if=(Condition("amount", ">", ("100,000",)),),

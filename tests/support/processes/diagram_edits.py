@@ -56,6 +56,10 @@ class DiagramEdit:
         return flow.target if flow and _is_step(outline.process.elements[flow.target]) else ""
 
     @property
+    def is_at_user_task(self):
+        return shipped_process(self.process_id).elements[self.step].user_task is not None
+
+    @property
     def approver(self):
         """The role to which an inserted approval goes."""
         return self._roles()[0]

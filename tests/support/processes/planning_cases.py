@@ -110,6 +110,8 @@ class PlanningCase:
         self.clock = ManualClock(_BEGINNING)
         self.answered = []
         self.cycle = ""
+        self.url = url
+        self.pages = None  # `ApproverPages`, if a test looks at the tasks before they are done
         self._store = DirectoryStore(folder / "files")
         self._turns = Counter()
         self._has_begun = False
@@ -207,6 +209,8 @@ class PlanningCase:
     def _answer(self, task):
         step = task.element_id
         position = task.candidate_groups[0]
+        if self.pages:
+            self.pages.visit(task, self._holder(position).id, position)
         outcome = self._outcome(task)
         plans = [task.variables.get("plan") or {"plan_key": task.business_key}]
         if step == "record_letter":

@@ -3,8 +3,9 @@
 import datetime as dt
 import json
 from collections import Counter
-from contextlib import closing
+from contextlib import closing, nullcontext
 from dataclasses import replace
+from pathlib import Path
 from random import Random
 
 import pytest
@@ -13,6 +14,7 @@ from engine import DiagramSteps, Ports, ProcessEngine, compile_expression, valid
 from tests.support.speedups.sampling import SEED, rounds
 from workflows import install
 from workflows.core.job_types import NOTIFY
+from workflows.processes.conditional_steps import guards_of
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.added_roles import roles_of
 from workflows.processes.step_edits import (
@@ -35,11 +37,14 @@ from workflows.processes.step_edits import (
     returns_for_new_approval,
 )
 from workflows.processes.step_edits.conditions import write_conditions
+from workflows.processes.step_edits.edit import ApproverMayNotRead, ConditionNeverHolds, StepReturnRefused
+from workflows.processes.step_edits.reading import objection_flows, return_flow_of
 
+RELEASED_PURCHASE = Path(__file__).parents[2] / "fixtures" / "releases" / "2fb75b350" / "files" / "purchase-1"
 FILE = "trip.bpmn"
 OPTIONS = [{"label": value, "value": value} for value in ("bus", "train", "air")]
 FIELDS = [
-    {"type": "number", "key": "amount"},
+    {"type": "number", "key": "amount", "validate": {"min": -1}},
     {"type": "checkbox", "key": "abroad"},
     {"type": "textfield", "key": "สถานที่"},
     {"type": "datetime", "subtype": "date", "key": "leaves"},
@@ -101,7 +106,9 @@ def engine():
 
 def random_step(random, kind, conditions, return_targets):
     role, *others = random.sample(ROLES, random.randint(1, 3))
-    only_if = tuple(random.sample(conditions, random.randint(0, 2)))
+    only_if = tuple(
+        {condition.subject: condition for condition in random.sample(conditions, random.randint(0, 2))}.values()
+    )
     step = NewStep(f"Step {random.random()}", role, other_roles=tuple(others), only_if=only_if)
     if kind == "notice":
         return replace(step, notice=f'<A> "notice"\n{random.random()}')
@@ -113,7 +120,7 @@ def random_step(random, kind, conditions, return_targets):
         everyone=bool(others) and random.random() < 0.6,
         approval=kind == "approval",
         allow_requester=kind == "approval" and random.random() < 0.3,
-        return_to=random.choice(return_targets) if kind == "approval" else "",
+        return_to=random.choice(list(return_targets)) if kind == "approval" else "",
     )
 
 
@@ -199,32 +206,107 @@ def test_random_steps_are_accepted_in_a_plan(errors, number):
     ("process", "step", "side", "offered", "refused"),
     [
         ("provincial-plan", "sign_submission", "before", "draft", "committee_resolution"),
+        ("provincial-plan", "consult", "before", "survey", "draft"),
         ("cluster-plan", "amend", "after", "amend", "draft"),
         ("consultation", "publish_answers", "before", "answer", "plan_meeting"),
     ],
 )
-def test_the_dialog_offers_no_return_that_the_legal_check_refuses(errors, *, process, step, side, offered, refused):
+def test_the_dialog_offers_and_accepts_only_lawful_returns(errors, *, process, step, side, offered, refused):
     file = f"{process}.bpmn"
     files = bundle(process)
-    lawful = insert_step(files, file, NewStep("ตรวจ", approval=True, return_to=CORRECTION), **{side: step})
-    unlawful = insert_step(files, file, NewStep("ตรวจ", approval=True, return_to=refused), **{side: step})
+    new = NewStep("ตรวจ", "nesdc", approval=True)
+    edit = insert_step(files, file, new, **{side: step})
+    approval = SelectedStep(edit.files, file, edit.step)
+    diagram = DiagramSteps(edit.files[file])
+    diagram.redirect([return_flow_of(approval).id], refused)
+    drawn = {**edit.files, file: diagram.written()}
 
     for_new = returns_for_new_approval(SelectedStep(files, file, step), before=side == "before")
-    for_existing = returns_for_existing_approval(SelectedStep(lawful.files, file, lawful.step))
+    for_existing = returns_for_existing_approval(approval)
 
-    assert errors(unlawful.files) & {"required_step_avoided", "required_step_decided_anew"}
+    assert errors(edit.files) == set()
+    assert errors(drawn) & {"required_step_avoided", "required_step_decided_anew"}
     assert {offered, refused}.intersection(for_new) == {offered, refused}.intersection(for_existing) == {offered}
-    assert returns_for_existing_approval(SelectedStep(unlawful.files, file, unlawful.step))[0] == refused
+    with pytest.raises(StepReturnRefused):
+        insert_step(files, file, replace(new, return_to=refused), **{side: step})
+    with pytest.raises(StepReturnRefused):
+        change_step(edit.files, file, edit.step, replace(new, return_to=refused))
+    assert returns_for_existing_approval(SelectedStep(drawn, file, edit.step))[0] == refused
 
 
 @pytest.mark.parametrize("condition", HOLDS)
-def test_a_condition_is_true_or_false_even_without_an_answer(condition):
+def test_a_missing_value_meets_a_condition_but_an_empty_box_is_an_answer(condition):
     text = write_conditions([condition] * 2, condition_subjects(SelectedStep(TRIP, FILE, "end")))
     moment = {"now": dt.datetime(2027, 1, 1, tzinfo=dt.UTC), "zone": dt.UTC}
 
     assert read_conditions(text) == (condition,) * 2
     assert compile_expression(text).evaluate({"unit": "TH-52", **ANSWERS}, **moment) is HOLDS[condition]
-    assert compile_expression(text).evaluate({}, **moment) in (True, False)
+    is_always_known = condition.subject in {UNIT, "abroad"}
+    without_answers = HOLDS[condition] if is_always_known else condition.subject != "tickets"
+    assert compile_expression(text).evaluate({"unit": "TH-52"}, **moment) is without_answers
+
+
+@pytest.mark.parametrize(
+    ("subject", "rows", "is_possible"),
+    [
+        (UNIT, ["in TH-51", "in TH-52"], False),
+        (UNIT, ["in TH-51,TH-52", "not in TH-52"], True),
+        ("amount", ["> 100", "<= 100"], False),
+        ("amount", ["> 100", "< 100.01"], True),
+        ("amount", [">= 5", "<= 5", "not in 5.0"], False),
+        ("amount", ["< -1"], False),
+        ("leaves", ["> 2027-03-01", "< 2027-03-02"], False),
+        ("abroad", ["in true", "in false"], False),
+        ("vehicle", ["not in bus,train,air"], False),
+        ("สถานที่", ["not in a", "not in b"], True),
+        ("tickets", ["in bus", "in air"], True),
+    ],
+)
+def test_conditions_that_can_never_hold_are_refused_at_their_row(subject, rows, is_possible):
+    pairs = (row.rsplit(" ", 1) for row in rows)
+    new = replace(ALONE, only_if=tuple(Condition(subject, sign, tuple(values.split(","))) for sign, values in pairs))
+
+    with nullcontext() if is_possible else pytest.raises(ConditionNeverHolds) as refused:
+        insert_step(TRIP, FILE, new, after="ask")
+
+    assert is_possible or refused.value.facts["row"] == len(rows) - 1
+
+
+def test_the_check_points_out_the_traps_of_an_older_diagram_and_the_dialog_removes_them():
+    def warnings(files):
+        return {problem.rule for problem in validate(files, rules=install.rules()).problems}
+
+    older = {file.name: file.read_bytes() for file in RELEASED_PURCHASE.iterdir()}
+    (step,) = guards_of(DiagramSteps(older["purchase.bpmn"]).parsed().processes[0])
+    settings = replace(read_step(older, "purchase.bpmn", step).step, return_to="request")
+    impossible = older["purchase.bpmn"].replace(b"amount != null and", b"amount = 1 and")
+    traps = {"answer_may_be_blank", "correction_without_fields"}
+
+    assert warnings(older) >= traps
+    assert warnings(change_step(older, "purchase.bpmn", step, settings).files).isdisjoint(traps)
+    assert "condition_never_holds" in warnings({**older, "purchase.bpmn": impossible}) - warnings(older)
+
+
+def test_an_approval_without_an_earlier_task_can_only_agree_or_refuse(errors):
+    edit = insert_step(TRIP, FILE, replace(BOTH, return_to=""), before="ask")
+
+    assert errors(edit.files) == set()
+    assert list(objection_flows(SelectedStep(edit.files, FILE, edit.step))) == ["reject"]
+    assert "everyone" in read_step(edit.files, FILE, edit.step).editable
+    assert DiagramSteps(remove_step(edit.files, FILE, edit.step).files[FILE]).parsed().processes[0].elements.keys() == {
+        "start",
+        "ask",
+        "end",
+    }
+
+
+def test_a_partner_approves_only_its_own_work():
+    files = bundle("provincial-plan")
+    same_people = NewStep("ตรวจ", approval=True)
+
+    assert insert_step(files, "provincial-plan.bpmn", same_people, after="return_data").step
+    with pytest.raises(ApproverMayNotRead):
+        insert_step(files, "provincial-plan.bpmn", same_people, before="return_data")
 
 
 @pytest.mark.parametrize(
@@ -235,6 +317,7 @@ def test_a_condition_is_true_or_false_even_without_an_answer(condition):
         ("role", {"other_roles": ("governr",)}),
         ("due", {"due": "cycle:draft"}),
         ("return_to", {"return_to": "end"}),
+        ("return_to", {"return_to": CORRECTION}),
         ("unit_dues", {"unit_dues": (UnitDue(("Lampang",), ""),)}),
         ("unit_dues", {"unit_dues": (UnitDue(("TH-52",), ""),) * 2}),
         ("only_if", {"only_if": (Condition(TOTAL, ">", ("1",)),)}),
@@ -297,13 +380,12 @@ def test_a_condition_that_was_edited_in_the_diagram_stays():
 
 
 def test_the_requester_stays_excluded_when_the_request_is_replaced():
-    review = insert_step(TRIP, FILE, replace(ALONE, return_to=CORRECTION), after="ask")
-    correction = read_step(review.files, FILE, review.step).step.return_to
+    review = insert_step(TRIP, FILE, ALONE, after="ask")
     request = insert_step(review.files, FILE, NewStep("Request"), before="ask")
 
     steps = {step.id: step for step in DiagramSteps(remove_step(request.files, FILE, "ask").files[FILE]).steps()}
 
-    assert set(steps[review.step].settings["not_by"].split(",")) == {request.step, correction}
+    assert steps[review.step].settings["not_by"] == request.step
 
 
 def test_a_shipped_step_keeps_its_calculated_due_date_for_other_units(errors):

@@ -164,6 +164,18 @@ def test_an_added_step_stands_before_the_step_that_it_was_put_before(place):
     assert list(steps).index(edit.step) < list(steps).index(place["before"])
 
 
+@pytest.mark.parametrize(
+    ("side", "neighbour"), [("before", "sign_submission"), ("before", "draft"), ("after", "survey")]
+)
+def test_an_added_approval_is_in_the_stage_of_the_step_that_it_was_put_beside(side, neighbour):
+    new = NewStep("ตรวจ", role="governor", approval=True, only_if=ONLY_IN_LAMPANG if neighbour == "draft" else ())
+    edit = insert_step(bundle("provincial-plan"), "provincial-plan.bpmn", new, **{side: neighbour})
+
+    columns = layout(whole(parse(edit.files["provincial-plan.bpmn"])))
+
+    assert [neighbour in steps for _stage, steps in columns if edit.step in steps] == [True]
+
+
 @pytest.mark.parametrize("called", ["own", "unknown", "provincial-plan"])
 def test_a_call_to_itself_or_to_an_unknown_or_long_process_is_one_step(called):
     diagram = parse(process("own").start().user_task("ask").call("call", called).end().xml())

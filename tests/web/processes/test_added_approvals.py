@@ -33,6 +33,7 @@ from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.process.plan_facts import read_plan_facts
 from workflows.processes.definitions import bundle
+from workflows.processes.step_edits import NewStep, insert_step
 
 ADMIN = "system_admin@TH"
 PLANNER = "province_strategy@TH-52"
@@ -160,7 +161,8 @@ def test_nobody_answers_twice_in_a_round_and_a_return_starts_a_new_one(product):
 
     first, second = answer(product, *answer(product, second, "return"))
     assert [TaskList.TO_DO in lists_with(product, head.id, task) for task in (first, second)] == [True, False]
-    assert browser(product, PLANNER).get("/tasks?tab=waiting&process=all").text.count("พิจารณา</") == 1
+    with_others = browser(product, PLANNER).get("/tasks?tab=waiting").text
+    assert [f'/tasks/{task.id}"' in with_others for task in (first, second)] == [True, False]
     assert "รอบก่อน" in browser(product, GOVERNOR).get(f"/tasks/{second.id}?detail=all").text
     answer(product, first)
     assert answer(product, second) == []
@@ -193,6 +195,26 @@ def test_a_request_for_the_work_is_shown_before_and_after_completion(product):
     assert "data-asked-back" in browser(product, HEAD).get(f"/tasks/{task.id}").text
     answer(product, task)
     assert "data-return-lapsed" in planner.get(f"/conversations/{task.id}").text
+
+
+def test_the_next_round_shows_what_changed_and_a_refusal_ends_the_case(product):
+    diagram = process("refused").start().user_task("ask", groups=PLANNER, form="ask").end().file()
+    both = NewStep("พิจารณา", "nesdc", approval=True, other_roles=("central_team",), everyone=True)
+    request_files = diagram | {"ask.form": json.dumps({"id": "ask", "components": [COMMENT]}).encode()}
+    product.engine.deploy(insert_step(request_files, next(iter(diagram)), both, after="ask").files)
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        case = start_case(uow, NewCase("refused", "refused", "TH-52"))
+    first, _second = answer(product, product.engine.tasks(instance_id=case.id)[0])
+    (correction,) = answer(product, first, "return", confirms=True)
+    browser(product, PLANNER).post(f"/tasks/{correction.id}/complete", {"v:comment": "520,000 บาท"})
+    first, second = product.engine.tasks(instance_id=case.id)
+    approver = browser(product, first.candidate_groups[0])
+
+    assert "ตามเสนอ → <strong>520,000 บาท" in approver.get(f"/tasks/{first.id}").text
+    assert approver.post(f"/tasks/{first.id}/complete", {"v:outcome": "reject"}).status_code == 422
+    assert answer(product, first, "reject", confirms=True) == []
+    assert product.engine.task(second.id).state == "cancelled"
+    assert messages(product, PLANNER, first, MessageKind.OWN_MATTER)[0].facts["refused"]
 
 
 def test_a_decision_is_outdated_once_the_request_is_sent_again():

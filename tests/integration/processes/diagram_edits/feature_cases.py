@@ -67,6 +67,8 @@ class Case:
     routes = ("",)
     office_kind = "year"  # what the office has before the diagram is edited
 
+    pages = None  # `ApproverPages`, if a test looks at the tasks before they are done
+
     def __init__(self, office, route):
         self.office, self.route = office, route
         self.done = Counter()  # by step ID; an inserted approval counts as `approval`
@@ -95,6 +97,8 @@ class Case:
     def do(self, task):
         self.task = task
         self.person = next(name for name, held in self.office.positions.items() if held in task.candidate_groups)
+        if self.pages:
+            self.pages.visit(task, self.person, self.office.positions[self.person])
         step = "approval" if task.name == APPROVAL else task.element_id
         if step == "approval":
             self.answer("approve" if self.done[step] else "return")

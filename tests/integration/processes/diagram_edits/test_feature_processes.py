@@ -10,6 +10,7 @@ from tests.support.budget.ledger import Year
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.plans.paper_records import ADOPTED, AGENCY, ROLES, LoneOffice
 from tests.support.plans.writing import chapter
+from tests.support.processes.approver_pages import ApproverPages, is_approval_after_task
 from tests.support.processes.diagram_edits import DiagramEdit, edits_of, is_accepted
 from tests.support.speedups.database_cache import fill_once
 from tests.support.speedups.sampling import sample_cases
@@ -84,9 +85,10 @@ def open_office(database_url, tmp_path):
     return opened
 
 
-def play_all_routes(office, process_id):
+def play_all_routes(office, process_id, pages=None):
     cases = [CASES[process_id](office, route) for route in CASES[process_id].routes]
     for case in cases:
+        case.pages = pages
         case.play()
     assert office.engine.verify_audit().verified
     return cases
@@ -102,11 +104,12 @@ def test_the_routes_pass_every_task_of_the_shipped_diagram(open_office, process_
 
 
 @pytest.mark.parametrize("edit", EDITS, ids=str)
-def test_an_edit_is_refused_or_obeyed(open_office, edit):
+def test_an_edit_is_refused_or_obeyed(open_office, database_url, tmp_path, edit):
     with open_office(CASES[edit.process_id].office_kind) as office:
         if not is_accepted(office.engine, edit):
             return
-        cases = play_all_routes(office, edit.process_id)
+        pages = ApproverPages(office.engine, database_url, tmp_path, edit) if is_approval_after_task(edit) else None
+        cases = play_all_routes(office, edit.process_id, pages)
 
     def people_at(step):
         return {case.people[step] for case in cases if step in case.people}

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from contextlib import closing
 from dataclasses import replace
+from itertools import filterfalse
 
 import pytest
 
+from tests.support.processes.approver_pages import ApproverPages, is_approval_after_task
 from tests.support.processes.diagram_edits import APPROVAL, edits_of, is_accepted
 from tests.support.processes.planning_cases import CLUSTER, LATECOMER, NATION, NEIGHBOUR, PROVINCE, PlanningCase, Route
 from tests.support.speedups.sampling import IN_FULL, sample_cases
@@ -170,11 +172,20 @@ def test_a_route_passes_the_steps_that_are_edited_on_it(tmp_path, route):
         assert {(edit.process_id, edit.step) for edit in EDITS if route_of(edit) == route} <= entered_steps(case)
 
 
-@pytest.mark.parametrize("edit", sample_cases(EDITS, "planning edits", every=53), ids=str)
+SAMPLED_EDITS = [
+    *sample_cases(filter(is_approval_after_task, EDITS), "approvals after tasks", every=31),
+    *sample_cases(filterfalse(is_approval_after_task, EDITS), "planning edits", every=67),
+]
+
+
+@pytest.mark.parametrize("edit", SAMPLED_EDITS, ids=str)
 def test_an_edit_is_refused_or_a_case_runs_to_its_end(tmp_path, edit):
+    """After a person's task, the approver must also see its answers, and a return must restore them."""
     with open_case(tmp_path, route_of(edit)) as case:
         if not is_accepted(case.engine, edit):
             return
+        if is_approval_after_task(edit):
+            case.pages = ApproverPages(case.engine, case.url, tmp_path, edit)
         case.run()
 
         check_record(case)

@@ -126,6 +126,8 @@ def test_bad_input_is_refused_at_its_field_and_changes_nothing(dialog):
     for field, value in mistakes.items():
         answer = dialog.send(REVIEW | {field: value})
         assert (answer.status_code, answer.json["field"]) == (422, field)
+    twice = {"only_if.2.subject": UNIT, "only_if.2.operator": "in", "only_if.2.values": "TH-51"}
+    assert dialog.send(REVIEW | twice).json["field"] == "only_if.2.values"
     assert dialog.send(REVIEW | {"kind": "notify"}).json["field"] == "notice"
     assert dialog.send(REVIEW | {"revision": 99}).status_code == 409
     assert dialog.files() == PLAN
@@ -137,6 +139,29 @@ def test_the_dialog_lists_only_lawful_returns(dialog):
     options = shown.partition('name="return_to"')[2].partition("</select>")[0]
     assert 'value="draft"' in options
     assert 'value="committee_resolution"' not in options
+    assert 'value="nesdc"' in shown
+    assert 'value="cabinet"' not in shown
+
+
+def test_the_english_dialog_shows_the_english_name_and_keeps_the_thai_one(dialog):
+    dialog.admin.post("/preferences/language", {"language": "en"})
+    shown = dialog.admin.get(f"{dialog.url}/step-edit?act=change&step=analysis").json["html"]
+    fields = dict(html.fromstring(f"<form>{shown}</form>").form_values())
+
+    assert fields["name"] == "Analyse the area"
+    assert dialog.send(fields | {"act": "change", "step": "analysis"}).status_code == 200
+    assert dialog.files() == PLAN
+
+
+def test_a_moved_task_stays_in_its_lane(dialog):
+    def step(step_id):
+        return next(step for step in DiagramSteps(dialog.files()[FILE]).steps() if step.id == step_id)
+
+    lane = step("survey").lane
+    move = {"revision": 1, "file": FILE, "step": "survey", "place": step("sign_unchanged").ways[0].id}
+
+    assert dialog.admin.post(f"{dialog.url}/steps/move", move).status_code == 303
+    assert step("survey").lane == lane != step("sign_unchanged").lane
 
 
 @pytest.mark.parametrize("step", ["sign_submission", "correct"])
