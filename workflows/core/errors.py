@@ -11,7 +11,9 @@ def N_(text: str) -> str:  # noqa: N802 - the conventional name in gettext
     return text
 
 
-CHANGED_MEANWHILE: Final = N_("Someone else changed this after you opened it. Check the current status and decide again.")
+CHANGED_MEANWHILE: Final = N_(
+    "Someone else changed this after you opened it. Check the current status and decide again."
+)
 REASON_FIELDS: Final = ("comment", "answers", "outcomes", "reason", "note")
 """The keys under which forms ask for a reason."""
 
@@ -37,6 +39,12 @@ class DomainError(Exception):
         """The keys of the fields that may show this error. One that was raised with `field` names that one first."""
         field = self.facts.get("field")
         return (field, *self.fields) if isinstance(field, str) else self.fields
+
+
+def ensure_possible(refusal: Exception | None) -> None:
+    """Raise the result of a `why_not_…` function, unless it is None."""
+    if refusal is not None:
+        raise refusal
 
 
 class ValueRefused(DomainError):

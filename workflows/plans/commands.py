@@ -40,7 +40,13 @@ from workflows.plans.schedule import cycles
 from workflows.plans.schedule.cycle_permissions import as_cycle_manager, ensure_served
 from workflows.plans.schedule.cycles import NewCycle, get_cycle
 from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.schedule.rescheduling import DATE_REISSUED, ReissuedDate, find_following_tasks, find_moved_tasks
+from workflows.plans.schedule.rescheduling import (
+    DATE_REISSUED,
+    ReissuedDate,
+    find_following_tasks,
+    find_moved_tasks,
+    why_not_reschedule,
+)
 from workflows.plans.signing.document_evidence import auditing_plan_files
 from workflows.plans.states import (
     FINAL_STATES,
@@ -199,9 +205,12 @@ def reissue_due(
         PlanNotFound: There is no such cycle.
         ReasonRequired: There is no reason or no order.
         CalendarRefused: The cycle has no such step.
+        CalendarNotBinding: The cycle has no circular yet, or has ended.
     """
     session = uow.session
     cycle = get_cycle(session, cycle_code)
+    if refusal := why_not_reschedule(cycle):
+        raise refusal
     rescheduling = cycles.reschedule_step(
         session,
         cycle,
@@ -222,11 +231,10 @@ def reissue_due(
         rescheduling, due, find_following_tasks(session, cycle, step, unit), [task for task, _moment in moved_tasks]
     )
     DATE_REISSUED.get()(session, reissued, uow.now)
-    if cycle.state == CycleState.ISSUED:
-        payload = {"step": step, "unit": unit or None, "old_due": rescheduling.old_due, "new_due": rescheduling.new_due}
-        payload |= {"reason": rescheduling.reason, "order_ref": rescheduling.order_ref}
-        with as_cycle_manager(uow, cycle):
-            uow.messages.correlate(RESCHEDULED_MESSAGE, cycle.code, {"reissue": payload}, time_to_live=dt.timedelta(0))
+    payload = {"step": step, "unit": unit or None, "old_due": rescheduling.old_due, "new_due": rescheduling.new_due}
+    payload |= {"reason": rescheduling.reason, "order_ref": rescheduling.order_ref}
+    with as_cycle_manager(uow, cycle):
+        uow.messages.correlate(RESCHEDULED_MESSAGE, cycle.code, {"reissue": payload}, time_to_live=dt.timedelta(0))
     return rescheduling
 
 

@@ -31,13 +31,87 @@ class CycleRefused(DomainError):
     )
 
 
+class CycleExists(CycleRefused):
+    """Expected a new cycle, but one of this kind and fiscal year exists; add the units to that one."""
+
+    code = "cycle_exists"
+    status = HTTPStatus.CONFLICT
+    fields = ("fiscal_year",)
+    user_message = N_("There is already a cycle of this kind for this fiscal year: %(name)s (%(code)s).")
+
+
+class PeriodFixed(CycleRefused):
+    """Expected the period of the cancelled cycle and a unit whose plan can start again, but got neither."""
+
+    code = "cycle_period_fixed"
+    fields = ("plan_from", "fiscal_year")
+    user_message = N_(
+        "Plans for %(first_year)s–%(last_year)s were submitted before this cycle was cancelled. Keep these years, and "
+        "choose a unit that has not submitted its plan."
+    )
+
+
+class PeriodReversed(CycleRefused):
+    """Expected a plan period that ends after it begins, but it does not."""
+
+    code = "cycle_period_reversed"
+    fields = ("plan_to",)
+    user_message = N_("The last year of the plan must not be before the first one.")
+
+
+class YearOutsidePeriod(CycleRefused):
+    """Expected a revision for a year of its plan's period, but the year lies outside it."""
+
+    code = "cycle_year_outside_period"
+    fields = ("fiscal_year",)
+    user_message = N_(
+        "The plan to revise covers %(first_year)s–%(last_year)s. Enter a fiscal year in that period, or choose a new "
+        "plan."
+    )
+
+
+class CycleNotJoinable(CycleRefused):
+    """Expected a cycle that is under way, but it is closed or paused."""
+
+    code = "cycle_not_joinable"
+    status = HTTPStatus.CONFLICT
+    user_message = N_("This cycle is closed or paused. Units can join only a cycle that is under way.")
+
+
+class NoUnitMissing(CycleRefused):
+    """Expected a unit that is not in the cycle yet, but all are."""
+
+    code = "cycle_has_all_units"
+    status = HTTPStatus.CONFLICT
+    user_message = N_("All provinces and clusters are in this cycle.")
+
+
+class CalendarNotBinding(DomainError):
+    """Expected a cycle whose circular is issued, but it is being prepared or has ended."""
+
+    code = "calendar_not_binding"
+    status = HTTPStatus.CONFLICT
+    user_message = N_(
+        "Dates can be rescheduled only between a cycle's circular and its end. Before the circular, change them in "
+        "the task that sets the criteria."
+    )
+
+
+class DateUnchanged(DomainError):
+    """Expected another date for the step, but got its current one."""
+
+    code = "date_unchanged"
+    fields = ("due",)
+    user_message = N_("The new date is the same as the current one: %(date)s.")
+
+
 class CycleOutdated(DomainError):
     """Expected a cycle that accepts more units, but it runs on earlier versions; migrate it to the current ones."""
 
     code = "cycle_outdated"
     user_message = N_(
-        "This cycle uses an earlier version that does not support adding units. Ask an administrator to migrate it to "
-        "the current one."
+        "This cycle runs on earlier versions of the processes, which do not support adding units. Ask the "
+        "administrator to migrate the cycle and its national review to the current versions."
     )
 
 

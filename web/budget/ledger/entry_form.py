@@ -147,7 +147,7 @@ class EntryForm(Form):
         try:
             self._build_statement(read, lines)
         except DomainError as error:
-            self._refuse(error)
+            self.refuse(error)
 
     def _build_statement(self, read: Reading, lines: list[NewLine]) -> None:
         from workflows.budget.ledger.typed.manual_entry import ensure_counted_once, totals_after_letter

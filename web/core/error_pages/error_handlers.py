@@ -7,6 +7,7 @@ from http import HTTPStatus
 
 import structlog
 from flask import Flask, Response, current_app, g, make_response, redirect, render_template, request
+from flask_babel import LazyString
 from flask_wtf.csrf import CSRFError
 from markupsafe import escape
 from sqlalchemy.exc import DBAPIError, IntegrityError, InterfaceError, OperationalError
@@ -34,9 +35,10 @@ from web.core.error_pages.error_texts import (
     ErrorText,
     form_size_limits,
     is_over_the_limit,
+    not_possible_text,
     request_too_large_text,
 )
-from web.core.error_pages.field_errors import describe_form_refusal
+from web.core.error_pages.field_errors import describe_form_refusal, specific_error_message
 from web.core.error_pages.refused_forms import lacks_session, nearest_page, refused_form_source, render_refusal
 from web.core.http.csrf_tokens import has_stale_csrf_token
 from web.core.http.oversized_forms import RecoveredForm, recover_oversized_form
@@ -65,6 +67,7 @@ def install_errors(app: Flask) -> None:
     """Register the handlers that respond to every error with an error page."""
     app.extensions.setdefault(SIGNED_OUT_TEXT_HOOK, lambda: None)
     app.jinja_env.globals["most_sent"] = form_size_limits
+    app.jinja_env.filters["refusal_text"] = specific_error_message
     app.register_error_handler(HTTPStatus.METHOD_NOT_ALLOWED, _on_wrong_method)
     app.register_error_handler(EngineError, _on_rejection)
     app.register_error_handler(DomainError, _on_rejection)
@@ -96,6 +99,8 @@ def _on_rejection(error: Exception) -> Response:
         text = PART_RECALLED_TEXT
     elif isinstance(error, DomainError) and error.code == "plan_closed":
         text = PLAN_CLOSED_TEXT
+    elif request.method == "GET" and status in _REFUSED and isinstance(error, DomainError) and error.user_message:
+        text = not_possible_text(LazyString(specific_error_message, error))
     return error_page(status, text, may_be_saved=isinstance(error, EngineError) and "may_be_saved" in error.facts)
 
 

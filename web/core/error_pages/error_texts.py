@@ -162,3 +162,8 @@ def form_size_limits() -> dict[str, tuple[int, str]]:
         "long": (MAX_TASK_FORM_BYTES, text),
         "text": (ordinary_limit(), text),
     }
+
+
+def not_possible_text(reason: LazyString) -> ErrorText:
+    """Return the text for the page of an action that the domain refuses. `reason` includes what to do instead."""
+    return ErrorText(_l("This is not possible now."), _NOTHING_CHANGED, reason)

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
+from collections.abc import Mapping
 from http import HTTPStatus
 from typing import Final
 
@@ -19,12 +21,14 @@ from web.core.text.imports.undo import dependency_sentences
 from web.core.text.labels import BODIES, closed_up, label
 from web.core.text.periods import period_label
 from web.core.text.translated_names import translated
+from web.core.text.years import format_year
 from workflows.core.errors import DomainError
 from workflows.core.form_values import as_day
 from workflows.imports.undo import ImportInUse
 
 INVALID_INPUT_ERRORS: Final = (ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded)
 """The errors that the engine raises for answers that it cannot accept."""
+_PLACEHOLDER: Final = re.compile(r"%\((\w+)\)s")
 
 
 def specific_error_message(error: DomainError | EngineError) -> str:
@@ -50,13 +54,24 @@ def specific_error_message(error: DomainError | EngineError) -> str:
         )
         # `closed_up` removes the spaces around the committee's Thai name.
         return closed_up(message, body)
-    rule = user_message(error)
-    limit = error.facts.get("limit")
-    if "missing_step" in error.facts:
-        rule = rule.replace("%(step)s", translated(str(error.facts["missing_step"])))
-    if error.code == "data_period_mismatch" and "nearest" in error.facts:
-        rule = rule.replace("%(nearest)s", period_label(str(error.facts["nearest"]), str(error.facts["kind"])))
-    return rule.replace("%(limit)s", long_date(limit)) if isinstance(limit, dt.date) else rule
+    facts = dict(error.facts)
+    if "missing_step" in facts:
+        facts["step"] = facts["missing_step"]
+    if error.code == "data_period_mismatch" and "nearest" in facts:
+        facts["nearest"] = period_label(str(facts["nearest"]), str(facts["kind"]))
+    return _PLACEHOLDER.sub(lambda found: _fact_in_words(found[1], facts), user_message(error))
+
+
+def _fact_in_words(name: str, facts: Mapping[str, object]) -> str:
+    """Format a fact for the placeholder of its name. A placeholder without a fact stays for the caller to fill."""
+    if name not in facts:
+        return f"%({name})s"
+    fact = facts[name]
+    if isinstance(fact, dt.date):
+        return long_date(fact)
+    if isinstance(fact, int) and name.endswith("_year"):
+        return str(format_year(fact))
+    return translated(str(fact))
 
 
 def describe_form_refusal(error: Exception, status: int) -> str:

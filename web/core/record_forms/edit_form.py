@@ -108,7 +108,7 @@ class EditForm(Form, Generic[Record]):
         except EditConflict as conflict:
             self._show_conflicts(conflict.merge)
         except DomainError as error:
-            self._refuse(error)
+            self.refuse(error)
         return None
 
     @override

@@ -93,7 +93,7 @@ class Form(FieldSet, Action):
         try:
             return Saved(action())
         except DomainError as error:
-            self._refuse(error)
+            self.refuse(error)
             return None
 
     def validate(self) -> bool:
@@ -112,6 +112,14 @@ class Form(FieldSet, Action):
     def render(self, template: str, **context: object) -> tuple[str, int]:
         """Return the response for a page that shows this form as `form`."""
         return render_template(template, form=self, **context), self.status
+
+    def refuse(self, error: DomainError) -> None:
+        """Show a domain's conflict or validation error in the form, and raise any other error."""
+        if error.status not in _SHOWN_IN_THE_FORM:
+            raise error
+        self.refusal = error
+        self._status = error.status
+        self.show_refusal(error)
 
     def add_error(self, key: str, message: str, *, row: int | None = None) -> None:
         """Show a message at a field, or at a cell of the form's rows. Without such a field, only the summary has it."""
@@ -247,14 +255,6 @@ class Form(FieldSet, Action):
     def _run(self, uow: UnitOfWork, act: FormAction[Result]) -> Result:
         self.prepare(uow)
         return act(uow)
-
-    def _refuse(self, error: DomainError) -> None:
-        """Show a conflict or validation error in the form, and raise any other error again."""
-        if error.status not in _SHOWN_IN_THE_FORM:
-            raise error
-        self.refusal = error
-        self._status = error.status
-        self.show_refusal(error)
 
     def _task_form(self, read: Reading) -> TaskForm:
         return page_form(

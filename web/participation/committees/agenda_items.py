@@ -19,14 +19,13 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.text.translated_names import translated
 from web.participation.committees.labels import OUTCOMES
-from web.participation.committees.page import load_meeting, redirect_after_save, render
+from web.participation.committees.page import attendance_refusal, load_meeting, redirect_after_save, render
 from web.participation.committees.resolution_form import ResolutionForm
 from web.participation.committees.session_forms import ItemForm
 from web.participation.stakeholders.layout import writable_frame
 from web.processes.tasks.form_drafts.store import drop_draft
 from web.processes.tasks.inbox_page.other_positions import position_for
 from web.processes.tasks.page_sections.newer_drafts import ensure_newer_draft_was_shown, newer_draft_for_task
-from workflows.core.calendar import day_of
 from workflows.participation.committees.agenda import refresh_item_versions
 from workflows.participation.committees.errors import NotWaiting
 from workflows.participation.committees.models import OPEN_STAGES, Meeting
@@ -105,6 +104,7 @@ def _render_item(
 ) -> str:
     agenda_item = get_agenda_item(meeting, notes.item_id)
     task = pending_item.task if pending_item else None
+    waiting = load_waiting_states(read, MEETING, [meeting])[0]
     presented_editions = parse_shown_editions(agenda_item.shown)
     # If the user cannot complete the task, name the person or positions that can.
     recorder = ""
@@ -117,12 +117,12 @@ def _render_item(
         meeting=meeting,
         item=agenda_item,
         notes=notes,
-        is_due=meeting.day <= day_of(read.now),
+        may_record=attendance_refusal(read, meeting, waiting) is None,
         form=form,
         # the editions that were presented to the committee
         shown=presented_editions,
         is_open=meeting.stage in OPEN_STAGES,
-        in_session=load_waiting_states(read, MEETING, [meeting])[0].at(HOLD) is not None,
+        in_session=waiting.at(HOLD) is not None,
         version=pending_item_version(read, pending_item) if pending_item else None,
         # a draft that is newer than those editions
         newer=newer_draft_for_task(read, task, presented_editions) if task else None,

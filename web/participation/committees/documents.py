@@ -17,8 +17,9 @@ from web.plans.documents.reports import RENDERING_LOCK, download_report, request
 from workflows.core.calendar import day_of
 from workflows.participation.committees.agenda import PackJob
 from workflows.participation.committees.minutes_format import minutes_format_of
-from workflows.participation.committees.models import OPEN_STAGES, Meeting
+from workflows.participation.committees.models import Meeting
 from workflows.participation.committees.permissions import readable_meeting, readable_pack
+from workflows.participation.committees.possible_actions import why_not_rearrange
 from workflows.participation.documents.meetings import minutes as documents
 from workflows.participation.documents.meetings.notice import build_meeting_notice
 from workflows.participation.documents.meetings.pack import plans_in_pack
@@ -87,7 +88,5 @@ def pack_state(read: Reading, meeting: Meeting) -> dict[str, object]:
     return {
         "pack": readable_pack(read.session, meeting, current_access(ParticipationAccess)),
         "job": PackJob.find(read.session, str(meeting.id)),
-        "may_order": meeting.stage in OPEN_STAGES
-        and not meeting.has_resolved
-        and current_access(ParticipationAccess).may_write(meeting.unit),
+        "may_order": why_not_rearrange(meeting) is None and current_access(ParticipationAccess).may_write(meeting.unit),
     }

@@ -13,12 +13,16 @@ from web.core.task_panels.slots import Contribution
 from web.participation.committees import labels
 from web.participation.committees.resolution_task import resolution_slots
 from web.participation.stakeholders.layout import unit_frame
+from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
+from workflows.participation.committees import possible_actions
 from workflows.participation.committees.minutes_signer import chair_of, minutes_signer_position
 from workflows.participation.committees.models import Meeting
 from workflows.participation.committees.permissions import chair_position, readable_meeting
-from workflows.participation.committees.process import CALL, HOLD, MEETING, SIGN
+from workflows.participation.committees.process import CALL, HOLD, MEETING, SIGN, why_not_complete
 from workflows.participation.committees.seats import committee_name
 from workflows.participation.stakeholders.permissions import ParticipationAccess
+from workflows.processes.bindings.waiting import Waiting
 
 
 def load_meeting(read: Reading, meeting_id: int, *, write: bool = False) -> Meeting:
@@ -30,9 +34,21 @@ def load_meeting(read: Reading, meeting_id: int, *, write: bool = False) -> Meet
     return meeting
 
 
+def attendance_refusal(read: Reading, meeting: Meeting, waiting: Waiting) -> DomainError | None:
+    """Return why attendance cannot be recorded today, for a meeting whose process waits at these steps."""
+    is_in_session = waiting.at(HOLD) is not None
+    return possible_actions.why_not_record_attendance(meeting, day_of(read.now), is_in_session=is_in_session)
+
+
 def render(template: str, unit: str, **values: object) -> str:
     """Render a page under the unit's tab for meetings."""
-    shared = {"frame": unit_frame(unit), "tab": "committees.index", "words": labels, "body": committee_name(unit)}
+    shared = {
+        "frame": unit_frame(unit),
+        "tab": "committees.index",
+        "words": labels,
+        "possible": possible_actions,
+        "body": committee_name(unit),
+    }
     return render_template(f"committees/{template}.html", **shared, **values)
 
 
@@ -63,6 +79,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
         "correction": meeting.correction,
         "is_own_work": is_own_work,
         "is_held": bool(meeting.chair),
+        "refusal": None if task.ended_at else why_not_complete(meeting, action, day_of(read.now)),
         "chair": chair and (chair.representative or chair.label),
         "other_signer": chair and _other_signer(read, task, meeting),
     }

@@ -22,7 +22,7 @@ from web.core.permissions.access_expectations import describe_route, set_access_
 from web.core.permissions.route_guards import signed_in
 from web.core.withdrawals.views import take_back
 from web.participation.committees import agenda_items, documents, forms, seats
-from web.participation.committees.page import load_meeting, redirect_after_save, render
+from web.participation.committees.page import attendance_refusal, load_meeting, redirect_after_save, render
 from web.participation.committees.session_forms import AttendanceForm
 from web.participation.stakeholders.layout import add_tab, unit_frame, writable_frame
 from web.processes.tasks.waiting_block import waiting_block
@@ -32,9 +32,11 @@ from workflows.participation.committees.meeting_list import count_meetings, list
 from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting
 from workflows.participation.committees.pending_items import list_pending_items, pending_item_version, pending_items_of
 from workflows.participation.committees.permissions import writable_meeting
+from workflows.participation.committees.possible_actions import why_not_issue_notice
 from workflows.participation.committees.process import CALL, HOLD, MEETING
 from workflows.participation.committees.resolutions import record_attendance
 from workflows.participation.stakeholders.permissions import ParticipationAccess
+from workflows.processes.bindings.waiting import load_waiting_states
 
 blueprint = Blueprint("committees", __name__)
 set_access_heading(blueprint, "participation")
@@ -124,7 +126,6 @@ def _meeting_page(
             meeting.unit,
             meeting=meeting,
             is_open=is_open,
-            is_due=meeting.day <= day_of(read.now),
             versions={key: pending_item_version(read, pending_item) for key, pending_item in pending_items.items()},
             waiting=[
                 pending_item
@@ -135,7 +136,8 @@ def _meeting_page(
             else [],
             block=next_step,
             may_call=may_edit and next_step.case.offers(CALL, present_user().actor),
-            may_record=may_edit and next_step.case.at(HOLD) is not None,
+            notice_refusal=why_not_issue_notice(meeting, day_of(read.now)),
+            may_record=may_edit and attendance_refusal(read, meeting, next_step.case) is None,
             may_close=may_edit and next_step.case.offers(HOLD, present_user().actor),
             query=MeetingQuery(),
             agenda_form=agenda_form or forms.AgendaForm(),
@@ -203,9 +205,10 @@ def attendance(meeting_id: int) -> tuple[str, int] | Response:
     with reading() as read:
         meeting = load_meeting(read, meeting_id, write=True)
         form = AttendanceForm(meeting, all_ticked=MeetingQuery().all_members)
+        refusal = attendance_refusal(read, meeting, load_waiting_states(read, MEETING, [meeting])[0])
     if form.submit(lambda uow: record_attendance(uow, meeting_id, form.attendance(), seen=form.seen)):
         return redirect_after_save(meeting_id)
-    return render("attendance", meeting.unit, meeting=meeting, form=form), form.status
+    return render("attendance", meeting.unit, meeting=meeting, form=form, refusal=refusal), form.status
 
 
 def _add_items(meeting: Meeting) -> tuple[str, int] | Response:

@@ -12,6 +12,7 @@ from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.forms.people_picker import heads_country
 from web.core.inputs import Many, Query
 from web.core.permissions import expect
@@ -23,13 +24,11 @@ from web.plans.cycles.unit_picker import UNITS_ID, Country, no_units_error, read
 from web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by_cluster
 from web.plans.cycles.views import blueprint, may_manage
 from workflows.budget.action_plans.process.opening import add_to_cycle
+from workflows.core.errors import DomainError
 from workflows.install import units_for_cycle
-from workflows.plans.errors import CycleOutdated, CycleRefused
 from workflows.plans.models import Cycle
-from workflows.plans.process.join_open_cycle import ensure_joinable, proposed_dates
-from workflows.plans.schedule.cancelled_records import restartable_plans
-from workflows.plans.schedule.cycles import get_cycle, participating_units, units_of
-from workflows.plans.states import CycleState
+from workflows.plans.process.join_open_cycle import missing_units, proposed_dates, why_not_join
+from workflows.plans.schedule.cycles import get_cycle, units_of
 
 
 class JoiningQuery(Query):
@@ -45,7 +44,7 @@ class Joinable:
     cycle: Cycle
     country: Country
     variables: Mapping[str, object]
-    refusal: str
+    refusal: DomainError | None
 
 
 @blueprint.get("/<code>/units")
@@ -93,19 +92,9 @@ def _joinable(read: Reading, code: str) -> Joinable:
     if not may_manage(read, code):
         abort(403)
     cycle = get_cycle(read.session, code)
-    country = read_country(read.session, read.now).without(participating_units(read.session, cycle))
-    refusal = "" if country.regions else _("All provinces and clusters are in this cycle.")
-    try:
-        ensure_joinable(read, cycle)
-        if cycle.state == CycleState.CLOSED:
-            country = country.without(country.codes - restartable_plans(read.session, cycle).keys())
-    except CycleRefused:
-        refusal = _("This cycle is closed or paused. Units can join only a cycle that is under way.")
-    except CycleOutdated:
-        refusal = _(
-            "This cycle runs on earlier versions of the processes, which do not support adding units. Ask the "
-            "administrator to migrate the cycle and its national review to the current versions."
-        )
+    country = read_country(read.session, read.now)
+    country = country.without(country.codes - missing_units(read.session, cycle, read.now))
+    refusal = why_not_join(read, cycle)
     return Joinable(cycle, country, {"calendar": proposed_dates(read.session, cycle, read.now)}, refusal)
 
 
@@ -118,10 +107,8 @@ def _joining_preview(read: Reading, joinable: Joinable, chosen: Sequence[str]) -
         # Provinces that started before their joining cluster, which will not ask them for input.
         "ahead": [translated(unit.name) for unit in started_units if unit.cluster in newcomers],
         "vacant": vacant_by_cluster(read, joinable.country, chosen),
-        # Provinces that have no office to ask for data.
-        "unasked": provinces_without_data_offices(read, joinable.country, chosen),
-        # Whether the user may appoint staff throughout the country.
-        "staffs": heads_country(read),
+        "without_data_offices": provinces_without_data_offices(read, joinable.country, chosen),
+        "may_appoint": heads_country(read),
     }
 
 
@@ -130,7 +117,7 @@ def _page(joinable: Joinable, form: JoiningForm, chosen: Collection[str], **prev
         "cycles/join.html",
         cycle=joinable.cycle,
         country=joinable.country,
-        refusal=joinable.refusal,
+        refusal=joinable.refusal and specific_error_message(joinable.refusal),
         starts_at_once=bool(joinable.variables["calendar"]),
         form=form,
         chosen=frozenset(chosen),

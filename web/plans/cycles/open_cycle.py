@@ -15,7 +15,6 @@ from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from flask_login import current_user
 from sqlalchemy import select
-from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
 from engine import TaskFilter
@@ -29,7 +28,6 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text import labels
 from web.core.text.formatting import fiscal_year
 from web.core.text.translated_names import translated
-from web.core.text.years import format_year
 from web.plans.cycles.forms import (
     ANNOUNCED,
     DRAFTED,
@@ -46,19 +44,16 @@ from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import CYCLE_MANAGER
 from workflows.organization.structure.installation_scope import plans_for_served_unit
 from workflows.plans import commands
-from workflows.plans.errors import CycleRefused
+from workflows.plans.errors import CycleExists
 from workflows.plans.models import Cycle, CycleUnit
+from workflows.plans.process.join_open_cycle import why_not_join
 from workflows.plans.queries import CycleSummary, cycles
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
-from workflows.plans.schedule.cycles import NewCycle, find_uncancelled_cycle
-from workflows.plans.schedule.periods import nearest_period
+from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, NewCycle, find_cycle, why_not_open
+from workflows.plans.schedule.periods import PLAN_YEARS, complete_period
 from workflows.plans.states import CycleKind, CycleState, PlanLevel
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 
-PLAN_YEARS = 5
-PERIOD_START = 2566
-"""The first year of one national plan period; the others follow without gaps."""
-NOTICE_DAYS = 3
 CRITERIA_POSITIONS = (CYCLE_MANAGER, "policy_committee@TH", "cabinet@TH")
 """The positions that draft a cycle's criteria and decide on them."""
 NO_SOURCE_CYCLE = "nothing"
@@ -107,48 +102,38 @@ def create() -> str | tuple[str, int] | Response:
             return _page(country, form, chosen=frozenset(chosen))
         new_cycle = _validated_cycle(read, form, chosen)
         if new_cycle is None:
-            return _page(
-                country, form, chosen=frozenset(chosen), joinable_code=_joinable_cycle_code(read.session, form)
-            ), 422
+            return _page_with_errors(read, country, form, chosen), 422
         if form.act != "open":
             return _review(read, country, new_cycle, form.entries(read))
-    return _open(country, new_cycle, chosen, form)
-
-
-def _open(
-    country: Country, new_cycle: NewCycle, chosen: Sequence[str], form: OpeningForm
-) -> tuple[str, int] | Response:
     saved = form.submit(lambda uow: commands.open_cycle(uow, new_cycle))
-    if saved is None:
-        with reading() as read:  # Somebody else may have opened it meanwhile.
-            _check_uniqueness(read.session, form)
-            page = _page(
-                country, form, chosen=frozenset(chosen), joinable_code=_joinable_cycle_code(read.session, form)
-            )
-        return page, 409 if isinstance(form.refusal, CycleRefused) else form.status
-    code = saved.result
-    flash(_success_message(code, new_cycle), "done")
     with reading() as read:
-        if plans_for_served_unit(read.session, current_user.actor.groups):
-            for task in read.tasks.find(TaskFilter(business_key=code), limit=1):
-                if task.is_offered_to(current_user.person_id, current_user.actor.groups):
-                    return redirect(url_for("tasks.show", task_id=task.id), code=303)
-    return redirect(url_for("cycles.cycle", code=code), code=303)
+        if saved is None:
+            return _page_with_errors(read, country, form, chosen), form.status
+        flash(_success_message(read, saved.result, new_cycle), "done")
+        return redirect(_next_url(read, saved.result), code=303)
 
 
-def _success_message(code: str, new_cycle: NewCycle) -> str:
-    with reading() as read:
-        task_filter = TaskFilter(business_key=code)
-        step_names = [
-            _(
-                "%(step)s (with %(whom)s)",
-                step=translated(task.name),
-                whom=describe_candidate_positions(read, task.candidate_groups),
-            )
-            for task in read.tasks.find(task_filter, limit=MAX_NAMED)
-            if task.candidate_groups
-        ]
-        steps = join_with_remaining_count(read, step_names, task_filter)
+def _next_url(read: Reading, code: str) -> str:
+    """Return the URL of the new cycle or, for the planner of a unit's own installation, of its first task."""
+    if plans_for_served_unit(read.session, current_user.actor.groups):
+        for task in read.tasks.find(TaskFilter(business_key=code), limit=1):
+            if task.is_offered_to(current_user.person_id, current_user.actor.groups):
+                return url_for("tasks.show", task_id=task.id)
+    return url_for("cycles.cycle", code=code)
+
+
+def _success_message(read: Reading, code: str, new_cycle: NewCycle) -> str:
+    task_filter = TaskFilter(business_key=code)
+    step_names = [
+        _(
+            "%(step)s (with %(whom)s)",
+            step=translated(task.name),
+            whom=describe_candidate_positions(read, task.candidate_groups),
+        )
+        for task in read.tasks.find(task_filter, limit=MAX_NAMED)
+        if task.candidate_groups
+    ]
+    steps = join_with_remaining_count(read, step_names, task_filter)
     return str(
         _(
             "The cycle %(name)s is open under the code %(code)s. Next: %(steps)s.",
@@ -173,7 +158,7 @@ def _form_defaults(read: Reading, source_code: str) -> CycleDefaults:
     if last is None or source_code == NO_SOURCE_CYCLE:
         year = fiscal_year(read.now) + 1
         if own_unit():
-            first, final = _period_of(read.session, year)
+            first, final = complete_period(read.session, own_unit(), CycleKind.REVISION, year)
             kind = CycleKind.REVISION if first < year <= final else CycleKind.NEW_PLAN
             return CycleDefaults(_default_values(year, kind, first, final), frozenset(), None)
         return CycleDefaults(
@@ -196,32 +181,6 @@ def _form_defaults(read: Reading, source_code: str) -> CycleDefaults:
     return CycleDefaults(values, frozenset(units), last)
 
 
-def _period_of(session: Session, year: int) -> tuple[int, int]:
-    """Return the nearest period of the served unit's plans or, if it has none, the year's national period."""
-    first = year - (year - PERIOD_START) % PLAN_YEARS
-    return nearest_period(session, own_unit(), year) or (first, first + PLAN_YEARS - 1)
-
-
-def _chosen_period(session: Session, form: OpeningForm) -> tuple[int, int]:
-    """Return the period that was typed. Years left empty follow from the kind of cycle and its fiscal year."""
-    year = form.fiscal_year
-    first = form.plan_from or 0
-    last = form.plan_to or 0
-    if first or form.kind == CycleKind.NEW_PLAN:
-        first = first or year
-        return first, last or first + PLAN_YEARS - 1
-    first, known_last = _period_of(session, year)
-    last = last or known_last
-    if not first <= year <= last:
-        message = _(
-            "The plan to revise covers %(first)s–%(last)s. Enter a fiscal year in that period, or choose a new plan.",
-            first=format_year(first),
-            last=format_year(last),
-        )
-        form.add_error("fiscal_year", message)
-    return first, last
-
-
 def _usual_criteria(read: Reading) -> str:
     """Return the default source of the criteria, which is a circular unless all deciding positions are filled."""
     deciding = filter_filled_positions(read.session, CRITERIA_POSITIONS, read.now)
@@ -234,28 +193,31 @@ def _default_values(year: int, kind: CycleKind, first: int, last: int) -> dict[s
         "kind": kind.value,
         **({} if own_unit() else {"plan_from": str(first), "plan_to": str(last)}),
         "cabinet_verb": DecisionOutcome.APPROVE_WITH_OBSERVATIONS.value,
-        "notice_days": str(NOTICE_DAYS),
+        "notice_days": str(USUAL_NOTICE_DAYS),
         "ending_body": DecisionBody.CABINET.value,
     }
 
 
 def _validated_cycle(read: Reading, form: OpeningForm, chosen: Sequence[str]) -> NewCycle | None:
     """Return the cycle to open, or None after adding errors to the form."""
-    period = None
-    if form.validate():
-        period = _chosen_period(read.session, form)
-        if period[1] < period[0]:
-            form.add_error("plan_to", _("The last year of the plan must not be before the first one."))
-        _check_uniqueness(read.session, form)
+    new_cycle = _typed_cycle(read, form, chosen) if form.validate() else None
+    if new_cycle is not None and (refusal := why_not_open(read.session, new_cycle)):
+        form.refuse(refusal)
     if not chosen:
         form.bound.errors = (*form.bound.errors, no_units_error())
-    if period is None or form.errors:
-        return None
+    return None if form.errors else new_cycle
+
+
+def _typed_cycle(read: Reading, form: OpeningForm, chosen: Sequence[str]) -> NewCycle:
+    kind = CycleKind(form.kind)
+    first, last = complete_period(
+        read.session, own_unit(), kind, form.fiscal_year, first=form.plan_from, last=form.plan_to
+    )
     return NewCycle(
         fiscal_year=form.fiscal_year,
-        kind=CycleKind(form.kind),
-        plan_from=period[0],
-        plan_to=period[1],
+        kind=kind,
+        plan_from=first,
+        plan_to=last,
         units=units_for_cycle(read.session, chosen, read.now),
         cabinet_verb=DecisionOutcome(form.cabinet_verb),
         notice_days=form.notice_days,
@@ -265,28 +227,13 @@ def _validated_cycle(read: Reading, form: OpeningForm, chosen: Sequence[str]) ->
     )
 
 
-def _check_uniqueness(session: Session, form: OpeningForm) -> None:
-    if (existing := _same_cycle(session, form)) is not None:
-        message = _(
-            "There is already a cycle of this kind for this fiscal year: %(name)s (%(code)s).",
-            name=translated(existing.name),
-            code=existing.code,
-        )
-        form.add_error("fiscal_year", message)
-
-
-def _same_cycle(session: Session, form: OpeningForm) -> Cycle | None:
-    year = form.fiscal_year
-    kind = CycleKind(form.kind)
-    return find_uncancelled_cycle(
-        session, NewCycle(fiscal_year=year, kind=kind, plan_from=year, plan_to=year, units=()).code
+def _page_with_errors(read: Reading, country: Country, form: OpeningForm, chosen: Sequence[str]) -> str:
+    """Show the form again. If the cycle exists and units can still join it, the page offers that instead."""
+    existing = (
+        find_cycle(read.session, str(form.refusal.facts["code"])) if isinstance(form.refusal, CycleExists) else None
     )
-
-
-def _joinable_cycle_code(session: Session, form: OpeningForm) -> str:
-    """Return the code of an existing cycle of the same year and kind that units can still join, or ""."""
-    existing = _same_cycle(session, form) if form.values else None
-    return existing.code if existing is not None and not own_unit() and existing.state != CycleState.CLOSED else ""
+    joinable_code = existing.code if existing and not own_unit() and why_not_join(read, existing) is None else ""
+    return _page(country, form, chosen=frozenset(chosen), joinable_code=joinable_code)
 
 
 def _page(
@@ -329,10 +276,8 @@ def _review(read: Reading, country: Country, new_cycle: NewCycle, form_fields: M
         ],
         chosen=chosen,
         vacant=vacant_by_cluster(read, country, chosen),
-        # Provinces that have no office to ask for data.
-        unasked=provinces_without_data_offices(read, country, chosen),
-        # Whether the user may appoint staff throughout the country.
-        staffs=heads_country(read),
+        without_data_offices=provinces_without_data_offices(read, country, chosen),
+        may_appoint=heads_country(read),
         provinces=ngettext("%(num)d province", "%(num)d provinces", provinces),
         clusters=ngettext("%(num)d cluster", "%(num)d clusters", len(new_cycle.units) - provinces),
         form_fields=form_fields,

@@ -29,13 +29,13 @@ from web.plans.cycles.forms import (
     ReschedulingForm,
 )
 from web.plans.cycles.views import blueprint, may_manage
+from workflows.core.errors import DomainError
 from workflows.plans import commands
 from workflows.plans.models import Cycle
 from workflows.plans.process.action_preview import rescheduling_effects
 from workflows.plans.queries import CyclePage, cycle_page
 from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.schedule.rescheduling import ReschedulingPreview, preview
-from workflows.plans.states import CycleState
+from workflows.plans.schedule.rescheduling import ReschedulingPreview, preview, why_not_reschedule
 
 
 class ReschedulingQuery(Query):
@@ -114,8 +114,8 @@ def load_reschedulable_cycle(read: Reading, code: str) -> tuple[Cycle, CyclePage
     if not may_manage(read, code):
         abort(403)
     cycle = get_cycle(read.session, code)
-    if cycle.state != CycleState.ISSUED:
-        abort(409)
+    if refusal := why_not_reschedule(cycle):
+        raise refusal
     return cycle, cycle_page(read.session, code, now=read.now, working_days=directory().working_days)
 
 
@@ -136,13 +136,11 @@ def _validated_change(read: Reading, cycle: Cycle, form: ReschedulingForm) -> Re
     """Return the preview of the requested change, or None if the form has errors."""
     if form.errors:
         return None
-    result = preview(read.session, cycle, step=form.step, due=form.due, now=read.now, unit=form.unit_code)
-    if result.new_due == result.old_due:
-        form.add_error(
-            "due", _("The new date is the same as the current one: %(date)s.", date=long_date(result.old_due))
-        )
+    try:
+        return preview(read.session, cycle, step=form.step, due=form.due, now=read.now, unit=form.unit_code)
+    except DomainError as refusal:
+        form.refuse(refusal)
         return None
-    return result
 
 
 def _page(cycle: Cycle, page: CyclePage, form: ReschedulingForm) -> str:

@@ -30,10 +30,10 @@ from web.plans.cycles.board import BoardFilter, BoardQuery, BoardView, build_boa
 from web.plans.cycles.labels import STATUS_TONES, CellLabeller, current_step_label, set_back_lines
 from web.processes.tasks.assignees import describe_candidate_positions
 from workflows.organization.authority import may_perform
-from workflows.organization.structure.installation_scope import served_units
 from workflows.plans import commands
 from workflows.plans.commands import CYCLE_PROCESS
 from workflows.plans.errors import PlanNotFound
+from workflows.plans.process.join_open_cycle import missing_units
 from workflows.plans.queries import (
     ACTIVE,
     Board,
@@ -45,8 +45,9 @@ from workflows.plans.queries import (
     cycles,
 )
 from workflows.plans.queries.review.meetings import decided_in_cycle
-from workflows.plans.schedule.cycle_permissions import is_own_cycle, may_cancel, may_open_cycle
-from workflows.plans.schedule.cycles import find_cycle, get_cycle
+from workflows.plans.schedule.cycle_permissions import may_cancel, may_manage_cycle, may_open_cycle
+from workflows.plans.schedule.cycles import get_cycle
+from workflows.plans.schedule.rescheduling import why_not_reschedule
 from workflows.plans.states import CycleState, PlanLevel, is_action_key
 from workflows.plans.tracking.plan_status import SETBACK_STATUSES
 
@@ -154,7 +155,7 @@ def calendar(code: str) -> str:
             **frame,
             dues=_group_equal_dues(dues),
             reissues=sum(len(due.reissues) for due in dues),
-            may_reschedule=may_manage(read, code) and page.summary.state == CycleState.ISSUED,
+            may_reschedule=may_manage(read, code) and why_not_reschedule(get_cycle(read.session, code)) is None,
             unit_titles={unit.unit: translated(unit.title) for unit in page.units},
             names=directory().names_then(read.session, actors),
             capacity_title=cache(lambda capacity: directory().capacity_title(read.session, capacity)),
@@ -190,23 +191,18 @@ def may_manage_all_cycles() -> bool:
 
 def may_manage(read: Reading, code: str) -> bool:
     """Return whether the signed-in person may reschedule this cycle's steps and add units to it."""
-    if may_manage_all_cycles():
-        return True
-    cycle = find_cycle(read.session, code)
-    return cycle is not None and is_own_cycle(read.session, current_user.actor.groups, cycle)
+    return may_manage_cycle(read.session, current_user.actor.groups, code)
 
 
 def cycle_header_context(read: Reading, code: str) -> dict[str, object]:
     """Return the template context for the header of every cycle page."""
     page = cycle_page(read.session, code, now=read.now, working_days=directory().working_days)
-    served = served_units(read.session, read.now)
     cycle = get_cycle(read.session, code)
     return {
         "page": page,
         "cycle": page.summary,
         "now": read.now,
-        "may_join": may_manage(read, code)
-        and (served is None or bool(served - {member.unit for member in page.units})),
+        "may_join": may_manage(read, code) and bool(missing_units(read.session, cycle, read.now)),
         "cycle_id": cycle.id,
         "projects_url": url_for("ranking.cycle_projects", cycle_id=cycle.id)
         if is_action_key(code)

@@ -13,8 +13,9 @@ from dataclasses import dataclass
 from typing import Final
 
 from engine import UnitOfWork
+from workflows.core.errors import ensure_possible
 from workflows.core.jobs.queue import QueueRunner
-from workflows.participation.committees.errors import InvalidAgenda, InvalidEntry, NotWaiting, PageOutdated, WrongStage
+from workflows.participation.committees.errors import InvalidEntry, NotWaiting, PageOutdated
 from workflows.participation.committees.models import (
     OPEN_STAGES,
     AgendaItem,
@@ -31,9 +32,9 @@ from workflows.participation.committees.pending_items import (
     pending_items_of,
 )
 from workflows.participation.committees.permissions import get_agenda_item, writable_meeting
+from workflows.participation.committees.possible_actions import why_not_add_item, why_not_rearrange, why_not_remove_item
 from workflows.participation.committees.seats import MAX_LINE_LENGTH
 
-MAX_ITEMS: Final = 100
 MAX_TEXT: Final = 20_000
 PACK_RETENTION: Final = dt.timedelta(days=365)
 
@@ -93,8 +94,8 @@ def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int, *, seen: str | N
     since.
     """
     meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
-    if (item := get_agenda_item(meeting, item_id)).outcome and not item.source.startswith(FREE_ITEM_PREFIX):
-        raise WrongStage
+    item = get_agenda_item(meeting, item_id)
+    ensure_possible(why_not_remove_item(meeting, item))
     if seen not in {None, item.notes_hash}:
         raise PageOutdated
     meeting.items.remove(item)
@@ -122,15 +123,13 @@ def refresh_item_versions(uow: UnitOfWork, meeting_id: int, item_id: int | None 
 
 def order_pack(uow: UnitOfWork, meeting_id: int) -> None:
     """Queue a pack with the current version of every item. After the first resolution, the pack stays as it is."""
-    if writable_meeting(uow, meeting_id, *OPEN_STAGES).has_resolved:
-        raise WrongStage
+    ensure_possible(why_not_rearrange(writable_meeting(uow, meeting_id, *OPEN_STAGES)))
     refresh_item_versions(uow, meeting_id)
     PackJob.enqueue(uow, PackOrder(meeting_id), key=str(meeting_id))
 
 
 def _append_item(uow: UnitOfWork, meeting: Meeting, pending_item: PendingItem) -> None:
-    if len(meeting.items) >= MAX_ITEMS:
-        raise InvalidAgenda
+    ensure_possible(why_not_add_item(meeting))
     if pending_item.task:  # The lock keeps the step before it from being taken back at the same moment.
         uow.tasks.hold(pending_item.task.id)
     item = AgendaItem(

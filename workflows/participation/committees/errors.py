@@ -44,11 +44,28 @@ class WrongStage(DomainError):
     user_message = N_("The meeting is at another stage, or the item already has a resolution. Check its page.")
 
 
+class AlreadyResolved(WrongStage):
+    """The meeting has passed a resolution."""
+
+    code = "meeting_already_resolved"
+    user_message = N_(
+        "The meeting has passed a resolution, so it can no longer be postponed or cancelled. Submit its minutes; the "
+        "other items then wait for the next meeting."
+    )
+
+
 class InvalidAgenda(DomainError):
     """An agenda needs 1 to 100 items."""
 
     code = "meeting_agenda_invalid"
     user_message = N_("An agenda needs 1 to 100 items. Add or remove items.")
+
+
+class EmptyAgenda(InvalidAgenda):
+    """The agenda has no item."""
+
+    code = "meeting_agenda_empty"
+    user_message = N_("The agenda is empty. Add an item before you issue the notice.")
 
 
 class ShortNotice(DomainError):

@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork
 from workflows.core.calendar import day_of, read_calendar
 from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.errors import ensure_possible
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.bodies import DecisionBody
@@ -27,12 +28,12 @@ from workflows.participation.committees.errors import (
     InvalidClosingTime,
     InvalidNumber,
     InvalidSeats,
-    WrongStage,
 )
 from workflows.participation.committees.minutes_signer import minutes_signer_position
 from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, MeetingStage
 from workflows.participation.committees.permissions import secretary_position, writable_meeting
-from workflows.participation.committees.process import CALL, HOLD, MEETING, check_notice, lock_meeting_at_step
+from workflows.participation.committees.possible_actions import why_not_rearrange, why_notice_is_short
+from workflows.participation.committees.process import CALL, HOLD, MEETING, lock_meeting_at_step
 from workflows.participation.committees.quorum_and_votes import Presence
 from workflows.participation.committees.seats import MAX_LINE_LENGTH, committee_name, copy_seats, refresh_holders
 from workflows.participation.stakeholders.permissions import access_of
@@ -124,7 +125,8 @@ def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
 
 def call(uow: UnitOfWork, meeting_id: int) -> None:
     """Issue the notice of the meeting and queue its pack."""
-    order_pack(uow, meeting_id)
+    if why_not_rearrange(lock_meeting_at_step(uow, meeting_id, CALL)) is None:
+        order_pack(uow, meeting_id)
     _complete_step(uow, meeting_id, CALL)
 
 
@@ -165,8 +167,8 @@ def _move_due_date(uow: UnitOfWork, meeting: Meeting) -> None:
 
 
 def _lock_unresolved_meeting(uow: UnitOfWork, meeting_id: int) -> Meeting:
-    if (meeting := writable_meeting(uow, meeting_id, *OPEN_STAGES)).has_resolved:
-        raise WrongStage
+    meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
+    ensure_possible(why_not_rearrange(meeting))
     return meeting
 
 
@@ -181,4 +183,4 @@ def _apply_schedule(uow: UnitOfWork, meeting: Meeting, schedule: Schedule) -> No
     meeting.starts = schedule.starts
     meeting.place = validate_text(schedule.place, "place", MAX_LINE_LENGTH, required=True)
     meeting.reason = validate_text(schedule.reason, "reason", MAX_REASON_LENGTH)
-    check_notice(meeting, meeting.called_on or day_of(uow.now))
+    ensure_possible(why_notice_is_short(meeting, meeting.called_on or day_of(uow.now)))

@@ -16,13 +16,15 @@ from engine import InstanceState, UnitOfWork
 from workflows.core.calendar import day_of
 from workflows.core.database.handler_context import ActorContext
 from workflows.core.database.payloads import dump_payload
+from workflows.core.errors import DomainError, ensure_possible
 from workflows.core.form_values import text
 from workflows.organization.assignees import COMMITTEE_MEETING
 from workflows.participation.committees.agenda import validate_text
-from workflows.participation.committees.errors import InvalidAgenda, NotHeld, ShortNotice, WrongStage
+from workflows.participation.committees.errors import WrongStage
 from workflows.participation.committees.minutes_format import current_format
 from workflows.participation.committees.models import OPEN_STAGES, Meeting, MeetingStage, digest
 from workflows.participation.committees.permissions import lock_meeting, writable_meeting
+from workflows.participation.committees.possible_actions import why_not_issue_notice, why_not_submit_minutes
 from workflows.participation.committees.seats import refresh_holders
 from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, Contract, Ground, Reason, Required
@@ -56,10 +58,11 @@ def lock_meeting_at_step(uow: UnitOfWork, meeting_id: int, action: Action) -> Me
     return meeting
 
 
-def check_notice(meeting: Meeting, called_on: dt.date) -> None:
-    """Raise `ShortNotice` if the notice period is too short and the meeting gives no reason."""
-    if (meeting.day - called_on).days < meeting.rules.notice_days and not meeting.reason:
-        raise ShortNotice(field="reason")
+def why_not_complete(meeting: Meeting, action: Action | None, today: dt.date) -> DomainError | None:
+    """Return why the task of one of the meeting's actions cannot be completed yet, or None if it can."""
+    if action is CALL:
+        return why_not_issue_notice(meeting, today)
+    return why_not_submit_minutes(meeting) if action is HOLD else None
 
 
 def _prepare(_acting: ActorContext, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
@@ -67,11 +70,10 @@ def _prepare(_acting: ActorContext, meeting: Meeting, _event: engine.events.Task
 
 
 def _issue_notice(acting: ActorContext, meeting: Meeting, _event: engine.events.TaskCompleted) -> None:
-    if not meeting.items:
-        raise InvalidAgenda
+    today = day_of(acting.now)
+    ensure_possible(why_not_issue_notice(meeting, today))
     meeting.stage = MeetingStage.CALLED
-    meeting.called_on = day_of(acting.now)
-    check_notice(meeting, meeting.called_on)
+    meeting.called_on = today
     refresh_holders(acting.session, meeting)
 
 
@@ -80,9 +82,7 @@ def _convene(_acting: ActorContext, meeting: Meeting, _event: engine.events.Task
 
 
 def _submit_minutes(acting: ActorContext, meeting: Meeting, _event: engine.events.TaskCompleted) -> None:
-    # The chair is set when attendance is recorded.
-    if not meeting.chair:
-        raise NotHeld
+    ensure_possible(why_not_submit_minutes(meeting))
     meeting.stage = MeetingStage.SIGNING
     meeting.recorded_by = acting.actor.id
     meeting.correction = ""
@@ -96,8 +96,7 @@ def _sign(acting: ActorContext, meeting: Meeting, event: engine.events.TaskCompl
     if text(event.variables, "outcome") != "sign":
         meeting.correction = validate_text(text(event.variables, "comment"), "comment", required=True)
         return
-    if not meeting.chair:
-        raise NotHeld
+    ensure_possible(why_not_submit_minutes(meeting))
     meeting.stage = MeetingStage.SIGNED
     meeting.signed_by = acting.actor.id
     meeting.signed_at = acting.now

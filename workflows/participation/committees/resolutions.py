@@ -14,12 +14,14 @@ from dataclasses import dataclass, replace
 from engine import Task, TaskNotActive, UnitOfWork, attest
 from workflows.core.calendar import day_of
 from workflows.core.database.payloads import dump_payload
+from workflows.core.errors import ensure_possible
 from workflows.core.form_values import text
 from workflows.participation.committees import errors
 from workflows.participation.committees.agenda import validate_text
 from workflows.participation.committees.models import AgendaItem, Meeting, Resolution
 from workflows.participation.committees.pending_items import DEFER, PendingItem, pending_item_version, pending_items_of
 from workflows.participation.committees.permissions import get_agenda_item, secretary_position
+from workflows.participation.committees.possible_actions import why_not_record_attendance, why_not_resolve
 from workflows.participation.committees.process import HOLD, lock_meeting_at_step
 from workflows.participation.committees.quorum_and_votes import Presence, Votes, check_votes, count_quorum
 from workflows.participation.committees.seats import MAX_LINE_LENGTH, refresh_holders
@@ -56,8 +58,7 @@ def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, 
     meeting = lock_meeting_at_step(uow, meeting_id, HOLD)
     if seen not in {None, meeting.attendance_hash}:
         raise errors.PageOutdated
-    if meeting.day > day_of(uow.now):
-        raise errors.NotHeld
+    ensure_possible(why_not_record_attendance(meeting, day_of(uow.now), is_in_session=True))
     refresh_holders(uow.session, meeting)
     voted = {seat for item in meeting.items if (resolution := item.resolution) for seat in resolution.attending}
     attending = set()
@@ -144,9 +145,10 @@ def resolve(
     `answers` holds the `outcome` and the other answers to the task's form. Without `votes`, nobody objected.
     """
     meeting, item = _writable_item(uow, meeting_id, item_id, None)
-    if item.outcome:
-        raise errors.WrongStage
-    pending_item, task = _lock_pending_item(uow, meeting, item)
+    pending_item = pending_items_of(uow, meeting).get(item.id)
+    task = _lock_task(uow, pending_item)
+    ensure_possible(why_not_resolve(meeting, item, pending_item_version(uow, pending_item) if pending_item else None))
+    assert pending_item is not None
     _check_procedure(meeting, item, votes)
     if (outcome := text(answers, "outcome")) not in pending_item.outcomes:
         raise errors.InvalidEntry(field="outcome")
@@ -184,26 +186,16 @@ def _writable_item(uow: UnitOfWork, meeting_id: int, item_id: int, seen: str | N
     return meeting, item
 
 
-def _lock_pending_item(uow: UnitOfWork, meeting: Meeting, item: AgendaItem) -> tuple[PendingItem, Task | None]:
-    """Return an agenda item's pending item and its locked task.
-
-    The item must still be pending in the version that was presented to the committee.
-    """
-    if (pending_item := pending_items_of(uow, meeting).get(item.id)) is None:
-        raise errors.NotWaiting
+def _lock_task(uow: UnitOfWork, pending_item: PendingItem | None) -> Task | None:
+    """Lock and return the task that waits for the resolution of a pending item, if it has one."""
     try:
-        task = uow.tasks.hold(pending_item.task.id) if pending_item.task else None
+        return uow.tasks.hold(pending_item.task.id) if pending_item and pending_item.task else None
     except TaskNotActive as error:
         raise errors.NotWaiting from error
-    if pending_item_version(uow, pending_item) != item.shown:
-        raise errors.ItemChanged
-    return pending_item, task
 
 
 def _check_procedure(meeting: Meeting, item: AgendaItem, votes: Votes | None) -> None:
     """Raise an error unless the item has a quorum, a chair who takes part and a valid vote."""
-    if not meeting.chair:
-        raise errors.NotHeld
     if not (quorum := meeting.quorum(item)).is_met:
         raise errors.NoQuorum
     if (item.chair or meeting.chair) not in quorum.voters:

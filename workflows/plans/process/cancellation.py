@@ -18,11 +18,17 @@ from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.instance_trees import cancel_tree, lock_active_tree
 from workflows.organization.positions.capacities import Directory
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.errors import CancellationTooLate, ClusterInputSent, CycleRefused, NotCancellable, ReasonRequired
+from workflows.plans.errors import (
+    CancellationTooLate,
+    ClusterInputSent,
+    CycleOutdated,
+    NotCancellable,
+    ReasonRequired,
+)
 from workflows.plans.models import ClusterInput, Cycle, Document, PaperRecord, PlanStep
 from workflows.plans.models.exchange import IssuedFile
 from workflows.plans.process.irreversible_steps import is_irreversible
-from workflows.plans.process.join_open_cycle import ADOPT_CRITERIA_STEP, ensure_joinable, review_instance_id
+from workflows.plans.process.join_open_cycle import ADOPT_CRITERIA_STEP, review_instance_id, why_not_start_plans
 from workflows.plans.review.cancelled_cycles import lock_separate_reviews
 from workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mark_plan_cancelled
 from workflows.plans.schedule.cycle_permissions import may_cancel
@@ -76,10 +82,8 @@ def cancel_plan(uow: UnitOfWork, plan_key: str, reason: str) -> None:
         cancel_cycle(uow, cycle.code, reason)
         return
     tree = _lock_or_refuse(uow, plan.process_instance_id)
-    try:
-        ensure_joinable(uow, cycle)
-    except CycleRefused as error:
-        raise NotCancellable from error
+    if refusal := why_not_start_plans(uow, cycle):  # The plan must be able to start again.
+        raise refusal if isinstance(refusal, CycleOutdated) else NotCancellable
     _ensure_nothing_issued(uow, Document.id == plan.id, PlanStep.document_id == plan.id)
     _ensure_no_cluster_input(session, plan)
     plan.review_stage = ReviewStage.FINAL

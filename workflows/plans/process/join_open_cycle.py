@@ -17,10 +17,10 @@ from sqlalchemy.orm import Session
 from engine import InstanceState, TaskFilter
 from workflows.core.calendar import end_of
 from workflows.core.form_values import as_day, day, rows, text
-from workflows.organization.geography import NATION
+from workflows.organization.geography import NATION, clusters, provinces
 from workflows.organization.roles import CYCLE_MANAGER
-from workflows.organization.structure.installation_scope import planner_of, served_unit_code
-from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
+from workflows.organization.structure.installation_scope import planner_of, served_unit_code, served_units
+from workflows.plans.errors import CalendarRefused, CycleNotJoinable, CycleOutdated, CycleRefused, NoUnitMissing
 from workflows.plans.models import Cycle, CycleDue, Document
 from workflows.plans.review.national_review import awaited_plan
 from workflows.plans.rules.steps import calendar_row, calendar_steps_for
@@ -68,26 +68,38 @@ def proposed_dates(session: Session, cycle: Cycle, now: dt.datetime) -> list[dic
     ]
 
 
-def ensure_joinable(read: UnitOfWork, cycle: Cycle) -> None:
-    """Check that more units can join a cycle.
+def why_not_join(read: UnitOfWork, cycle: Cycle) -> CycleRefused | CycleOutdated | None:
+    """Return why no unit can join a cycle now, or None if one can."""
+    if refusal := why_not_start_plans(read, cycle):
+        return refusal
+    return None if missing_units(read.session, cycle, read.now) else NoUnitMissing(cycle=cycle.code)
 
-    Raises:
-        CycleRefused: The cycle is ended or paused, or is closed and has no plan that can start again.
-        CycleOutdated: The cycle runs on process versions that do not support adding units.
-    """
+
+def missing_units(session: Session, cycle: Cycle, now: dt.datetime) -> set[str]:
+    """Return the served units that have no plan in a cycle. In a closed cycle, only cancelled plans count."""
+    served = served_units(session, now)
+    units = {*provinces(), *clusters()} if served is None else set(served)
+    if cycle.state == CycleState.CLOSED:
+        units &= restartable_plans(session, cycle).keys()
+    return units - cycles.participating_units(session, cycle)
+
+
+def why_not_start_plans(read: UnitOfWork, cycle: Cycle) -> CycleRefused | CycleOutdated | None:
+    """Return why a cycle cannot start further plans, or None if it can. A closed one can restart cancelled plans."""
     instance = read.instances.get(str(cycle.process_instance_id))
-    has_closed = cycle.state == CycleState.CLOSED and instance.state is InstanceState.COMPLETED
-    if has_closed and restartable_plans(read.session, cycle) and review_instance_id(read, cycle) is None:
-        return
-    if cycle.state == CycleState.CLOSED or instance.state is not InstanceState.ACTIVE:
-        raise CycleRefused(f"Expected a cycle under way, but {cycle.code} is {instance.state}.", cycle=cycle.code)
-    if cycle.state != CycleState.ISSUED:
-        return
+    if read.instances.find(process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code, state="suspended", limit=1):
+        return CycleNotJoinable(cycle=cycle.code)
     review_id = review_instance_id(read, cycle)
-    if not _has_element(read, instance.id, "units_joined") or (
-        review_id is not None and not _has_element(read, review_id, "plans_joined")
-    ):
-        raise CycleOutdated(cycle=cycle.code)
+    if cycle.state == CycleState.CLOSED:
+        can_reopen = instance.state is InstanceState.COMPLETED and review_id is None
+        return None if can_reopen and restartable_plans(read.session, cycle) else CycleNotJoinable(cycle=cycle.code)
+    if instance.state is not InstanceState.ACTIVE:
+        return CycleNotJoinable(cycle=cycle.code)
+    if cycle.state != CycleState.ISSUED:
+        return None
+    cycle_knows_joining = _has_element(read, instance.id, "units_joined")
+    review_knows_joining = review_id is None or _has_element(read, review_id, "plans_joined")
+    return None if cycle_knows_joining and review_knows_joining else CycleOutdated(cycle=cycle.code)
 
 
 def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], calendar: object = ()) -> None:
@@ -107,7 +119,8 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
         str(cycle.process_instance_id), CYCLE_JOINED_AUDIT_KIND, audit_entry, element_id=None
     )  # locks the cycle
     session.refresh(cycle)
-    ensure_joinable(uow, cycle)
+    if refusal := why_not_join(uow, cycle):
+        raise refusal
     ensure_served(session, units, uow.now)
     members = cycles.units_of(session, cycle)
     if not units or not cycles.participating_units(session, cycle).isdisjoint(unit.unit for unit in units):
@@ -199,13 +212,7 @@ def _set_unit_dates(
 
 
 def review_instance_id(read: UnitOfWork, cycle: Cycle) -> str | None:
-    """Return the ID of the national review's instance, or None if the review has ended.
-
-    Raises:
-        CycleRefused: The review is paused.
-    """
-    if read.instances.find(process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code, state="suspended", limit=1):
-        raise CycleRefused(f"Expected a review under way, but that of {cycle.code} is paused.", cycle=cycle.code)
+    """Return the ID of the national review's running instance, or None if there is none."""
     instances = read.instances.find(
         process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code, state="active", limit=1
     )

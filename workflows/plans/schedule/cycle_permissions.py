@@ -19,7 +19,7 @@ from workflows.organization.roles import CYCLE_MANAGER
 from workflows.organization.structure.installation_scope import plans_for_served_unit, served_units, staffed_units
 from workflows.plans.errors import CycleRefused
 from workflows.plans.models import Cycle
-from workflows.plans.schedule.cycles import UnitOfCycle, units_of
+from workflows.plans.schedule.cycles import UnitOfCycle, find_cycle, units_of
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -28,6 +28,14 @@ if TYPE_CHECKING:
 def may_open_cycle(session: Session, groups: Collection[str]) -> bool:
     """Return whether these positions may open a cycle."""
     return may_perform("start", groups) or plans_for_served_unit(session, groups)
+
+
+def may_manage_cycle(session: Session, groups: Collection[str], code: str) -> bool:
+    """Return whether these positions may reschedule a cycle's steps and add units to it."""
+    if may_perform("start", groups):
+        return True
+    cycle = find_cycle(session, code)
+    return cycle is not None and is_own_cycle(session, groups, cycle)
 
 
 def is_own_cycle(session: Session, groups: Collection[str], cycle: Cycle) -> bool:

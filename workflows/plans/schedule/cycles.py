@@ -21,7 +21,16 @@ from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.organization.units import cluster_at, get_unit
-from workflows.plans.errors import CalendarRefused, CycleRefused, PlanNotFound, ReasonRequired
+from workflows.plans.errors import (
+    CalendarRefused,
+    CycleExists,
+    CycleRefused,
+    PeriodFixed,
+    PeriodReversed,
+    PlanNotFound,
+    ReasonRequired,
+    YearOutsidePeriod,
+)
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document
 from workflows.plans.rules.steps import calendar_row, calendar_steps_for
 from workflows.plans.schedule.cancelled_records import IS_RESTARTABLE, reset_cycle, reset_plan, restartable_plans
@@ -100,12 +109,6 @@ def find_cycle(session: Session, code: str) -> Cycle | None:
     return session.scalar(select(Cycle).where(Cycle.code == code))
 
 
-def find_uncancelled_cycle(session: Session, code: str) -> Cycle | None:
-    """Return the cycle that occupies a code, or None if a cycle can be opened with it."""
-    cycle = find_cycle(session, code)
-    return cycle if cycle is not None and cycle.state != CycleState.CANCELLED else None
-
-
 def get_cycle(session: Session, code: str) -> Cycle:
     """Return a cycle by its code.
 
@@ -118,6 +121,28 @@ def get_cycle(session: Session, code: str) -> Cycle:
     return cycle
 
 
+def why_not_open(session: Session, new: NewCycle) -> CycleRefused | None:
+    """Return why a cycle with these years cannot be opened now, or None if it can.
+
+    A cancelled cycle can start again. Plans that were submitted before its cancellation fix its period, and do not
+    start again.
+    """
+    if new.plan_to < new.plan_from:
+        return PeriodReversed()
+    if new.kind is CycleKind.REVISION and not new.plan_from <= new.fiscal_year <= new.plan_to:
+        return YearOutsidePeriod(first_year=new.plan_from, last_year=new.plan_to)
+    cycle = find_cycle(session, new.code)
+    if cycle is None:
+        return None
+    if cycle.state != CycleState.CANCELLED:
+        return CycleExists(name=cycle.name, code=cycle.code)
+    submitted = set(session.scalars(select(Document.unit).where(Document.cycle_id == cycle.id, ~IS_RESTARTABLE)))
+    keeps_period = (new.plan_from, new.plan_to) == (cycle.plan_from, cycle.plan_to)
+    if submitted and not (keeps_period and any(unit.unit not in submitted for unit in new.units)):
+        return PeriodFixed(first_year=cycle.plan_from, last_year=cycle.plan_to)
+    return None
+
+
 def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datetime) -> Cycle:
     """Store a cycle with its units, or reuse a cancelled one. The caller starts its process in the same transaction.
 
@@ -126,16 +151,14 @@ def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datet
     """
     locked = select(Cycle).filter_by(code=new.code).with_for_update().execution_options(populate_existing=True)
     cycle = session.scalar(locked)
-    if cycle is not None and not _can_start_again(session, cycle, new):
-        raise CycleRefused(f"Expected a new cycle, but {new.code} exists.", cycle=new.code)
+    if refusal := why_not_open(session, new):
+        raise refusal
     if not new.units:
         raise CycleRefused("Expected at least one province or cluster, but none was chosen.")
     if new.cabinet_verb not in CABINET_VERBS:
         raise CycleRefused(f"Expected the cabinet to approve or note, but got {new.cabinet_verb}.")
     if new.ending_body not in ENDING_BODIES:
         raise CycleRefused(f"Expected ก.น.บ. or cabinet to be able to end a plan, but got {new.ending_body}.")
-    if not new.plan_from <= new.plan_to:
-        raise CycleRefused("Expected a plan period that ends after it began, but it does not.")
     if cycle is None:
         # No batch of national review has been formed yet.
         cycle = Cycle(code=new.code, fiscal_year=new.fiscal_year, kind=new.kind, bundle=0)
@@ -156,16 +179,6 @@ def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datet
     add_units(session, cycle, new.units, joining=0)
     describe_subjects(session, {cycle.code: cycle.name})
     return cycle
-
-
-def _can_start_again(session: Session, cycle: Cycle, new: NewCycle) -> bool:
-    """Return whether a cycle was cancelled. Plans submitted before then fix its period, and do not start again."""
-    if cycle.state != CycleState.CANCELLED:
-        return False
-    query = select(Document.unit).where(Document.cycle_id == cycle.id, ~IS_RESTARTABLE)
-    finished = set(session.scalars(query))
-    keeps_period = (new.plan_from, new.plan_to) == (cycle.plan_from, cycle.plan_to)
-    return not finished or (keeps_period and any(unit.unit not in finished for unit in new.units))
 
 
 def add_units(session: Session, cycle: Cycle, units: Iterable[UnitOfCycle], *, joining: int) -> list[CycleUnit]:

@@ -1,13 +1,33 @@
-"""Finds the period of the plan that a cycle of one province or cluster revises."""
+"""Finds the period of the plan that a cycle writes or revises."""
 
 from __future__ import annotations
+
+from typing import Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import Cycle, Document
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
-from workflows.plans.states import VOID_STATES, DocumentState
+from workflows.plans.states import VOID_STATES, CycleKind, DocumentState
+
+PLAN_YEARS: Final = 5
+_PERIOD_START: Final = 2566  # The first year of one national plan period. The others follow without gaps.
+
+
+def complete_period(
+    session: Session, unit: str, kind: CycleKind, year: int, *, first: int | None = None, last: int | None = None
+) -> tuple[int, int]:
+    """Return the first and last year of a cycle's plan. Years that are not given follow from its kind and year.
+
+    A revision belongs to the nearest period of the unit's plans or, if it has none, to the year's national period.
+    """
+    if first or kind is CycleKind.NEW_PLAN:
+        first = first or year
+        return first, last or first + PLAN_YEARS - 1
+    national_first = year - (year - _PERIOD_START) % PLAN_YEARS
+    known_first, known_last = nearest_period(session, unit, year) or (national_first, national_first + PLAN_YEARS - 1)
+    return known_first, last or known_last
 
 
 def nearest_period(session: Session, unit: str, year: int) -> tuple[int, int] | None:

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import CalendarPeriod, end_of, period_due_moment, read_calendar
 from workflows.core.hooks import Hook
 from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.errors import CalendarRefused
+from workflows.plans.errors import CalendarNotBinding, CalendarRefused, DateUnchanged
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
 from workflows.plans.rules.steps import calendar_steps_for
 from workflows.plans.schedule.cycles import find_cycle_due
@@ -72,6 +72,11 @@ class ReissuedDate:
 
 DATE_REISSUED: Final = Hook[Callable[[Session, ReissuedDate, dt.datetime], None]]("date reissued")
 """Runs after the tasks have their new due dates, in the same transaction."""
+
+
+def why_not_reschedule(cycle: Cycle) -> CalendarNotBinding | None:
+    """Return why the dates of a cycle cannot be rescheduled now, or None if they can."""
+    return None if cycle.state == CycleState.ISSUED else CalendarNotBinding(cycle=cycle.code)
 
 
 def find_following_tasks(session: Session, cycle: Cycle, step: str, unit: str = "") -> list[FollowingTask]:
@@ -162,11 +167,14 @@ def preview(
 
     Raises:
         CalendarRefused: The cycle has no such step.
+        DateUnchanged: The step already has this date.
     """
     row = find_cycle_due(session, cycle, step, unit)
     if row is None:
         raise CalendarRefused(f"Expected a step of the calendar, but {step!r} is not one.", steps=step)
     new_due = end_of(due)
+    if new_due == row.due:
+        raise DateUnchanged(date=due)
     moved = find_moved_tasks(session, cycle, step, due, unit)
     earlier, later = _other_dates(session, cycle, step, unit)
     return ReschedulingPreview(

@@ -28,7 +28,7 @@ from workflows.core.money import is_implausible
 from workflows.install import units_for_cycle
 from workflows.organization.geography import NATION
 from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.schedule.cycles import find_uncancelled_cycle
+from workflows.plans.schedule.cycles import why_not_open
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleKind
 
@@ -74,8 +74,9 @@ class ActionPlanOpeningForm(UnitsForm):
 
     @override
     def check(self, read: Reading, /) -> None:
-        if find_uncancelled_cycle(read.session, action_cycle(self.fiscal_year).code):
-            self.add_error("fiscal_year", _("This fiscal year already has an action plan. Find it under Plans."))
+        units = units_for_cycle(read.session, self.chosen, read.now)
+        if refusal := why_not_open(read.session, action_cycle(self.fiscal_year, units)):
+            self.show_refusal(refusal)
         if self.number and not self.date:
             self.add_error("date", _("Enter the date of the circular too."))
 

@@ -26,9 +26,10 @@ from web.plans.cycles.unit_picker import UNITS_ID
 from web.plans.working_copy import plan_url_arguments
 from workflows.budget.action_plans.process.opening import action_cycle, set_envelope
 from workflows.plans.content.storage.working_copy import get_writable_plan
+from workflows.plans.errors import CycleExists
 from workflows.plans.models import Document
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
-from workflows.plans.schedule.cycles import find_uncancelled_cycle
+from workflows.plans.schedule.cycles import why_not_open
 from workflows.plans.states import is_action_key
 
 blueprint = Blueprint("action_plans", __name__, url_prefix="/action-plans")
@@ -52,7 +53,7 @@ def new() -> tuple[str, int]:
     with reading() as read:
         _require_cycle_opener(read)
         year = OpeningQuery().year or fiscal_year(read.now) + 1
-        while find_uncancelled_cycle(read.session, action_cycle(year).code):
+        while isinstance(why_not_open(read.session, action_cycle(year)), CycleExists):
             year += 1
         return _render_opening(ActionPlanOpeningForm(read, year))
 

@@ -1,98 +1,162 @@
-"""Reads the editor of a proposal, with its evidence files.
-
-A `Request` is a project's budget request in an action plan, whereas `request` is the HTTP request. Its `part` is 1 for
-key projects and 2 for others, and `works` is the project's main kind of work.
-"""
+"""The form of one proposal: this year's budget request, and its evidence of readiness."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import fields, replace
-from typing import Any
+from typing import Any, NamedTuple
 
 import orjson
-from flask import request
 from flask_babel import gettext as _
-from werkzeug.datastructures import FileStorage
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
 
+from engine import UnitOfWork
 from web.budget.action_plans.rules.forms import SentFacts
-from web.core.http.uploads import UploadProblem
-from web.core.inputs import Action, ByKey, Code, Flag, Many
-from web.core.record_forms import conflict_message
+from web.core.composition import composition
+from web.core.http.uploads import describe_file_refusal
+from web.core.inputs import ByKey, Code, Many
+from web.core.record_forms import Checkbox, Choice, FileField, Form, Text, Upload, conflict_message
+from web.core.record_forms.field_set import Submission
 from web.core.text.translated_names import translated
-from web.core.text.typed_text import too_long_message
-from workflows.budget.action_plans.proposals.editing import MAX_MINISTRY_LENGTH, RequestChanged
+from workflows.budget.action_plans.proposals import editing
+from workflows.core.errors import DomainError
+from workflows.core.files.errors import FileRefused
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.objects.annual_values import Request
-from workflows.plans.content.objects.codec import from_plain
+from workflows.plans.content.objects.annual_values import Evidence, Request
+from workflows.plans.content.objects.codec import from_plain, to_json
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rule_facts import Works
+from workflows.plans.content.objects.rule_facts import Facts, Works
 from workflows.plans.content.objects.tree import Content
 from workflows.processes.decision_tables.contracts import PROJECT_INPUTS
 
+_OTHER_PROJECTS = 2
+_PARTS = {1: _l("Part 1: key projects"), _OTHER_PROJECTS: _l("Part 2: other necessary projects")}
 
-class ProposalForm(Action):
-    """The submitted editor and its errors."""
 
-    seen = Code()
-    part = Code()
-    flagship = Flag()
-    administration = Flag()
+class EvidenceFields(NamedTuple):
+    """The keys of the two fields that add evidence on one topic."""
+
+    note: str
+    file: str
+
+
+class ProposalForm(Form):
+    """Edits a budget request. Only what differs from the request as the page showed it is saved.
+
+    Args:
+        shown: The request with which the form opens.
+        topics: The topics of evidence that the rules ask for. The empty topic, for other evidence, is always added.
+    """
+
+    part = Choice(_l("Part of the action plan"), _PARTS)
+    flagship = Checkbox(_l("Flagship: a change or cancellation needs regional or national approval"))
+    administration = Checkbox(_l("Administration budget"))
+    ministry = Text(
+        _l("Request from a ministry"),
+        limit=editing.MAX_MINISTRY_LENGTH,
+        required=False,
+        hint=_l("Name the ministry only if it is to pay. The request then stays outside the envelope."),
+        attributes={"list": "ministries"},
+    )
     facts = SentFacts()
-    notes = ByKey("note.")
+    seen = Code()
+    sent_notes = ByKey("note.")
     removed_evidence = Many(str, name="remove")
 
-    def __init__(self) -> None:
-        self.errors: list[UploadProblem] = []
+    def __init__(self, shown: Request, topics: Iterable[str]) -> None:
+        super().__init__({name: getattr(shown, name) for name in editing.FIELDS})
+        self.shown = shown
+        self.evidence: dict[str, EvidenceFields] = {}
+        # A page that was opened before the rules' results changed can send further topics.
+        for topic in dict.fromkeys([*topics, "", *list(self.sent_notes)[: editing.MAX_EVIDENCE]]):
+            self._add_evidence_fields(topic)
 
-    def uploads(self) -> dict[str, FileStorage]:
-        """Return the chosen evidence files by topic."""
-        return {topic: upload for topic in self.notes if (upload := request.files.get(f"file.{topic}"))}
+    def _add_evidence_fields(self, topic: str) -> None:
+        keys = self.evidence[topic] = EvidenceFields(f"note_{len(self.evidence)}", f"file.{topic}")
+        label = _("Note, such as a letter's number and date")
+        self.add(
+            keys.note, Text(label, limit=editing.MAX_NOTE_LENGTH, required=False, one_of=True, name=f"note.{topic}")
+        )
+        self.add(keys.file, Upload(_("File"), required=False))
 
-    def refuse(self, field: str, message: str) -> None:
-        """Record an error at a field."""
-        self.errors.append(UploadProblem(field, message))
+    @property
+    @override
+    def html_id(self) -> str:
+        return "request"
 
-    def show_conflict(self, conflict: RequestChanged, seen: Request) -> Request:
-        """Show a colleague's conflicting value as an error at its field.
+    @property
+    def shown_json(self) -> str:
+        """The value of the input `seen`."""
+        return to_json(replace(self.shown, evidence=())).decode()
 
-        Return `seen` updated with that value, so that the next save no longer conflicts.
-        """
-        field = str(conflict.facts["field"])
-        stored = str(conflict.facts["stored"] or "")
-        value = translated(PROJECT_INPUTS["works"].choices.get(stored, "")) if field == "works" else stored
-        self.refuse(field, conflict_message(value))
-        if field == "works":
-            return replace(seen, facts=replace(seen.facts, works=Works(stored) if stored else None))
-        return replace(seen, ministry=stored)
+    def file_of(self, topic: str) -> FileField:
+        """Return the file input of a topic."""
+        return next(file for file in self.files if file.key == self.evidence[topic].file)
 
-    def text(self, field: str, max_length: int) -> str:
-        """Return a field's text, and record an error if it is too long."""
-        text = request.form.get(field, "").strip()
-        if len(text) > max_length:
-            self.refuse(field, too_long_message(len(text), max_length))
-        return text
+    def chosen_facts(self, suggested: Facts) -> Facts:
+        """Return the answers to the eligibility questions that the page shows."""
+        return self.facts if self.is_submitted else suggested
 
-    def original_request(self) -> Request:
-        """Return the request as the page showed it."""
+    @override
+    def submission(self) -> Submission:
+        """Put a request that names no part among the other projects, and take over what the page showed."""
         try:
-            return from_plain(Request, orjson.loads(self.seen))
+            self.shown = from_plain(Request, orjson.loads(self.seen))
         except (orjson.JSONDecodeError, ContentRefused):
-            self.refuse("request", _("Check the entries and save again."))
-            return Request()
+            self.problems.append(_("Check the entries and save again."))
+        return {"part": [str(_OTHER_PROJECTS)], **super().submission()}
 
-    def submitted_request(self) -> Request:
-        """Return the request as it was filled in."""
-        return Request(
-            part=1 if self.part == "1" else 2,
+    def save(self, uow: UnitOfWork, plan_key: str, uid: str) -> None:
+        """Save the request and its evidence."""
+        if uploads := [file.value.stored for file in self.files if file.value]:
+            editing.record_uploads(uow, plan_key, uploads, quota=composition().settings.plan_quota)
+        typed = Request(
+            part=self.part,
             flagship=self.flagship,
-            ministry=" ".join(self.text("ministry", MAX_MINISTRY_LENGTH).split()),
+            ministry=" ".join(self.ministry.split()),
             administration=self.administration,
-            facts=self.facts,
+        )
+        edit = editing.RequestEdit(
+            {name: value for name, value in _changed_fields(self.shown, typed).items() if name in editing.FIELDS},
+            _changed_fields(self.shown.facts, self.facts),
+            added_evidence=[self._added_evidence(topic) for topic in self.evidence],
+            removed_evidence_keys=self.removed_evidence,
+            shown_requests={uid: self.shown},
+        )
+        editing.edit_requests(uow, plan_key, [uid], edit)
+
+    @override
+    def show_refusal(self, error: DomainError) -> None:
+        if isinstance(error, editing.RequestChanged):
+            self._show_conflict(str(error.facts["field"]), str(error.facts["stored"] or ""))
+        elif isinstance(error, FileRefused):
+            self.problems.append(describe_file_refusal(error, ""))
+        else:
+            super().show_refusal(error)
+
+    def _show_conflict(self, key: str, stored: str) -> None:
+        """Show a colleague's value, and count it as seen, so that the next save replaces it."""
+        if key == "works":
+            self.add_error(key, conflict_message(translated(PROJECT_INPUTS["works"].choices.get(stored, ""))))
+            self.shown = replace(self.shown, facts=replace(self.shown.facts, works=Works(stored) if stored else None))
+        else:
+            self.add_error(key, conflict_message(stored))
+            self.shown = replace(self.shown, ministry=stored)
+
+    def _added_evidence(self, topic: str) -> Evidence:
+        keys = self.evidence[topic]
+        evidence = Evidence(topic=topic, note=self.values[keys.note])
+        if (file := self.values[keys.file]) is None:
+            return evidence
+        stored = file.stored
+        return replace(
+            evidence, file_name=file.name, sha256=stored.sha256, size=stored.size, media_type=stored.media_type
         )
 
 
-def changed_fields(old: Any, new: Any) -> dict[str, Any]:
+def _changed_fields(old: Any, new: Any) -> dict[str, Any]:
     """Return the new values of the fields in which two dataclasses differ."""
     return {
         field.name: getattr(new, field.name)

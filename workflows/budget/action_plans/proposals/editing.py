@@ -52,6 +52,7 @@ class AdministrationToMinistry(DomainError):
     """Expected either the administration budget or a request to a ministry, but got both; clear one."""
 
     code = "administration_to_ministry"
+    fields = ("ministry", "text")
     user_message = N_("The administration budget cannot be requested from a ministry. Clear one.")
 
 
