@@ -8,10 +8,10 @@ import pytest
 
 from engine import DiagramSteps, EngineConfig, InstanceState, Ports, Rehearsal, validate
 from tests.support.processes.building_block_runs import Weekdays, play_pieces
-from web.processes.drafts.views import new_diagram
 from web.processes.editor.building_blocks import READY_BLOCKS
 from workflows.core.calendar import BANGKOK
 from workflows.install import rules
+from workflows.processes.drafts.new_process import new_diagram
 
 
 def _process(*names: str) -> dict[str, bytes]:

@@ -19,13 +19,10 @@ from web.core.text.translated_names import translated
 from web.organization.accounts.unattended_tasks import UnattendedTask, find_unattended_tasks
 from web.processes.repairs.page import instance_title
 from web.processes.repairs.values import InstanceValues
-from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
+from workflows.notifications.new_tasks.unsignable import excludes_those_at_work, find_unsignable_tasks
 from workflows.organization.directory.vacancies import filter_existing_positions
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import split_group
-from workflows.organization.safeguards.excluded_people import (
-    excluded_people,
-)
 from workflows.plans.tracking.waiting_for import PendingStep, WaitKind, find_pending_steps
 from workflows.processes.repairs.task_reassignment import missing_assignment_variables
 
@@ -129,7 +126,7 @@ def _unsignable_task_row(read: Reading, task: Task) -> StrandedPlanRow:
     reason = no_signer_message(
         task.name,
         directory().group_title(read.session, position),
-        has_excluded=bool(excluded_people(read.session, task)),
+        has_excluded=excludes_those_at_work(read, task),
     )
     page_url = url_for("processes.instance", instance_id=instance.id)
     remedy_url = url_for("staffing.show", position=position, order=1)

@@ -6,8 +6,6 @@ running instance) and a change request (any other administrative change).
 
 from __future__ import annotations
 
-from collections.abc import Collection
-
 from flask import flash
 from flask_babel import gettext as _
 from flask_login import current_user
@@ -27,7 +25,6 @@ from workflows.processes.repairs import (
     list_repair_requests,
     with_current_state,
 )
-from workflows.simulation.test_runs.scenarios import remove_changed_scenarios
 
 
 def may_approve(*authors: str | None) -> bool:
@@ -38,21 +35,6 @@ def may_approve(*authors: str | None) -> bool:
 def may_approve_repair(read: Reading, author: str) -> bool:
     """Return whether the user may approve a repair. Its requester may do so only if nobody else can."""
     return author != current_user.person_id or is_exempt_from_approval(read.session, author)
-
-
-def approve_draft(
-    uow: UnitOfWork, draft_id: int, *, revision: int, note: str = "", confirmed: Collection[str] = ()
-) -> Draft:
-    """Approve a proposal. If it restores an earlier version, the test scenarios that it undoes are set aside.
-
-    Raises:
-        NotAuthorized: The actor proposed or edited it, and is not the only administrator.
-        DeploymentRejected: The proposal no longer passes the deployment checks.
-    """
-    if uow.proposals.goes_back_to(draft_id) is not None:
-        remove_changed_scenarios(uow, draft_id)
-    single = composition().settings.single_administrator
-    return uow.proposals.approve(draft_id, revision=revision, note=note, single=single, confirmed=confirmed)
 
 
 def waiting_proposals(read: Reading) -> list[Draft]:

@@ -51,7 +51,9 @@ from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.thai import canonical
 from workflows.notifications.acting_orders import notify_of_early_end, notify_of_order
 from workflows.organization.delegation.absences import (
+    absences_ended_by_return,
     absences_of,
+    coverable_positions,
     end_absence,
     first_uncovered_period,
     orders_for_absences,
@@ -61,11 +63,10 @@ from workflows.organization.delegation.absences import (
     record_absence,
     uncovered_positions,
 )
-from workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRefused
+from workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRefused, UnknownRecord
 from workflows.organization.models import Absence
 from workflows.organization.positions.dates import end_of_day, last_day, start_of_day
 from workflows.organization.positions.substitutes import eligible_now_or_later
-from workflows.organization.positions.term_history import find_term_cut
 from workflows.organization.roles import role_of, split_group
 
 # The form field at which to show each `why` code of a refused absence.
@@ -142,6 +143,15 @@ class AbsenceForm(Form):
         )
 
     @override
+    def questions(self, read: Reading, /) -> list[str]:
+        """Say before saving which positions stay uncovered. The command refuses a substitute who can cover none."""
+        start = max(start_of_day(self.start), read.now)
+        covered = coverable_positions(read.session, current_user.person_id, self.substitute, start)
+        held = positions_held_by(read.session, current_user.person_id, start)
+        uncovered = [position for position in held if position not in covered] if covered else []
+        return [*super().questions(read), *([_uncovered_message(read, uncovered)] if uncovered else [])]
+
+    @override
     def show_refusal(self, error: DomainError) -> None:
         if not isinstance(error, AbsenceRefused | OrderRefused | PeriodRefused):
             super().show_refusal(error)
@@ -203,11 +213,6 @@ def go() -> str | tuple[str, int] | Response:
         warnings = barred_signer_warnings(
             uow, positions_held_by(uow.session, person_id, cover_start), [absence.substitute_id]
         )
-        if unstaffed := uncovered_positions(uow.session, absence, cover_start):
-            titles = ", ".join(directory().group_titles(uow.session, unstaffed).values())
-            warnings.append(
-                _("Nobody covers your work as %(positions)s, because your colleague is not eligible.", positions=titles)
-            )
         return start <= uow.now, describe_substitute(uow, absence), warnings
 
     handed_over = form.submit(save_absence)
@@ -236,19 +241,14 @@ def back(absence_id: int) -> Response:
         session = uow.session
         now = uow.now
         person_id = current_user.person_id
-        absences = absences_of(session, person_id)
-        ending = next((absence for absence in absences if absence.id == absence_id), None) or abort(404)
-        shortened = [absence for absence in absences if find_term_cut(session, absence) is not None]
-        if ending.valid_to is not None and ending.valid_to <= now and ending not in shortened:
-            abort(409)
-        earlier = [absence for absence in shortened if absence.valid_from <= now] if ending.valid_from <= now else []
-        # After a return, shortened absences need no substitute either.
-        for absence in dict.fromkeys([ending, *earlier]):
+        for absence in absences_ended_by_return(session, person_id, absence_id, now):
             _end_and_notify(uow, absence, now, str(_("came back")))
         return bool(orders_without_absence(session, positions_held_by(session, person_id, now), now))
 
     try:
         has_other_orders = transact(record_return)
+    except UnknownRecord:
+        abort(404)
     except PeriodRefused:
         abort(409)
     if has_other_orders:
@@ -324,6 +324,7 @@ def _page(read: Reading, form: AbsenceForm) -> str:
         order_numbers={order.absence_id: canonical(order.number) for order in absence_orders if order.number},
         heads_office=_heads_office(positions),
         gaps=gaps,
+        uncovered=_uncovered_messages(read, absences),
         planned_ends=planned,
         current=_current(read, [absence for absence in absences if absence.id in planned]),
         orders=[
@@ -335,6 +336,26 @@ def _page(read: Reading, form: AbsenceForm) -> str:
         covers_gap=bool(AbsenceQuery().gap),
         end_forms={order.id: EndTermForm("order", order.id, _("came back")) for order in orders},
     )
+
+
+def _uncovered_messages(read: Reading, absences: Sequence[Absence]) -> dict[int, str]:
+    """Return the warning for each present or future absence that leaves a position uncovered."""
+    messages = {}
+    for absence in absences:
+        start = max(absence.valid_from, read.now)
+        is_over = absence.valid_to is not None and absence.valid_to <= start
+        if not is_over and (positions := uncovered_positions(read.session, absence, start)):
+            messages[absence.id] = _uncovered_message(read, positions)
+    return messages
+
+
+def _uncovered_message(read: Reading, positions: Sequence[str]) -> str:
+    message = _(
+        "Nobody covers your work as %(positions)s, because this colleague may not act in that position. Its tasks "
+        "wait for your return, unless you name somebody else.",
+        positions=", ".join(directory().group_titles(read.session, positions).values()),
+    )
+    return str(message)
 
 
 def _heads_office(positions: Sequence[str]) -> bool:

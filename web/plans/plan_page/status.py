@@ -18,7 +18,7 @@ from web.core.display.signers import decision_skipped_by, skipped_by
 from web.core.text import labels
 from web.core.text.formatting import bangkok_date, clock_time, describe_received_overdue, long_date, weekday_date
 from web.core.text.translated_names import translated
-from workflows.core.calendar import urgency_sort_key, was_overdue_on_arrival
+from workflows.core.calendar import is_late, urgency_sort_key, was_overdue_on_arrival
 from workflows.organization.bodies import DecisionBody
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import latest_valid_decision
@@ -46,6 +46,7 @@ class Wait:
     since: dt.datetime
     due: dt.datetime | None
     waited_days: int
+    is_late: bool
     late_days: int
     days_left: int
     task_id: str  # The ID of a task that the user may complete, or empty.
@@ -56,11 +57,6 @@ class Wait:
     def arrived_overdue(self) -> bool:
         """Whether the task was already overdue on arrival. If so, `late_days` counts from its arrival."""
         return was_overdue_on_arrival(self.due, self.since)
-
-    @property
-    def is_late(self) -> bool:
-        """Whether the task arrived in time and is now at least one working day overdue."""
-        return bool(self.late_days) and not self.arrived_overdue
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,6 +98,7 @@ def external_waits(page: PlanPage, context: WaitContext) -> Iterator[Wait]:
                 since=pending.since,
                 due=pending.due,
                 waited_days=context.count_working_days(pending.since, context.now),
+                is_late=is_late(pending.due, pending.since, context.now),
                 late_days=context.count_working_days(since, context.now) if since else 0,
                 days_left=context.count_working_days(context.now, since) if since else 0,
                 task_id="",
@@ -242,6 +239,7 @@ def _combine_into_wait(step_tasks: Sequence[StepView], context: WaitContext) -> 
         since=since,
         due=most_urgent.due,
         waited_days=context.count_working_days(since, context.now),
+        is_late=is_late(most_urgent.due, since, context.now),
         late_days=most_urgent.working_days_late,
         days_left=most_urgent.working_days_left,
         task_id=user_task_ids[0] if user_task_ids else "",

@@ -113,6 +113,8 @@ def _mark_waits_for_others(plan_map: ProcessMap, waits: Sequence[Wait]) -> None:
 
 
 def _due_notes(wait: Wait) -> list[Note]:
+    if wait.is_late and not wait.late_days:  # It was due before the present days off.
+        return [Note(_("Late"), "late")]
     if wait.is_late:
         return [Note(ngettext("%(num)d working day late", "%(num)d working days late", wait.late_days), "late")]
     return [Note(_("by %(date)s", date=short_date(wait.due)), "active")] if wait.due else []

@@ -1,8 +1,4 @@
-"""Determines who may approve a proposal, for the pages on which a process draft is proposed.
-
-A draft needs the approval of an administrator who is not one of its authors. Editing or proposing a draft makes an
-administrator an author.
-"""
+"""Names the administrators who may approve a draft, for the pages on which it is edited and proposed."""
 
 from __future__ import annotations
 
@@ -11,12 +7,11 @@ from dataclasses import dataclass
 
 from flask_login import current_user
 
-from engine import Draft, DraftChanged, DraftState, InvalidArgument, UnitOfWork
+from engine import Draft
 from web.core.composition import Reading, composition, directory, reading
 from web.processes.blueprint import blueprint
-from workflows.organization.approvals.notices import approvers
 from workflows.organization.geography import NATION
-from workflows.organization.safeguards.last_administrator import can_sign_in
+from workflows.processes.drafts import approvers
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,46 +35,18 @@ def find_draft_approvers(read: Reading, draft: Draft | None = None) -> DraftAppr
 
     The result is None in an installation with a single administrator.
     """
-    if approves_alone():
+    possible = approvers.possible_approvers(read, draft, current_user.person_id)
+    if possible is None:
         return None
-    authors = set(read.drafts.authors(draft.id) if draft is not None else ())
-    administrators = can_sign_in(read.session, approvers(read.session, read.now))
-    is_last_approver = bool(administrators & authors) and administrators - authors == {current_user.person_id}
-    if not is_last_approver and (draft is None or draft.state is DraftState.EDITING):
-        authors.add(current_user.person_id)
-    names = directory().names_of(read.session, administrators)
-    approver_names = sorted(names[person_id] for person_id in administrators - authors)
-    author_names = sorted(names[person_id] for person_id in administrators & authors)
-    return DraftApprovers(approver_names, author_names, is_last_approver)
+    names = directory().names_of(read.session, possible.approvers | possible.authors)
+    approver_names = sorted(names[person_id] for person_id in possible.approvers)
+    author_names = sorted(names[person_id] for person_id in possible.authors)
+    return DraftApprovers(approver_names, author_names, possible.is_last_approver)
 
 
-def adopt_draft(uow: UnitOfWork, draft_id: int, revision: int, *, has_read: bool) -> Draft:
-    """Let one author take responsibility for the whole draft, if nobody could otherwise approve it.
-
-    Raises:
-        DraftChanged: The draft now has a possible approver.
-        InvalidArgument: The author has not confirmed reading the changes.
-    """
-    possible_approvers = find_draft_approvers(uow, uow.drafts.get(draft_id))
-    if possible_approvers is None or possible_approvers.names:
-        raise DraftChanged(revision=revision)
-    if not has_read:
-        raise InvalidArgument("Expected a confirmation that the changes were read, but there is none.", field="read")
-    return uow.proposals.adopt(draft_id, revision=revision)
-
-
+@blueprint.app_template_global()
 def editors_before_last_approver(draft_id: int) -> list[str]:
     """Return the other administrators' names if all of them have edited a draft and the current user has not."""
-    if composition().settings.single_administrator:
-        return []
     with reading() as read:
-        editors = read.drafts.editors(draft_id)
-        if not editors or current_user.person_id in editors:
-            return []
-        if read.drafts.get(draft_id).state is not DraftState.EDITING:
-            return []
-        others = can_sign_in(read.session, approvers(read.session, read.now)) - {current_user.person_id}
-        return sorted(directory().names_of(read.session, others).values()) if others <= editors else []
-
-
-blueprint.add_app_template_global(editors_before_last_approver)
+        editors = approvers.editors_before_last_approver(read, draft_id, current_user.person_id)
+        return sorted(directory().names_of(read.session, editors).values()) if editors else []

@@ -5,10 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 from flask import flash, redirect, render_template, url_for
+from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
+from engine import UnitOfWork
 from web.core.composition import reading
 from web.core.inputs import Action, Code, Parameter
 from web.core.permissions import expect
@@ -16,11 +18,13 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Form
 from web.processes.blueprint import blueprint
-from web.processes.drafts.comments import CommentRefused, load_draft_comments, save_comment
+from web.processes.drafts.comments import load_draft_comments
 from web.processes.drafts.file_pages import is_background_request
 from web.processes.drafts.forms import CommentForm, ReplyForm
 from web.processes.inputs import StepQuery
+from web.processes.text.diagrams import steps_by_file
 from workflows.organization.roles import ADMINISTRATOR
+from workflows.processes.drafts.comments import add_comment, answer_comment
 
 
 class CommentTarget(Action):
@@ -49,13 +53,16 @@ def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
     form: CommentForm | ReplyForm = (
         comments.new_form() if target.comment is None else ReplyForm(instance=target.comment)
     )
-    try:
-        saved = form.submit(
-            lambda uow: save_comment(uow, draft_id, form.text, step=target.step, answers=target.comment)
-        )
-    except CommentRefused as error:
-        return _render_comments(draft_id, target.step, form, str(error)), 422
-    if saved is None:
+
+    def save(uow: UnitOfWork) -> None:
+        if target.comment is not None:
+            answer_comment(uow, draft_id, target.comment, form.text)
+            return
+        with force_locale("th"):  # The step's name is stored.
+            _file, step_name = steps_by_file(uow.drafts.files(draft_id)).get(target.step, ("", target.step))
+        add_comment(uow, draft_id, form.text, step=target.step, step_name=step_name)
+
+    if form.submit(save) is None:
         return _render_comments(draft_id, target.step, form, form.errors[0].message), form.status
     if is_background_request():
         return _render_comments(draft_id, target.step)

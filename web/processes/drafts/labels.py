@@ -20,11 +20,11 @@ from engine import (
     NotAuthorized,
     Severity,
 )
+from web.core.error_pages.field_errors import specific_error_message
 from web.core.text.translated_names import translated
 from web.processes.drafts.approvers import approves_alone
-from web.processes.drafts.comments import CommentsOpen
-from web.processes.test_runs.scenarios import ScenariosChanged
 from web.processes.text.findings import DescribedProblem
+from workflows.core.errors import DomainError
 from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
 from workflows.simulation.test_runs.scenarios import SET_ASIDE
 
@@ -88,10 +88,8 @@ def refusal_message(error: Exception) -> str:
         if all(problem.rule in NEED_GROUNDS for problem in error.problems if problem.severity is Severity.ERROR):
             return str(_("Nothing is approved yet: confirm the legal change for each step that it concerns."))
         return str(_("Fix the validation errors listed below first."))
-    if isinstance(error, CommentsOpen):
-        return str(_("A comment at a step has no answer yet. It is listed below: have it answered, then approve."))
-    if isinstance(error, ScenariosChanged):
-        return str(_("A scenario gives a different result: fix the draft, or accept what has changed."))
+    if isinstance(error, DomainError):
+        return specific_error_message(error)
     if isinstance(error, NotAuthorized):
         return str(_("Another administrator has to approve it: you cannot approve what you proposed or edited."))
     return str(_MISSING_INPUT_MESSAGES[_missing_input(error)])

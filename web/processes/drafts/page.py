@@ -32,7 +32,6 @@ from web.processes.drafts.forms import NOTE_LABELS, DraftActionForm, NewDraftFor
 from web.processes.drafts.impact import AffectedProcess, VersionUsage, affected_processes, older_versions_in_use
 from web.processes.drafts.labels import EVENTS, STATES, describe_violation
 from web.processes.drafts.outdated_drafts import NewerVersion, describe_newer_version
-from web.processes.drafts.presence import other_users_present
 from web.processes.drafts.step_notes import step_notes
 from web.processes.inputs import ShowAllQuery
 from web.processes.test_runs.coverage import tested_bundle, unreached_steps
@@ -41,7 +40,10 @@ from web.processes.text.diagrams import diagrams_in
 from web.processes.text.findings import DescribedProblem, describe_problems
 from web.processes.text.grouped_findings import grouped_findings
 from web.processes.text.lanes import analyse_lanes
+from workflows.core.errors import DomainError
 from workflows.organization.assignees import PLANNING_PROCESSES
+from workflows.processes.drafts.presence import people_present
+from workflows.simulation.test_runs.draft_approval import why_not_approve, why_not_propose
 
 DRAFTS_PER_PAGE: Final = 50
 _OPEN_STATES: Final = (DraftState.PROPOSED, DraftState.APPROVED, DraftState.EDITING)
@@ -64,6 +66,7 @@ class DraftPage:
     # For display: grouped by cause for the author, and in full for the approver.
     findings: Sequence[DescribedProblem]
     may_approve: bool
+    refusal: DomainError | None  # Why the draft cannot be proposed or approved now.
     approver: str  # The name of the current user.
     possible_approvers: DraftApprovers | None
     grounds: str  # The legal change that the proposal cites.
@@ -133,6 +136,13 @@ def render_draft_list(error_message: str = "", form: NewDraftForm | None = None)
         )
 
 
+def other_users_present(read: Reading, draft_ids: Sequence[int]) -> dict[int, list[str]]:
+    """Return the names of the other users who have each draft open."""
+    present = people_present(read, draft_ids, without=current_user.person_id)
+    names = directory().names_of(read.session, {person for people in present.values() for person in people})
+    return {draft_id: [names.get(person, person) for person in people] for draft_id, people in present.items()}
+
+
 def render_draft_page(
     read: Reading, draft_id: int, *, error_message: str = "", form: DraftActionForm | ProposalForm | None = None
 ) -> str:
@@ -160,6 +170,7 @@ def render_draft_page(
         problems=problems,
         findings=grouped_findings(read, validated, files) if draft.state is DraftState.EDITING else problems,
         may_approve=may_approve(*read.drafts.authors(draft_id)),
+        refusal=(why_not_propose if draft.state is DraftState.EDITING else why_not_approve)(read, draft_id),
         approver=names.get(current_user.person_id, ""),
         possible_approvers=find_draft_approvers(read, draft),
         grounds=read.proposals.grounds(draft_id),
@@ -205,7 +216,7 @@ def _offers_form(page: DraftPage, form: DraftActionForm | ProposalForm) -> bool:
         return state is DraftState.EDITING and not page.has_blocking_errors
     if form.instance == "withdraw":
         return state is DraftState.APPROVED
-    is_blocked = form.instance == "approve" and (page.newer_version is not None or page.has_blocking_errors)
+    is_blocked = form.instance == "approve" and (page.newer_version or page.has_blocking_errors or page.refusal)
     return state is DraftState.PROPOSED and page.may_approve and not is_blocked
 
 

@@ -1,13 +1,11 @@
 """The pages on which somebody begins and proposes a draft of a process, and a second person approves it.
 
-A draft begins from a version or, for a new process, from a diagram with only a start event. It gets a name that differs
-from the other drafts of its process, and its author is told about those drafts. Its scenarios (saved test runs) must
-still give the expected results when it is proposed and approved.
+A draft begins from a version, from uploaded files or from a diagram with only a start event. Its scenarios are replayed
+before it is proposed and before it is approved.
 """
 
 from __future__ import annotations
 
-import secrets
 from collections.abc import Callable
 from dataclasses import dataclass
 from itertools import count
@@ -17,7 +15,6 @@ from flask import flash, redirect, render_template, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from markupsafe import escape
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -37,48 +34,29 @@ from web.core.composition import Reading, composition, directory, reading, trans
 from web.core.http.request_limits import takes_files
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
-from web.core.permissions.approvals import approve_draft
 from web.core.permissions.route_guards import requires_role
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
-from web.processes.drafts.approvers import adopt_draft
-from web.processes.drafts.comments import CommentsOpen, require_answers
 from web.processes.drafts.forms import DraftActionForm, NewDraftForm, ProposalForm
 from web.processes.drafts.labels import refusal_message
 from web.processes.drafts.outdated_drafts import MergeChoice, update_outdated_draft
-from web.processes.drafts.page import render_draft_list, render_draft_page
-from web.processes.drafts.presence import record_presence
+from web.processes.drafts.page import other_users_present, render_draft_list, render_draft_page
 from web.processes.drafts.uploads import diagrams_for_editor, has_upload, read_upload
 from web.processes.drafts.whole_versions import APPROVED, PROPOSED
 from web.processes.inputs import RevisionAction
-from web.processes.test_runs.scenarios import ScenariosChanged, ensure_scenarios_pass
+from web.processes.test_runs.scenarios import replay_scenarios
 from web.processes.text.findings import describe_problems
+from workflows.core.errors import DomainError
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
+from workflows.processes.drafts.approvers import adopt_draft
+from workflows.processes.drafts.new_process import new_diagram
+from workflows.processes.drafts.presence import record_presence
+from workflows.simulation.test_runs import draft_approval
 from workflows.simulation.test_runs.scenarios import inherit_scenarios
 
 _OPEN_STATES: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
 _MAX_OTHER_DRAFTS: Final = 3
-
-_EMPTY_DIAGRAM_XML: Final = """<?xml version="1.0" encoding="UTF-8"?>
-<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL" \
-xmlns:bpmndi="http://www.omg.org/spec/BPMN/20100524/DI" xmlns:dc="http://www.omg.org/spec/DD/20100524/DC" \
-xmlns:saanphaen="https://saanphaen.org/schema/1.0" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" \
-xmlns:modeler="http://camunda.org/schema/modeler/1.0" id="definitions-{key}" \
-targetNamespace="https://saanphaen.org/process" modeler:executionPlatform="Camunda Cloud" \
-modeler:executionPlatformVersion="8.6.0">
-  <bpmn:process id="{key}" name="{name}" isExecutable="true">
-    <bpmn:startEvent id="start" />
-  </bpmn:process>
-  <bpmndi:BPMNDiagram id="diagram">
-    <bpmndi:BPMNPlane id="plane" bpmnElement="{key}">
-      <bpmndi:BPMNShape id="start_shape" bpmnElement="start">
-        <dc:Bounds x="180" y="160" width="36" height="36" />
-      </bpmndi:BPMNShape>
-    </bpmndi:BPMNPlane>
-  </bpmndi:BPMNDiagram>
-</bpmn:definitions>
-"""
 
 _NO_DIAGRAM: Final = _l("There is no diagram in this file that can be opened. Choose a .bpmn file.")
 
@@ -109,12 +87,6 @@ def describe_other_drafts(read: Reading, draft: Draft) -> list[str]:
         )
         for other in others
     ]
-
-
-def new_diagram(name: str) -> dict[str, bytes]:
-    """Return the files of a new process with this name and a random process ID."""
-    key = f"process-{secrets.token_hex(4)}"
-    return {f"{key}.bpmn": _EMPTY_DIAGRAM_XML.format(key=key, name=escape(name)).encode()}
 
 
 @blueprint.get("/processes/drafts")
@@ -198,7 +170,7 @@ DRAFT_ACTIONS: Final[dict[str, DraftAction]] = {
         _l("Returned to its author with your reason."),
     ),
     "approve": DraftAction(
-        lambda uow, draft_id, form: approve_draft(
+        lambda uow, draft_id, form: draft_approval.approve_draft(
             uow, draft_id, revision=form.revision, note=form.note, confirmed=form.confirmed
         ),
         APPROVED,
@@ -231,26 +203,13 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
     if not form.validate():
         with reading() as read:
             return render_draft_page(read, draft_id, error_message=form.errors[0].message, form=form), form.status
-
-    def perform(uow: UnitOfWork) -> None:
-        DRAFT_ACTIONS[act].do(uow, draft_id, form)
-        if act == "approve":
-            require_answers(uow, draft_id)
-
     try:
         if act == "approve":
-            ensure_scenarios_pass(draft_id)
-        transact(perform)
+            replay_scenarios(draft_id)
+        transact(lambda uow: DRAFT_ACTIONS[act].do(uow, draft_id, form))
     except (DraftChanged, DraftNotEditable):
         return _report_conflict(draft_id, form)
-    except (
-        InvalidArgument,
-        DeploymentRejected,
-        NotAuthorized,
-        DraftOvertaken,
-        CommentsOpen,
-        ScenariosChanged,
-    ) as error:
+    except (InvalidArgument, DeploymentRejected, NotAuthorized, DraftOvertaken, DomainError) as error:
         with reading() as read:
             return render_draft_page(read, draft_id, error_message=refusal_message(error), form=form), 422
     flash(str(DRAFT_ACTIONS[act].success_message), "done")
@@ -271,11 +230,11 @@ def propose_draft(draft_id: int) -> Response | tuple[str, int]:
             return render_draft_page(read, draft_id, form=form), 422
     details = form.details()
     try:
-        ensure_scenarios_pass(draft_id)
-        transact(lambda uow: uow.proposals.propose(draft_id, revision=revision, **details))
+        replay_scenarios(draft_id)
+        transact(lambda uow: draft_approval.propose_draft(uow, draft_id, revision=revision, **details))
     except (DraftChanged, DraftNotEditable):
         return _report_conflict(draft_id, form)
-    except (InvalidArgument, DeploymentRejected, ScenariosChanged) as error:
+    except (InvalidArgument, DeploymentRejected, DomainError) as error:
         with reading() as read:
             return render_draft_page(read, draft_id, error_message=refusal_message(error), form=form), 422
     flash(str(PROPOSED), "done")
@@ -287,9 +246,10 @@ def propose_draft(draft_id: int) -> Response | tuple[str, int]:
 @describe_route(_l("Who else has a draft open"), expect.RECORD_ADMINS)
 def present_at_draft(draft_id: int) -> str:
     """Record that the user has a draft open, and show who else has it open."""
-    return render_template(
-        "processes/_present.html", names=transact(lambda uow: record_presence(uow, draft_id)), draft_id=draft_id
-    )
+    transact(lambda uow: record_presence(uow, draft_id))
+    with reading() as read:
+        names = other_users_present(read, [draft_id]).get(draft_id, [])
+    return render_template("processes/_present.html", names=names, draft_id=draft_id)
 
 
 def _report_conflict(draft_id: int, form: DraftActionForm | ProposalForm) -> Response | tuple[str, int]:

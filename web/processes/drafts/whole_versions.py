@@ -16,10 +16,10 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Draft, DraftChanged, DraftNotEditable, DraftOvertaken, DraftState, UnitOfWork
 from web.core.composition import composition, reading, transact
-from web.core.permissions.approvals import approve_draft
 from web.core.permissions.visibility import sight
 from web.processes.drafts.approvers import approves_alone
-from web.processes.test_runs.scenarios import ScenariosChanged, ensure_scenarios_pass
+from web.processes.test_runs.scenarios import replay_scenarios
+from workflows.simulation.test_runs.draft_approval import approve_draft
 
 _PROPOSED_TO_SECOND_PERSON: Final = _l("Proposed. It is locked until a second person has reviewed it.")
 _PROPOSED_TO_SELF: Final = _l("Proposed. Check it, and approve it yourself at the end of this page.")
@@ -45,9 +45,7 @@ def submit_version(propose: Callable[[UnitOfWork], Draft]) -> Draft:
 
     draft = transact(create_proposal)
     if draft.state is DraftState.PROPOSED:
-        try:
-            ensure_scenarios_pass(draft.id)
-        except ScenariosChanged:
+        if replay_scenarios(draft.id):
             # The category "due" displays the message as a warning.
             flash(
                 _("It is proposed, but not in force: a scenario gives a different result. See below."),

@@ -45,7 +45,7 @@ from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.drafts.archives import pack_archive
-from web.processes.drafts.comments import copy_comments, load_draft_comments
+from web.processes.drafts.comments import load_draft_comments
 from web.processes.editor.building_blocks import READY_BLOCKS, blocks_for_editor, ready_blocks_for
 from web.processes.editor.diagram_submission import DiagramSubmission, read_original_diagram, read_submitted_files
 from web.processes.editor.function_help import describe_functions
@@ -68,6 +68,7 @@ from workflows.organization.positions.lane_roles import with_current_lane_names
 from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES
 from workflows.organization.translations.sources import source_texts
 from workflows.processes.definitions import building_block_files
+from workflows.processes.drafts.comments import copy_comments
 from workflows.processes.stages.marks import declares_stages
 from workflows.simulation.test_runs.scenarios import copy_scenarios
 

@@ -17,7 +17,6 @@ from werkzeug.wrappers import Response
 
 from engine import DeploymentRejected, UnitOfWork
 from web.core.composition import reading, transact
-from web.core.error_pages.field_errors import specific_error_message
 from web.core.error_pages.refused_forms import render_refusal
 from web.core.inputs import Action, Parameter
 from web.core.permissions import expect
@@ -28,11 +27,12 @@ from web.processes.test_runs.forms import (
     ScenarioForm,
 )
 from web.processes.test_runs.views import find_unchanged_trial_run
+from workflows.core.errors import DomainError
 from workflows.organization.roles import ADMINISTRATOR
+from workflows.simulation.test_runs.draft_approval import why_not_propose
 from workflows.simulation.test_runs.environment import environment_for_draft
 from workflows.simulation.test_runs.runner import play_script
 from workflows.simulation.test_runs.scenarios import (
-    ScenarioNameTaken,
     accept_outcome,
     hash_files,
     outcome_of,
@@ -45,31 +45,23 @@ from workflows.simulation.test_runs.scenarios import (
 from workflows.simulation.test_runs.storage import StoredTrialRun, begin_trial
 
 
-class ScenariosChanged(Exception):
-    """Expected each scenario to give its accepted result, but some results differ."""
-
-
-def ensure_scenarios_pass(draft_id: int) -> None:
-    """Replay a draft's scenarios with its current files.
+def replay_scenarios(draft_id: int) -> DomainError | None:
+    """Replay a draft's scenarios and store their results. Return the refusal that a changed result causes, if any.
 
     Raises:
-        ScenariosChanged: A scenario's result differs from the accepted one, as the draft's page then shows. This is not
-            raised for a revert to an earlier version, which undoes what later scenarios expect.
         DeploymentRejected: The draft fails validation.
     """
     with reading() as read:
         if not scenarios_of(read.session, draft_id):
-            return
+            return None
         files_hash = hash_files(read.drafts.files(draft_id))
         outcomes = play_scenarios(read, draft_id)
 
-    def record_outcomes(uow: UnitOfWork) -> bool:
+    def record_outcomes(uow: UnitOfWork) -> DomainError | None:
         store_outcomes(uow.session, outcomes, files_hash)
-        changed = any(scenario.differences for scenario in scenarios_of(uow.session, draft_id))
-        return changed and uow.proposals.goes_back_to(draft_id) is None
+        return why_not_propose(uow, draft_id)
 
-    if transact(record_outcomes):
-        raise ScenariosChanged
+    return transact(record_outcomes)
 
 
 class ScenarioAction(Action):
@@ -102,17 +94,11 @@ def keep_scenario(draft_id: int) -> Response | tuple[str, int]:
     if not form.validate():
         return _render_refusal(stored_run, form)
     name = " ".join(form.name.split())
-    try:
-        is_saved = transact(
-            lambda uow: save_scenario(
-                uow.session, draft_id, name, script, outcome, files_hash=files_hash, person_id=person, now=uow.now
-            )
+    if not form.submit(
+        lambda uow: save_scenario(
+            uow.session, draft_id, name, script, outcome, files_hash=files_hash, person_id=person, now=uow.now
         )
-    except ScenarioNameTaken as error:
-        form.add_error("name", f"“{name}”: {specific_error_message(error)}")
-        return _render_refusal(stored_run, form)
-    if not is_saved:
-        form.add_error("name", _("A draft has twenty scenarios at most: remove one first."))
+    ):
         return _render_refusal(stored_run, form)
     flash(_("Saved as a scenario. It is replayed before the draft is proposed and before it is approved."), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="scenarios"), code=303)
@@ -167,10 +153,11 @@ def _render_refusal(stored_run: StoredTrialRun, form: ScenarioForm) -> tuple[str
 
 def _replay_and_report(draft_id: int) -> None:
     try:
-        ensure_scenarios_pass(draft_id)
-    except ScenariosChanged:
-        flash(_("Some scenarios give different results. The changes are shown below."), "due")
+        refusal = replay_scenarios(draft_id)
     except DeploymentRejected:
         flash(_("Fix the errors before starting a test run."), "due")
+        return
+    if refusal:
+        flash(_("Some scenarios give different results. The changes are shown below."), "due")
     else:
         flash(_("All scenarios give their accepted results."), "done")

@@ -12,7 +12,13 @@ from workflows.core.calendar.commands import (
 )
 from workflows.core.calendar.counting import Count, Unit, count, end_of_period
 from workflows.core.calendar.due_dates import AreasOf, DueDates, UnitCalendar, WorkingDaysBetween, period_due_moment
-from workflows.core.calendar.lateness import late_from, urgency_sort_key, was_overdue_on_arrival
+from workflows.core.calendar.lateness import (
+    is_late,
+    is_late_in_sql,
+    late_from,
+    urgency_sort_key,
+    was_overdue_on_arrival,
+)
 from workflows.core.calendar.local_time import (
     BANGKOK,
     OFFICE_OPENS,
@@ -62,6 +68,8 @@ __all__ = [
     "end_of_period",
     "extend",
     "is_in_time",
+    "is_late",
+    "is_late_in_sql",
     "late_from",
     "moment_of",
     "period_due_moment",

@@ -6,7 +6,22 @@ An assignee is not responsible for a delay that occurred before the work reached
 from __future__ import annotations
 
 import datetime as dt
-from typing import overload
+from typing import TYPE_CHECKING, Any, overload
+
+if TYPE_CHECKING:
+    from sqlalchemy import ColumnElement, SQLColumnExpression
+
+
+def is_late(due: dt.datetime | None, received_at: dt.datetime | None, now: dt.datetime) -> bool:
+    """Return whether a due date has passed while the assignee had the work. A unit is late if any of its work is."""
+    return due is not None and due < now and not was_overdue_on_arrival(due, received_at)
+
+
+def is_late_in_sql(
+    due: SQLColumnExpression[Any], received_at: SQLColumnExpression[Any], now: object
+) -> ColumnElement[bool]:
+    """Return `is_late` as a condition on two columns."""
+    return (due < now) & (received_at <= due)
 
 
 def was_overdue_on_arrival(due: dt.datetime | None, received_at: dt.datetime | None) -> bool:
@@ -32,5 +47,5 @@ def urgency_sort_key(
     """
     if due is None:
         return 2, received_at, received_at
-    group = 0 if received_at <= due < now else 1
+    group = 0 if is_late(due, received_at, now) else 1
     return group, due, received_at

@@ -11,7 +11,7 @@ from typing import Final
 from sqlalchemy import bindparam, case, func, null, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import DaysOff, day_of, late_from
+from workflows.core.calendar import DaysOff, day_of, is_late_in_sql, late_from
 from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, IS_RUNNING, TaskDeadline
 from workflows.deadlines.overview.board_stages import COLUMNS, column_of
 from workflows.deadlines.overview.visibility import DeadlineBoardUnit, VisibleUnits, board_unit_of
@@ -104,18 +104,24 @@ class DeadlineBoard:
 
     @property
     def late(self) -> int:
-        """The number of overdue deadlines."""
-        return sum(row.late for row in self.rows)
+        """The number of deadlines that passed while a unit had the task."""
+        return sum(row.own_late for row in self.rows)
+
+    @property
+    def arrived_overdue(self) -> int:
+        """The number of deadlines that had passed before their task arrived. They make no unit late."""
+        return sum(row.arrived_overdue for row in self.rows)
 
 
 _NOW: Final = bindparam("now", type_=_DEADLINE.due.type)
+_IS_LATE: Final = is_late_in_sql(_DEADLINE.due, _DEADLINE.started_at, _NOW)
 _TOTALS_BY_STEP: Final = select(
     _DEADLINE.unit,
     _DEADLINE.process_id,
     _DEADLINE.element_id,
     func.count().label("open"),
     func.sum(case((_DEADLINE.due < _NOW, 1), else_=0)).label("late"),
-    func.sum(case((ARRIVED_OVERDUE, 1), else_=0)).label("came_late"),
+    func.sum(case((_IS_LATE, 0), (_DEADLINE.due < _NOW, 1), else_=0)).label("came_late"),
     func.min(_DEADLINE.due).label("due"),
     func.min(case((ARRIVED_OVERDUE, _DEADLINE.started_at), else_=_DEADLINE.due)).label("since"),
     func.min(case((~ARRIVED_OVERDUE, _DEADLINE.due), else_=null())).label("own_due"),

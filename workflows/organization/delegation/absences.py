@@ -17,7 +17,7 @@ from engine import SYSTEM, Actor, InstanceNotActive, Prepared, PreparedOfSome, T
 from workflows.core.database.read_cache import once_per_key
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.authority import Authority
-from workflows.organization.errors import AbsenceRefused, UnknownRecord
+from workflows.organization.errors import AbsenceRefused, PeriodRefused, UnknownRecord
 from workflows.organization.models import (
     HANDOVER_PENDING,
     Absence,
@@ -82,11 +82,7 @@ def record_absence(
     if _is_absent_during(session, person_id, start, end):
         raise AbsenceRefused(f"Expected {person_id} to be at work then, but they are away.", why="twice")
     cover_start = max(start, now)  # Past days of the absence are recorded, but nobody acts retroactively.
-    positions = [
-        position
-        for position in positions_held_by(session, person_id, cover_start)
-        if may_act_for(session, substitute_id, position, cover_start, unavailable_people=[person_id])
-    ]
+    positions = coverable_positions(session, person_id, substitute_id, cover_start)
     if not positions and substitute_id != person_id:
         _require_substitute_stays(session, substitute_id, person_id, cover_start, now)
     if substitute_id == person_id or not positions:
@@ -133,6 +129,15 @@ def record_absence(
     return absence
 
 
+def coverable_positions(session: Session, person_id: str, substitute_id: str, at: dt.datetime) -> list[str]:
+    """Return the positions of a person in which a substitute may act."""
+    return [
+        position
+        for position in positions_held_by(session, person_id, at)
+        if may_act_for(session, substitute_id, position, at, unavailable_people=[person_id])
+    ]
+
+
 def _require_substitute_stays(
     session: Session, substitute: str, person: str, cover_start: dt.datetime, now: dt.datetime
 ) -> None:
@@ -177,6 +182,26 @@ def end_absence(
     return absence
 
 
+def absences_ended_by_return(session: Session, person_id: str, absence_id: int, now: dt.datetime) -> list[Absence]:
+    """Return the absences that end if a person cancels one or comes back from it.
+
+    After a return, the absences that were cut short need no substitute either.
+
+    Raises:
+        UnknownRecord: The person has no such absence.
+        PeriodRefused: The absence is already over.
+    """
+    absences = absences_of(session, person_id)
+    ending = next((absence for absence in absences if absence.id == absence_id), None)
+    if ending is None:
+        raise UnknownRecord(f"Expected an absence, but {absence_id} was not found.", absence=absence_id)
+    shortened = [absence for absence in absences if find_term_cut(session, absence) is not None]
+    if ending.valid_to is not None and ending.valid_to <= now and ending not in shortened:
+        raise PeriodRefused("Expected an absence that is not over, but it is.")
+    earlier = [absence for absence in shortened if absence.valid_from <= now] if ending.valid_from <= now else []
+    return list(dict.fromkeys([ending, *earlier]))
+
+
 def orders_for_absences(session: Session, absence_ids: Collection[int]) -> list[ActingOrder]:
     """Return the orders by which others act during these absences."""
     return list(session.scalars(select(ActingOrder).where(ActingOrder.absence_id.in_(absence_ids))))
@@ -204,13 +229,11 @@ def positions_held_by(session: Session, person_id: str, at: dt.datetime) -> list
 
 
 def uncovered_positions(session: Session, absence: Absence, at: dt.datetime) -> list[str]:
-    """Return the positions of an absent person in which their substitute may not act."""
-    substitute_positions = {holder.position for holder in capacities_of(session, absence.substitute_id, at)}
-    return [
-        position
-        for position in positions_held_by(session, absence.person_id, at)
-        if position not in substitute_positions
-    ]
+    """Return the positions of an absent person in which neither their substitute acts, nor anybody by an order."""
+    held = positions_held_by(session, absence.person_id, at)
+    covered = {holder.position for holder in capacities_of(session, absence.substitute_id, at)}
+    covered |= {order.position for order in orders_without_absence(session, held, at) if order.valid_from <= at}
+    return [position for position in held if position not in covered]
 
 
 def absences_of(session: Session, person_id: str, *, limit: int = 50) -> list[Absence]:

@@ -82,10 +82,14 @@ def set_single_administrator(engine: ProcessEngine, *, enabled: bool) -> None:
         _SINGLE_ADMINISTRATOR[read.session.connection().engine] = enabled
 
 
+def has_single_administrator(session: Session) -> bool:
+    """Return whether the operator has set that people act alone."""
+    return _SINGLE_ADMINISTRATOR.get(session.connection().engine, False)
+
+
 def is_exempt_from_approval(session: Session, person_id: str) -> bool:
     """Return whether a person needs no approval, because of the operator's setting or as the only administrator."""
-    is_set = _SINGLE_ADMINISTRATOR.get(session.connection().engine, False)
-    return is_set or is_only_administrator(session, person_id, session.info.get("now"))
+    return has_single_administrator(session) or is_only_administrator(session, person_id, session.info.get("now"))
 
 
 def approval_mode_of(session: Session, action: str, actor: Actor) -> ApprovalMode:

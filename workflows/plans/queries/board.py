@@ -17,7 +17,7 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import late_from, was_overdue_on_arrival
+from workflows.core.calendar import is_late, late_from, was_overdue_on_arrival
 from workflows.core.database.read_cache import shared_row
 from workflows.plans.access.visibility import NATION, Sight
 from workflows.plans.models import Cycle, CycleUnit, Document
@@ -347,7 +347,13 @@ def _active_cell(facts: BoardFacts, unit: str, stage: PlanStage, pending: Pendin
     if due < facts.now:
         # A step due on Friday is late at the weekend, although no working day has passed yet.
         days_late = facts.count_working_days(since, facts.now, unit)
-        return replace(cell, state=CellState.LATE, due=due, working_days=days_late, arrived_overdue=pending.came_late)
+        return replace(
+            cell,
+            state=CellState.LATE,
+            due=due,
+            working_days=days_late,
+            arrived_overdue=not is_late(due, pending.since, facts.now),
+        )
     days_left = facts.count_working_days(facts.now, due, unit)
     state = CellState.DUE_SOON if days_left <= DUE_SOON_WORKING_DAYS else CellState.ON_TIME
     return replace(cell, state=state, due=due, working_days=days_left)

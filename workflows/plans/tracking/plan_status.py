@@ -28,7 +28,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, aliased
 
-from workflows.core.calendar import day_of, late_from, urgency_sort_key, was_overdue_on_arrival
+from workflows.core.calendar import day_of, is_late_in_sql, late_from, urgency_sort_key, was_overdue_on_arrival
 from workflows.core.fiscal_years import fiscal_year_start
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.edition_status import last_outcomes
@@ -186,7 +186,7 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
         PlanStep.cycle_id == Document.cycle_id,
         PlanStep.state == StepState.OPEN,
         PlanStep.document_id == Document.id,
-        PlanStep.due < now,
+        is_late_in_sql(PlanStep.due, PlanStep.opened_at, now) if by_own_fault else PlanStep.due < now,
     )
     step = case({stage: step for stage, (_group, step) in _REVIEWER_BY_STAGE.items()}, value=Document.review_stage)
     intake_due = (
@@ -201,7 +201,6 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
         decided = select(func.max(Decision.at)).where(Decision.document_id == Document.id, _IS_NATIONAL_DECISION)
         objected = select(func.max(PlanStep.done_at)).where(PlanStep.document_id == Document.id, _OBJECTION)
         submitted_at = func.coalesce(Document.submitted_at, Document.opened_at)
-        task = task.where(PlanStep.opened_at <= PlanStep.due)
         arrived_in_time = (
             func.coalesce(query.scalar_subquery(), submitted_at) <= review_due for query in (decided, objected)
         )

@@ -136,7 +136,16 @@ class ScenarioNameTaken(DomainError):
     """Expected a name that is free or the person's own, but somebody else saved a scenario under it."""
 
     code = "scenario_name_taken"
+    fields = ("name",)
     user_message = N_("Somebody else has saved a scenario with this name. Choose another name.")
+
+
+class TooManyScenarios(DomainError):
+    """Expected room for another scenario, but the draft has twenty."""
+
+    code = "too_many_scenarios"
+    fields = ("name",)
+    user_message = N_("A draft has twenty scenarios at most: remove one first.")
 
 
 def save_scenario(
@@ -149,13 +158,12 @@ def save_scenario(
     files_hash: str,
     person_id: str,
     now: dt.datetime,
-) -> bool:
+) -> None:
     """Save a test run as a scenario, replacing the person's own scenario of the same name.
-
-    Return False if the draft already has the maximum number of scenarios.
 
     Raises:
         ScenarioNameTaken: Somebody else saved or accepted the scenario of this name.
+        TooManyScenarios: The draft has as many as it can have.
     """
     if session.scalar(
         select(_COLUMNS.id).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name == name, _COLUMNS.saved_by != person_id)
@@ -163,7 +171,7 @@ def save_scenario(
         raise ScenarioNameTaken
     count_others = select(func.count()).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name != name)
     if (session.scalar(count_others) or 0) >= MAX_SCENARIOS:
-        return False
+        raise TooManyScenarios
     session.execute(delete(TrialScenario).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name == name))
     outcome_json = serialize_outcome(outcome)
     row = {
@@ -174,7 +182,6 @@ def save_scenario(
         "played_with": files_hash,
     }
     session.execute(insert(TrialScenario).values(draft_id=draft_id, saved_by=person_id, saved_at=now, **row))
-    return True
 
 
 def store_outcomes(session: Session, outcomes: Mapping[int, TrialRunOutcome], files_hash: str) -> None:

@@ -13,9 +13,9 @@ from tests.support.pages.browser import edit_new_draft, overflow, select_element
 from tests.support.pages.diagram_editor import open_more
 from tests.support.processes.building_block_runs import play_pieces
 from tests.support.web import PLANNERS, Office
-from web.processes.drafts.views import new_diagram
 from workflows.install import rules
 from workflows.processes.definitions import bundle
+from workflows.processes.drafts.new_process import new_diagram
 
 pytestmark = pytest.mark.browser
 

@@ -25,7 +25,6 @@ from tests.support.processes.quick_fix_cases import (
 )
 from tests.support.speedups.sampling import is_sampled, sample_cases
 from tests.support.web import Office
-from web.processes.drafts.views import new_diagram
 from web.processes.editor.quick_fixes import REMEDIES, with_remedies
 from web.processes.text.findings import describe_problems
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
@@ -36,6 +35,7 @@ from workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES
 from workflows.processes.deploy_rules.lost_results import lost_results
 from workflows.processes.deploy_rules.playable.findings import PLAYABLE_RULES, playable_findings
 from workflows.processes.deploy_rules.validation import DOMAIN_RULES, known_offices
+from workflows.processes.drafts.new_process import new_diagram
 from workflows.processes.step_edits import NewStep, insert_step
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]

@@ -9,7 +9,7 @@ from engine import DiagramSteps, validate
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, edit_new_draft
 from tests.support.pages.diagram_editor import choose_stage, open_more
 from tests.support.web import Office
-from web.processes.drafts.views import new_diagram
+from workflows.processes.drafts.new_process import new_diagram
 
 pytestmark = pytest.mark.browser
 XML = "async () => (await window.saanphaenEditor.modeler.saveXML()).xml"

@@ -16,7 +16,6 @@ from tests.support.budget.signals import stored_signal
 from tests.support.participation import partnerships
 from tests.support.participation.committees import called_meeting
 from tests.support.plans.proposals import return_office_proposal
-from web.processes.drafts.views import new_diagram
 from web.processes.editor.building_blocks import READY_BLOCKS
 from workflows.budget.action_plans.ministries.models import AgencyPlan
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
@@ -45,6 +44,7 @@ from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
 from workflows.processes import definitions
+from workflows.processes.drafts.new_process import new_diagram
 from workflows.simulation.demo.build import CYCLE
 from workflows.simulation.replay.opinion_answers import answer_remaining_opinions, record_missing_effects
 from workflows.simulation.replay.participation.committees import plan_today

@@ -12,7 +12,6 @@ from engine import SYSTEM, DeploymentRejected, validate
 from tests.support.engine.bpmn import process
 from tests.unit.engine.decisions.models import decision, dmn, literal, table
 from web.processes.drafts.labels import describe_violation
-from web.processes.drafts.views import new_diagram
 from web.processes.start import find_case_subjects
 from web.processes.text.findings import describe_problems
 from workflows.organization.custom_cases import case_business_key
@@ -20,6 +19,7 @@ from workflows.organization.translations.catalogue import has_thai
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_GONE
 from workflows.processes.deploy_rules.table_contracts import table_contracts
+from workflows.processes.drafts.new_process import new_diagram
 
 
 def new_draft(office, files):

@@ -6,7 +6,6 @@ from engine import DiagramSteps, ElementKind, Severity, validate
 from engine.validation import Known
 from tests.support.engine.bpmn import process
 from tests.support.processes.building_block_runs import play_pieces
-from web.processes.drafts.views import new_diagram
 from web.processes.editor.building_blocks import (
     READY_BLOCKS,
     STEPS,
@@ -20,6 +19,7 @@ from web.processes.text.expressions.known_values import KnownValues
 from workflows.core.job_types import PLAN_FACTS, PLAN_FACTS_PROCESSES
 from workflows.install import rules
 from workflows.processes.definitions import bundle
+from workflows.processes.drafts.new_process import new_diagram
 from workflows.processes.step_edits import NewStep, insert_step
 
 NEW = "new"

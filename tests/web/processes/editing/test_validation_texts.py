@@ -14,9 +14,9 @@ from engine.validation import Known, validate
 from tests.support.engine.bpmn import process
 from tests.support.processes.invalid_diagrams import CASES
 from tests.support.web import Office
-from web.processes.drafts.views import new_diagram
 from web.processes.text.findings import describe_problems
 from web.processes.text.parser_reasons import translate_parser_reason
+from workflows.processes.drafts.new_process import new_diagram
 
 SAID = {  # what has to be written just so
     "UTF",
