@@ -10,10 +10,14 @@ from random import Random
 
 import pytest
 
-from engine import DiagramSteps, Ports, ProcessEngine, compile_expression, validate
+from engine import SYSTEM, Actor, DiagramSteps, Ports, ProcessEngine, compile_expression, validate
 from tests.support.speedups.sampling import SEED, rounds
 from workflows import install
 from workflows.core.job_types import NOTIFY
+from workflows.deadlines.conversation.return_requests import ask_approvers_for_return, give_back
+from workflows.organization.positions.appointments import appoint, register_person
+from workflows.organization.roles import position_for_unit
+from workflows.plans.process.take_back import take_back_task, why_not_take_back
 from workflows.processes.conditional_steps import guards_of
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.added_roles import roles_of
@@ -83,13 +87,23 @@ ALONE = replace(BOTH, other_roles=(), everyone=False)
 
 
 @pytest.fixture(scope="module")
-def errors():
+def installation():
+    """The product's engine, with one person in each role. A person's ID is the role's code."""
+    with closing(install.open_engine("sqlite://", deploy=True)) as engine:
+        with engine.unit_of_work() as uow:
+            for role in ("province_strategy", *ROLES):
+                register_person(uow.session, role, person_id=role)
+                appoint(uow.session, role, position_for_unit(role, "TH-52"), start=uow.now, actor=SYSTEM, now=uow.now)
+        yield engine
+
+
+@pytest.fixture(scope="module")
+def errors(installation):
     def check(files):
-        with engine.reading() as read:
+        with installation.reading() as read:
             return {problem.rule for problem in read.deployments.check_proposed(files) if problem.severity == "error"}
 
-    with closing(install.open_engine("sqlite://", deploy=True)) as engine:
-        yield check
+    return check
 
 
 class EveryDayCounts:
@@ -155,11 +169,68 @@ def random_draft(random, files, file, places, conditions):
     return files, steps
 
 
-@pytest.mark.parametrize("number", range(rounds(6, 80)))
-def test_random_steps_are_accepted_read_back_and_obeyed(errors, engine, number):
+def play_with_changes_of_mind(random, engine, process_id, steps):
+    """Play a case in which people return, refuse, withdraw and ask back.
+
+    Each submitted request is a new revision. An approved case needs every agreement for the last one.
+    """
+
+    def actor_of(task):
+        return Actor(task.candidate_groups[0].partition("@")[0], task.candidate_groups[0])
+
+    def withdraw(task):
+        with engine.unit_of_work(actor_of(task)) as uow:
+            if why_not_take_back(uow, uow.tasks.get(task.id), uow.actor) is None:
+                take_back_task(uow, task.id, "Why")
+
+    def ask_back(request, approval):
+        with engine.unit_of_work(actor_of(request)) as uow:
+            notes = {str(note.task_id): note.id for note in ask_approvers_for_return(uow, request.id, "Why")}
+        with engine.unit_of_work(actor_of(approval)) as uow:
+            give_back(uow, approval.id, notes[approval.id])
+
+    case = engine.start(process_id, {"unit": "TH-52"}, f"{process_id} · Lampang").id
+    answers = {}  # by task ID: the task, its outcome and the revision that it saw
+    revision = 0
+    moves = random.choices(("approve", "return", "reject", "withdraw", "ask back"), (8, 2, 0.5, 3, 2), k=12)
+    while tasks := engine.tasks(instance_id=case):
+        task = random.choice(tasks)
+        is_approval = task.element_id in steps and steps[task.element_id].approval
+        move = moves.pop() if moves and is_approval else "approve"
+        if move == "withdraw":
+            withdraw(random.choice([request, *(earlier for earlier, _outcome, _seen in answers.values())]))
+        elif move == "ask back":
+            ask_back(request, task)
+        elif task.element_id == "ask":
+            revision += 1
+            request = engine.complete(task.id, ANSWERS | {"revision": revision}, actor_of(task))
+        else:
+            outcome = move if is_approval else None
+            answers[task.id] = (task, outcome, engine.task(task.id).variables["revision"])
+            engine.complete(task.id, {"outcome": outcome, "comment": "Why"}, actor_of(task), outcome=outcome)
+            if outcome == "reject":
+                assert (engine.tasks(instance_id=case), engine.instance(case).state) == ([], "completed")
+                return
+        engine.run_due()
+
+    assert engine.instance(case).state == "completed"
+    standing = [task for task, *answer in answers.values() if answer == ["approve", revision]]
+    standing = [task for task in standing if engine.task(task.id).state == "completed"]
+    for key, step in steps.items():
+        if step.approval and all(HOLDS[condition] for condition in step.only_if):
+            agreed = {actor_of(task).id for task in standing if task.element_id == key}
+            assert agreed == set(step.roles if step.everyone else step.roles[:1])
+
+
+@pytest.mark.parametrize("number", range(rounds(5, 80)))
+def test_random_steps_are_accepted_read_back_and_obeyed(installation, errors, engine, number):
     random = Random(f"{SEED} {number}")
     files, steps = random_draft(random, TRIP, FILE, [("after", "ask"), ("before", "end")], list(HOLDS))
     assert errors(files) == set()
+    # Each round has a process of its own, so that no draft is checked against another round's version.
+    own = {**files, FILE: files[FILE].replace(b'"trip"', f'"trip{number}"'.encode())}
+    installation.deploy(own)
+    play_with_changes_of_mind(random, installation, f"trip{number}", steps)
     engine.deploy(files)
     case = engine.start("trip", {"unit": "TH-52"}).id
     returns = Counter()
