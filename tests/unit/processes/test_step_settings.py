@@ -192,6 +192,7 @@ def play_with_changes_of_mind(random, engine, process_id, steps):
     case = engine.start(process_id, {"unit": "TH-52"}, f"{process_id} · Lampang").id
     answers = {}  # by task ID: the task, its outcome and the revision that it saw
     revision = 0
+    request = None
     moves = random.choices(("approve", "return", "reject", "withdraw", "ask back"), (8, 2, 0.5, 3, 2), k=12)
     while tasks := engine.tasks(instance_id=case):
         task = random.choice(tasks)
