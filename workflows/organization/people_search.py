@@ -72,7 +72,7 @@ SQLITE_INDEX: Final = "org_words_index"
 
 POSTGRESQL_INDEX: Final = "ix_org_words_words"
 SHOWN: Final = 12
-_CANDIDATE_LIMIT: Final = 60  # more than are shown, because some match only by a past position
+CANDIDATE_LIMIT: Final = 60  # more than are shown, because some match only by a past position
 _has_index_by_engine: Final[WeakKeyDictionary[Engine, bool]] = WeakKeyDictionary()
 
 _AT: Final = bindparam("at", type_=UtcDateTime())
@@ -166,7 +166,7 @@ def find_people(
     at: dt.datetime,
     *,
     limit: int = SHOWN,
-    candidate_limit: int = _CANDIDATE_LIMIT,
+    candidate_limit: int = CANDIDATE_LIMIT,
 ) -> PeopleSearchResult:
     """Return the selectable people who match parts of a name, position, office or email address, in any order.
 
@@ -219,7 +219,7 @@ def similar_people_texts(session: Session, typed: TypedWord, among: Among, at: d
     texts = select(SearchableText.words).where(SearchableText.person_id.is_not(None))
     if among.others is not Others.EVERYBODY:
         texts = texts.where(or_(false(), *map(SearchableText.person_id.in_, tiers)))
-    texts = texts.where(has_similar_word(SearchableText.words, typed)).limit(_CANDIDATE_LIMIT)
+    texts = texts.where(has_similar_word(SearchableText.words, typed)).limit(CANDIDATE_LIMIT)
     return session.connection().scalars(texts, values).all()
 
 
@@ -229,7 +229,7 @@ def person_ids_by_name(session: Session, word: str) -> frozenset[str]:
     person_ids = _matching_person_ids(session.connection(), words) if words else []
     if not person_ids:
         return frozenset()
-    if len(person_ids) < _CANDIDATE_LIMIT:
+    if len(person_ids) < CANDIDATE_LIMIT:
         ids_and_names = [(row["id"], row["name"]) for row in _PERSONS.rows(session.connection(), set(person_ids))]
     else:  # The index also covers positions, so for a common word query the names directly.
         name_matches = Person.name.icontains(mended(words[0][-1]), autoescape=True)
@@ -392,7 +392,7 @@ def _matching_person_ids(
     tier_query: TierQuery | None = None,
     values: Mapping[str, object] | None = None,
     *,
-    limit: int = _CANDIDATE_LIMIT,
+    limit: int = CANDIDATE_LIMIT,
 ) -> list[str]:
     """Return up to `limit` people whose indexed text matches the words, within one tier if it is given."""
     roles = tuple(cached_role_names(connection.engine).roles.values())

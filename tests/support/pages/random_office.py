@@ -21,7 +21,7 @@ from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 
 # These errors name no field, although only the input causes them.
-INPUT_ERRORS = frozenset({"list_unreadable", "file_refused"})
+INPUT_ERRORS = frozenset({"list_unreadable", "file_refused", "image_refused", "unreadable_xml", "change_refused"})
 _TOKEN = re.compile(r'name="csrf[-_]token" (?:content|value)="([^"]+)"')
 _VARIANT = re.compile(r"(?:tab|do|act|kind|view)=\w+|(?<=take-back/)[a-z_-]+")
 _ATTEMPTS = 4
@@ -99,7 +99,8 @@ class RandomOffice:
         names_input = all(
             error.code in INPUT_ERRORS or "field" in error.facts or getattr(error, "fields", ()) for error in errors
         )
-        return page.blames_a_field or (status == 422 and names_input)
+        is_question = status == 409 and not errors and bool(page.buttons)
+        return page.blames_a_field or is_question or (status == 422 and names_input)
 
     def _refusals(self):
         return [error.code for error in self._raised if error.__traceback__]

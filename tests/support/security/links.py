@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from http import HTTPStatus
 
 from lxml import html
@@ -10,17 +10,15 @@ from lxml import html
 from tests.support.security.permissions import PermissionSite
 
 
-def refused_links(
-    permission_site: PermissionSite, role: str, pages: Iterable[str], *, choose: Callable[[list[str]], list[str]] = list
-) -> dict[str, int]:
-    """Open pages and the links that `choose` selects. Return what does not open, by page and link."""
+def refused_links(permission_site: PermissionSite, role: str, pages: Iterable[str]) -> dict[str, int]:
+    """Open pages and their links. Return what does not open, by page and link."""
     closed, known = {}, {}
     for page in pages:
         answer = permission_site.ask(f"home-{role}", "GET", page)
         content = html.fromstring(answer.text).xpath("//main")[0]
         known[page] = answer.status_code
         links = sorted({*content.xpath(".//a/@href"), *content.xpath(".//*/@hx-get")})
-        for address in (page, *choose(links)):
+        for address in (page, *links):
             asked = address.partition("#")[0]
             if not asked.startswith("/"):
                 continue

@@ -19,6 +19,7 @@ PEOPLE = (
     "demo-th58-agency",
     "demo-nu1-office",
     "demo-th-nesdc",
+    "demo-th-auditor",
     "demo-th-system-admin",
 )
 

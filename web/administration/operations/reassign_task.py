@@ -10,7 +10,7 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import Instance, UnitOfWork
+from engine import Instance
 from web.administration.operations.views import blueprint
 from web.core.composition import Reading, composition, directory, reading
 from web.core.forms.page_forms import POSITIONS
@@ -26,10 +26,10 @@ from web.processes.repairs.page import instance_title
 from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.assignees import UNIT_VARIABLE
 from workflows.organization.geography import NATION, cluster_of
-from workflows.organization.positions.capacities import capacities_of
-from workflows.organization.roles import ADMINISTRATOR, READ_ONLY_ROLES, split_group
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.signing.decision_steps import ReservedDecisionSteps
 from workflows.processes.deploy_rules.required_steps import legally_protected_steps
+from workflows.processes.repairs.task_reassignment import give_task
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +61,6 @@ class ReassignmentForm(Form):
     def __init__(self, page: ReassignmentPage) -> None:
         super().__init__()
         self.page = page
-        self.new_position = ""
         if page.step_position_titles:
             self.omit("position", "person", "reason")
 
@@ -74,23 +73,13 @@ class ReassignmentForm(Form):
         return Positions(read, homes=self.page.nearby_units)
 
     @override
-    def check(self, read: Reading, /) -> None:
+    def check(self, _read: Reading, /) -> None:
         if self.page.step_position_titles:
             return
-        position = self.position
-        if self.person:
-            held = [capacity.position for capacity in capacities_of(read.session, self.person, read.now)]
-            # By default, prefer one of the person's positions that can have tasks.
-            position = position or min(held, key=lambda code: split_group(code)[0] in READ_ONLY_ROLES, default="")
-            if position not in held:
-                self.add_error("person", _("This person is in no position, or not in the chosen one. Choose another."))
-        elif not position:
+        if not (self.position or self.person):
             self.add_error("position", _("Choose a position or a person."))
-        if split_group(position)[0] in READ_ONLY_ROLES:
-            self.add_error("position", _("This position is read-only and cannot have tasks. Choose another."))
         if problem := reason_problem(self.reason):
             self.add_error("reason", problem)
-        self.new_position = position
 
 
 @blueprint.get("/operations/runs/<instance_id>/give")
@@ -116,7 +105,9 @@ def give(instance_id: str) -> tuple[str, int] | Response:
         flash(_("No task needs this any more. Nothing was changed."), "due")
     elif page.is_reserved and not page.step_position_titles:
         return render_template("operations/give.html", page=page), 422
-    elif not form.submit(lambda uow: _reassign(uow, task.task_id, form)):
+    elif not form.submit(
+        lambda uow: give_task(uow, task.task_id, position=form.position, person=form.person, reason=form.reason)
+    ):
         return form.render("operations/give.html", page=page)
     else:
         flash(_("“%(task)s” has been assigned.", task=task.name), "done")
@@ -150,13 +141,3 @@ def _load_page(read: Reading, instance_id: str) -> ReassignmentPage:
         is_reserved=task is not None and read.tasks.get(task.task_id).element_id in reserved,
         nearby_units=nearby_units,
     )
-
-
-def _reassign(uow: UnitOfWork, task_id: str, form: ReassignmentForm) -> None:
-    """Give the task to the chosen position and person. Without a position, only release it from its assignee."""
-    position = form.new_position
-    task = uow.tasks.offer(task_id, [position], reason=form.reason) if position else uow.tasks.hold(task_id)
-    if position and form.person:
-        uow.tasks.assign(task_id, form.person, reason=form.reason)
-    elif task.assignee is not None:
-        uow.tasks.release(task_id)

@@ -10,7 +10,7 @@ import datetime as dt
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import cache
 
-from flask import has_request_context
+from flask import current_app, has_app_context, has_request_context
 from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy.orm import Session
@@ -19,7 +19,7 @@ from typing_extensions import override
 from web.core.display.acting_orders import acting_order_description, order_with_authors
 from web.core.text.formatting import long_date
 from web.core.text.template_texts import language
-from web.core.text.translated_names import translated
+from web.core.text.translated_names import SAMPLE_TRANSLATION, translated, translated_sample
 from web.core.users.current_user import Capacity
 from web.core.users.directory_port import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, PeopleSearchResults
 from web.core.users.former_names import HistoricalNames
@@ -62,7 +62,8 @@ class OrganizationDirectory(Directory):
     @override
     def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> PeopleSearchResults:
         matches = people_search.find_people(session, text, among, at)
-        return PeopleSearchResults(tuple(_describe_colleagues(session, matches.people)), matches.has_more)
+        people = matches.people or _find_by_translated_name(session, text, among, at)
+        return PeopleSearchResults(tuple(_describe_colleagues(session, people)), matches.has_more)
 
     @override
     def find_choosable(self, session: Session, person_id: str, among: Among, at: dt.datetime) -> Colleague | None:
@@ -128,12 +129,23 @@ class OrganizationDirectory(Directory):
         ]
 
 
+def _find_by_translated_name(session: Session, text: str, among: Among, at: dt.datetime) -> Sequence[SelectablePerson]:
+    """Return the likely choices whose name in the English demo contains a text."""
+    if not (text.strip() and has_app_context() and SAMPLE_TRANSLATION in current_app.extensions):
+        return ()
+    likely = people_search.find_people(session, "", among, at, limit=people_search.CANDIDATE_LIMIT).people
+    return [person for person in likely if text.strip().lower() in translated_sample(person.name).lower()]
+
+
 def _describe_colleagues(session: Session, people: Sequence[SelectablePerson]) -> Iterator[Colleague]:
     """Yield people with their job titles and positions. Identical entries also get their email addresses."""
     titles = position_titles(
         session, {post.position for candidate in people for post in candidate.posts}, language=language()
     )
-    descriptions = [(candidate.name, " · ".join(_title_parts(candidate, titles))) for candidate in people]
+    descriptions = [
+        (translated_sample(candidate.name), translated_sample(" · ".join(_title_parts(candidate, titles))))
+        for candidate in people
+    ]
     for candidate, (name, title) in zip(people, descriptions, strict=True):
         is_ambiguous = descriptions.count((name, title)) > 1
         yield Colleague(

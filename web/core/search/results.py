@@ -18,11 +18,11 @@ from web.core.search.shortening import shortened_terms
 from web.core.search.sources import GROUPS, Result, SearchRequest, SearchSource
 from web.core.search.spelling import Speller
 from web.core.text.template_texts import language
+from web.core.text.translated_names import SAMPLE_TRANSLATION
 from workflows.core.search.queries import SearchHit, load_entries
 from workflows.core.search.terms import MAX_LENGTH, Rank, Translate
 
 _SOURCES: Final = "saanphaen.search"
-_TRANSLATE: Final = "saanphaen.search_translation"
 _GUIDANCE: Final = ("pages", "help")
 _RECORD_GROUPS: Final = tuple(key for key in GROUPS if key not in _GUIDANCE)
 _KEPT_GUIDANCE: Final = 3  # pages and help topics that stay beside the results of a shortened search
@@ -35,7 +35,7 @@ def install_search(app: Flask, sources: Iterable[SearchSource[Any]]) -> None:
 
 def install_search_translation(app: Flask, translate: Translate) -> None:
     """Let the search match and show stored texts in English. The indexer needs the same function."""
-    app.extensions[_TRANSLATE] = translate
+    app.extensions[SAMPLE_TRANSLATION] = translate
 
 
 def find_groups(
@@ -117,7 +117,7 @@ def _search_with_fallbacks(
 ) -> tuple[SearchRequest, list[SearchResultGroup]]:
     """Search for a text. If that finds nothing, or only help pages, try rewritten queries."""
     keys = [only_group] if only_group else list(GROUPS)
-    search = SearchRequest(read, significant_terms(query), limit + 1, current_app.extensions.get(_TRANSLATE))
+    search = SearchRequest(read, significant_terms(query), limit + 1, current_app.extensions.get(SAMPLE_TRANSLATION))
     groups = _collect_groups(search, keys, limit) if search.terms.is_searchable else []
     is_useful = _has_useful_match(groups)
     has_record_title = any(group.key in _RECORD_GROUPS and group.matches[0].rank <= Rank.TITLE for group in groups)

@@ -4,12 +4,21 @@ from __future__ import annotations
 
 from functools import lru_cache
 
-from flask import g
+from flask import current_app, g, has_app_context
 from sqlalchemy.orm import Session
 
 from web.core.text.template_texts import language
 from web.core.text.years import uses_common_era
 from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, Catalogue
+
+SAMPLE_TRANSLATION = "saanphaen.sample_translation"
+"""The key in `app.extensions` of the function that translates the demo's invented texts. Only the demo has one."""
+
+
+def translated_sample(text: str) -> str:
+    """Return an invented text of the demo in the reader's language. Outside the demo, a text stays as it is."""
+    translate = current_app.extensions.get(SAMPLE_TRANSLATION) if language() == "en" and has_app_context() else None
+    return translate(text) if translate else text
 
 
 def load_translations(session: Session, reader_language: str) -> None:

@@ -1,4 +1,4 @@
-"""Offers a task that has no candidates to the right positions once a repair supplies the missing variable."""
+"""Gives a task that nobody can do to the right people, by hand or once a repair supplies its missing variable."""
 
 from __future__ import annotations
 
@@ -6,6 +6,9 @@ from typing import TYPE_CHECKING, Final
 
 from engine import FeelError, TaskFilter, compile_expression
 from workflows.core.calendar import BANGKOK
+from workflows.core.errors import N_, DomainError
+from workflows.organization.positions.capacities import capacities_of
+from workflows.organization.roles import READ_ONLY_ROLES, split_group
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -14,6 +17,45 @@ if TYPE_CHECKING:
     from engine import Element, UnitOfWork
 
 _MAX_TASKS: Final = 500
+
+
+class PersonNotInPosition(DomainError):
+    """Expected a holder of the position, but the person holds another or none."""
+
+    code = "person_not_in_position"
+    fields = ("person",)
+    user_message = N_("This person is in no position, or not in the chosen one. Choose another.")
+
+
+class PositionReadOnly(DomainError):
+    """Expected a position that can have tasks, but it only reads."""
+
+    code = "position_read_only"
+    fields = ("position",)
+    user_message = N_("This position is read-only and cannot have tasks. Choose another.")
+
+
+def give_task(uow: UnitOfWork, task_id: str, *, position: str, person: str, reason: str) -> None:
+    """Give a task to a position, to a person, or to a person in a position. Without either, only release it.
+
+    A person without a chosen position gets the task in one of their own that can have tasks.
+    """
+    if person:
+        held = [capacity.position for capacity in capacities_of(uow.session, person, uow.now)]
+        position = position or min(held, key=_is_read_only, default="")
+        if position not in held:
+            raise PersonNotInPosition
+    if _is_read_only(position):
+        raise PositionReadOnly
+    task = uow.tasks.offer(task_id, [position], reason=reason) if position else uow.tasks.hold(task_id)
+    if person:
+        uow.tasks.assign(task_id, person, reason=reason)
+    elif task.assignee is not None:
+        uow.tasks.release(task_id)
+
+
+def _is_read_only(position: str) -> bool:
+    return split_group(position)[0] in READ_ONLY_ROLES
 
 
 def _evaluate_candidate_groups(step: Element, variables: Mapping[str, object], now: dt.datetime) -> list[str]:
