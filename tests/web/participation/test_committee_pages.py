@@ -1,5 +1,6 @@
 """The forms and the printed documents of committee meetings."""
 
+import datetime as dt
 import io
 import zipfile
 from contextlib import closing
@@ -29,6 +30,7 @@ from workflows.core.jobs.queue import Progress
 from workflows.organization.positions.appointments import appoint
 from workflows.participation.committees import agenda, meetings, minutes_format
 from workflows.participation.committees.models import AgendaItem, AgendaSection, Meeting, Seat
+from workflows.participation.committees.process import CALL, MEETING
 from workflows.participation.committees.quorum_and_votes import Rules, Votes
 from workflows.participation.committees.resolutions import Attendance, Notes, record_attendance, save_notes
 from workflows.participation.committees.seats import save_committee
@@ -301,3 +303,21 @@ def test_minutes_are_reprinted_as_they_were_signed(office, monkeypatch):
         uow.session.get(Meeting, sitting.id).minutes_format = None  # An earlier version stored no format.
     for expected in ("4.1", "๗๗๗", edition_hash):
         assert expected in printed()
+
+
+def test_a_meeting_without_an_agenda_says_why_it_offers_no_notice(office):
+    browser = office.browser("secretary")
+    schedule = meetings.Schedule(TODAY.day + dt.timedelta(days=30), dt.time(9), "ศาลากลาง")
+    with office.engine.unit_of_work(office.actor("secretary")) as uow:
+        save_committee(uow, office.unit, SIX_SEATS, Rules())
+        meeting = meetings.plan_meeting(uow, office.unit, "9/2569", schedule)
+        url, task = f"/meetings/{meeting.id}", MEETING.open_task(uow, meeting, CALL)
+
+    page, task_page = (html.fromstring(browser.get(address).text) for address in (url, f"/tasks/{task.id}"))
+
+    assert page.xpath("//button[@value='call']") == []
+    assert "ยังไม่มีเรื่องในระเบียบวาระ" in page.xpath("string(//*[@data-refusal])")
+    assert "ยังไม่มีเรื่องในระเบียบวาระ" in task_page.xpath("string(//*[@data-task-wait])")
+    assert task_page.xpath("//button[@disabled][@data-waits]")
+    assert browser.post(url, {"act": "add", "title": "เรื่องอื่น", "section": "4"}).status_code == 303
+    assert html.fromstring(browser.get(url).text).xpath("//button[@value='call']")

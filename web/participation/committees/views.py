@@ -32,7 +32,7 @@ from workflows.participation.committees.meeting_list import count_meetings, list
 from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting
 from workflows.participation.committees.pending_items import list_pending_items, pending_item_version, pending_items_of
 from workflows.participation.committees.permissions import writable_meeting
-from workflows.participation.committees.possible_actions import why_not_issue_notice
+from workflows.participation.committees.possible_actions import why_not_issue_notice, why_not_rearrange
 from workflows.participation.committees.process import CALL, HOLD, MEETING
 from workflows.participation.committees.resolutions import record_attendance
 from workflows.participation.stakeholders.permissions import ParticipationAccess
@@ -99,7 +99,9 @@ def new(unit: str) -> tuple[str, int] | Response:
     if planned := form.submit(plan):
         return redirect_after_save(planned.result)
     with reading() as read:
-        return render("schedule", unit, form=form, meeting=None, waiting=list_pending_items(read, unit)), form.status
+        return render(
+            "schedule", unit, form=form, meeting=None, refusal=None, waiting=list_pending_items(read, unit)
+        ), form.status
 
 
 @blueprint.get(_MEETING)
@@ -190,9 +192,10 @@ def schedule(meeting_id: int) -> tuple[str, int] | Response:
     with reading() as read:
         meeting = load_meeting(read, meeting_id, write=True)
         form = forms.RescheduleForm(meeting)
+        refusal = why_not_rearrange(meeting)
     if form.submit(lambda uow: meetings.reschedule(uow, meeting_id, form.schedule())):
         return redirect_after_save(meeting_id)
-    return render("schedule", meeting.unit, form=form, meeting=meeting, waiting=()), form.status
+    return render("schedule", meeting.unit, form=form, meeting=meeting, waiting=(), refusal=refusal), form.status
 
 
 @blueprint.route(f"{_MEETING}/attendance", methods=_GET_AND_POST)

@@ -16,8 +16,9 @@ from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.appointments import end_appointment
 from workflows.organization.units import units_below
 from workflows.plans.commands import criteria_recorder_groups
+from workflows.plans.errors import YearOutsidePeriod
 from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle, create_cycle
+from workflows.plans.schedule.cycles import NewCycle, create_cycle, why_not_open
 from workflows.plans.states import CycleKind
 
 
@@ -161,3 +162,17 @@ def test_the_desk_is_led_to_no_office_that_it_may_not_open(product: Product) -> 
     offices = set(re.findall(r'href="(/offices/[^"]+)"', page))
     assert offices
     assert {browser.get(address).status_code for address in offices} == {200}
+
+
+@pytest.mark.parametrize(("year", "is_refused"), [(2570, True), (2571, False), (2575, False), (2576, True)])
+def test_a_revision_lies_within_the_period_of_its_plan(product: Product, year: int, is_refused: bool) -> None:
+    revision = NewCycle(fiscal_year=year, kind=CycleKind.REVISION, plan_from=2571, plan_to=2575, units=())
+    with product.engine.reading() as read:
+        assert isinstance(why_not_open(read.session, revision), YearOutsidePeriod) == is_refused
+
+
+def test_a_revision_outside_its_period_is_refused_at_its_year(product: Product) -> None:
+    refused = desk(product).post("/cycles/new", new_cycle(act="open") | {"v:fiscal_year": "2572", "v:plan_to": "2571"})
+
+    assert refused.status_code == 422
+    assert "แผนที่จะทบทวนครอบคลุม พ.ศ. 2571–2571" in refused.text
