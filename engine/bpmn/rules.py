@@ -18,8 +18,7 @@ class UnreadableXml(DeploymentRejected):
     code = "unreadable_xml"
 
 
-# Marks the rules that are only warnings in parts of a file that are not executed.
-_IN_NON_EXECUTED_PARTS = "in what only describes"
+_IN_NON_EXECUTED_PARTS = "in parts that are not executed"
 
 TOO_LARGE = Rule(
     "file_too_large",
@@ -28,7 +27,7 @@ TOO_LARGE = Rule(
 )
 WRONG_ENCODING = Rule(
     "wrong_encoding",
-    "Expected text in UTF-8 or UTF-16, but the file says or holds {encoding}.",
+    "Expected text in UTF-8 or UTF-16, but the file declares or contains {encoding}.",
     "Save the file as UTF-8.",
 )
 DOCTYPE = Rule(
@@ -59,7 +58,7 @@ TOO_DEEP = Rule(
 TOO_MANY_ATTRIBUTES = Rule(
     "too_many_attributes",
     "Expected at most {limit} attributes on an element, but `{tag}` has {size}.",
-    "Remove those that no modeler wrote.",
+    "Remove the attributes that the modeler did not write.",
 )
 TEXT_TOO_LONG = Rule(
     "text_too_long",
@@ -81,7 +80,7 @@ DUPLICATE_ID = Rule(
 MISSING_ID = Rule(
     "missing_id",
     "Expected an id, but this `{tag}` has none.",
-    "Give the element an id; running instances and history name it by that.",
+    "Give the element an id. Running instances and the history refer to it by its id.",
     clause="8.3.1",
     only_warns=_IN_NON_EXECUTED_PARTS,
 )
@@ -101,7 +100,7 @@ DANGLING_REFERENCE = Rule(
 )
 EMPTY_REFERENCE = Rule(
     "empty_reference",
-    "Expected `{attribute}` to name something of the file, but it is empty.",
+    "Expected `{attribute}` to refer to an element in the file, but it is empty.",
     "Draw the connection again, or remove the reference.",
     clause="8.3.1",
     only_warns=_IN_NON_EXECUTED_PARTS,
@@ -134,8 +133,8 @@ DOUBLED_SETTING = Rule(
 )
 LANE_TWICE = Rule(
     "lane_twice",
-    "`{reference}` is in lane `{lane}` and in another one beside it.",
-    "Leave it in one of them; the last one counts.",
+    "`{reference}` is in lane `{lane}` and also in another lane.",
+    "Keep the element in one lane only. The engine uses the last lane that lists it.",
     Severity.WARNING,
     clause="10.8",
 )
@@ -148,47 +147,47 @@ MESSAGE_FLOW_INSIDE = Rule(
 )
 MESSAGE_FLOW_END = Rule(
     "message_flow_end",
-    "A message flow leads from what sends to what waits, but {reference} is a `{kind}`.",
+    "A message flow must lead from a sender to a receiver, but {reference} is a `{kind}`.",
     "Draw it from a pool, an activity or a throwing event to a pool, an activity or a catching event.",
     Severity.WARNING,
     clause="7.6.2",
 )
 ASSUMED_CONDITION = Rule(
     "assumed_condition",
-    "Flow {flow} has no condition: an inclusive gateway always takes it, an exclusive one when it takes no other.",
+    "Flow {flow} has no condition. An inclusive gateway always takes it; an exclusive one, if no other flow applies.",
     "Write a condition, or make the flow the default.",
     Severity.WARNING,
     clause="10.6.2",
 )
 DEFAULT_WITH_CONDITION = Rule(
     "default_with_condition",
-    "A default flow has no condition: that of {flow} is ignored.",
+    "The condition of {flow} is ignored, because it is a default flow.",
     "Remove the condition or choose another default.",
     Severity.WARNING,
     clause="8.4.13",
 )
 NAMED_BY_ID = Rule(
     "named_by_id",
-    "The {kind} says neither which work nor which message it means: workers and messages find it by its id.",
-    "Name the work or the message.",
+    "The {kind} has no job type or message name, so workers and messages find it by its id.",
+    "Set the job type or the message name.",
     Severity.WARNING,
 )
 WITHOUT_EFFECT = Rule(
     "setting_without_effect",
-    "`{name}` changes nothing in this engine.",
-    "Nothing to do, unless something was meant to happen by it.",
+    "`{name}` has no effect in this engine.",
+    "No change is needed unless the process relies on this setting.",
     Severity.WARNING,
 )
 CONFLICTING_VENDOR_SETTING = Rule(
     "said_otherwise",
-    "`{name}` tells another engine something else; this engine uses `{setting}`.",
-    "Nothing to do if each engine is to do its own; otherwise say the same to both.",
+    "`{name}` sets a different value for another engine. This engine uses `{setting}`.",
+    "Give both settings the same value, unless the engines should behave differently.",
     Severity.WARNING,
 )
 NOT_DRAWN = Rule(
     "not_drawn",
-    "Expected a drawing of the whole process, but {count} of its parts are not in it, though they run: {elements}.",
-    "Draw them, or take the drawing out of the file so that one is made.",
+    "Expected a drawing of the whole process, but it omits {count} of the elements that run: {elements}.",
+    "Draw these elements, or remove the drawing from the file so that a new one is generated.",
     Severity.WARNING,
 )
 ERROR_NON_INTERRUPTING = Rule(
@@ -200,8 +199,8 @@ ERROR_NON_INTERRUPTING = Rule(
 )
 ASSUMED_EXECUTABLE = Rule(
     "assumed_executable",
-    "Process {process} does not say whether it is executable; it is run, as the engine that it was drawn for would.",
-    "Say whether the process is run or only a drawing (in the file: `isExecutable`).",
+    "Process {process} does not state whether it is executable. It runs, as in the engine that it was drawn for.",
+    "State whether the process runs or is only a drawing (`isExecutable` in the file).",
     Severity.WARNING,
     clause="10.2",
 )

@@ -181,7 +181,7 @@ def test_every_rule_is_listed_with_weight_clause_and_remedy():
 
     told = dict(row.split(": ", 1) for row in found.stdout.splitlines())
     assert (found.exit_code, list(told)) == (0, list(GATE_RULES))
-    assert told["missing_id"].startswith("error, but warning in what only describes (BPMN 8.3.1): Expected an id, but")
+    assert told["missing_id"].startswith("error, but warning in parts that are not executed (BPMN 8.3.1): Expected an")
     assert told["no_start"].startswith("error (BPMN 10.5.2): ")
     assert told["unreachable"] == f"warning: No token can ever reach this element. · {GATE_RULES['unreachable'].remedy}"
 
