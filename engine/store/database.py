@@ -38,12 +38,12 @@ class _Connection(sqlite3.Connection):
     It has the same extra methods as the PostgreSQL connection. As there is no network, it defers no statements.
     """
 
-    travels = False  # There are no network round trips, so nothing is prefetched.
+    is_remote = False  # There are no network round trips, so nothing is prefetched.
     is_fresh = True  # An idle SQLite connection cannot go stale.
     will_write = False
     write_queue: WriteQueue | None = None
     _has_turn = False
-    ask = sqlite3.Connection.execute
+    run_statement = sqlite3.Connection.execute
 
     def begin(self) -> None:
         """Begin a transaction. A write transaction first waits for its turn in the write queue."""
@@ -68,7 +68,7 @@ class _Connection(sqlite3.Connection):
         super().close()
         self.end_turn()
 
-    def ask_all(self, statements: Iterable[tuple[str, Any]]) -> list[sqlite3.Cursor]:
+    def run_statements(self, statements: Iterable[tuple[str, Any]]) -> list[sqlite3.Cursor]:
         """Run statements one after another."""
         return [self.execute(sql, parameters) for sql, parameters in statements]
 
@@ -78,7 +78,7 @@ class _Connection(sqlite3.Connection):
     def keep_plans(self) -> None:
         """Do nothing, because SQLite already caches the query plan of each statement."""
 
-    def later(
+    def defer_write(
         self, sql: str, parameters: Any, _tables: frozenset[str], otherwise: Callable[[], Exception] | None = None
     ) -> None:
         """Run a statement and discard its result. Raise `otherwise()`, if given, unless exactly one row changed."""
@@ -127,8 +127,7 @@ def begin(connection: Connection, *, writes: bool) -> RootTransaction:
     """
     raw: Any = connection.connection.dbapi_connection
     if not isinstance(raw, _Connection):
-        # On PostgreSQL, this selects REPEATABLE READ for a read-only transaction.
-        raw.reads_one_moment(not writes)
+        raw.set_repeatable_read(not writes)
         return connection.begin()
     raw.will_write = writes
     try:
@@ -233,42 +232,39 @@ def _open_postgresql(url: URL, pool_size: int, timeout: float | None) -> Engine:
         hide_parameters=True,
         connect_args=options,
     )
-    # A circuit breaker: `notice` records a timeout, `ask` then raises for a while, and `end` resets it.
     outage = Outage()
     driver = engine.dialect.loaded_dbapi
 
     @event.listens_for(engine, "do_connect")
     def connect(dialect: Dialect, _entry: ConnectionPoolEntry, arguments: Any, named: Any) -> Any:
         """Connect, unless another connection has just found that the server does not respond."""
-        outage.ask()
+        outage.fail_if_blocked()
         try:
             connection: Any = dialect.connect(*arguments, **named)
         except driver.errors.ConnectionTimeout:
-            outage.notice()
+            outage.confirm()
             raise
-        # Set the response timeout, and have timeouts reported to the circuit breaker.
-        connection.be_patient(timeout, outage)
+        connection.set_response_timeout(timeout, outage)
         return connection
 
     @event.listens_for(engine, "checkin")
-    def note(_connection: DBAPIConnection | None, entry: ConnectionPoolEntry) -> None:
-        """Mark a connection as used when it returns to the pool."""
+    def mark_used(_connection: DBAPIConnection | None, entry: ConnectionPoolEntry) -> None:
         entry.info["used"] = True
 
     @event.listens_for(engine, "checkout")
-    def test(connection: DBAPIConnection, entry: ConnectionPoolEntry, _proxy: PoolProxiedConnection) -> None:
+    def ping_if_idle(connection: DBAPIConnection, entry: ConnectionPoolEntry, _proxy: PoolProxiedConnection) -> None:
         """Ping the server if the connection has been idle. A recently used connection is not checked."""
         if "used" in entry.info:
-            outage.ask()  # A new connection has already checked this in `connect`.
+            outage.fail_if_blocked()  # A new connection has already checked this in `connect`.
         raw: Any = connection
         if raw.is_fresh:
             return
         try:
-            with raw.hurried(_PING_TIMEOUT):
+            with raw.temporary_timeout(_PING_TIMEOUT):
                 engine.dialect.do_ping(connection)
         except driver.Error as error:
             if isinstance(error, ServerSilent):
-                outage.notice()
+                outage.confirm()
             raise InvalidatePoolError from error
         outage.end()
 

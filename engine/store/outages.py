@@ -27,13 +27,13 @@ class Outage:
         """Record that a statement timed out, so that the next connection is tested before use."""
         self.is_suspected = True
 
-    def notice(self) -> None:
+    def confirm(self) -> None:
         """Record that a ping or connection attempt timed out, and block callers until the next retry."""
         with self._lock:
             self.is_suspected = True
             self._blocked_until = time.monotonic() + _RETRY_INTERVAL
 
-    def ask(self) -> None:
+    def fail_if_blocked(self) -> None:
         """Check that the caller may try the server now.
 
         Raises:

@@ -1,8 +1,7 @@
 """A PostgreSQL dialect that queues writes and sends them with the next query, to save round trips.
 
-The order of statements is preserved: the queue is sent before any SQLAlchemy statement, savepoint or commit. In method
-names, a "journey" is a round trip through the statement pipeline, and "waiting" means queued. This module is imported
-only when PostgreSQL is used, because its driver is an optional dependency.
+The order of statements is preserved: the queue is sent before any SQLAlchemy statement, savepoint or commit. This
+module is imported only when PostgreSQL is used, because its driver is an optional dependency.
 """
 
 from __future__ import annotations
@@ -43,8 +42,7 @@ _KEEP_PLANS: Final = Statement("SET LOCAL plan_cache_mode = force_generic_plan")
 class Connection(psycopg.Connection[tuple[Any, ...]]):
     """A connection that sends several statements in one round trip."""
 
-    # Queries cost a network round trip, so prefetching is worthwhile.
-    travels = True
+    is_remote = True  # Queries cost a network round trip, so prefetching is worthwhile.
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
@@ -55,11 +53,11 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         self._prefetched: dict[str, tuple[Any, Answer, frozenset[str]]] = {}
         self._statement_pipeline = Pipeline(self)
         self._response_timeout: float | None = None
-        self._outage = Outage()  # `be_patient` replaces this with the shared one after connecting.
+        self._outage = Outage()  # `set_response_timeout` replaces this with the shared one after connecting.
         self.prepares_reads = False
         self.used_at = time.monotonic()  # When the latest transaction began.
 
-    def prepare_only_journeys(self) -> None:
+    def disable_driver_prepare(self) -> None:
         """Let only the pipeline prepare statements, if preparing is allowed at all.
 
         Otherwise the driver would deallocate the pipeline's statements together with its own.
@@ -67,7 +65,7 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         self._statement_pipeline.prepares = self.prepare_threshold is not None
         self.prepare_threshold = None
 
-    def be_patient(self, seconds: float | None, outage: Outage) -> None:
+    def set_response_timeout(self, seconds: float | None, outage: Outage) -> None:
         """Set the response timeout (None for no timeout), and the `Outage` to which timeouts are reported."""
         self._response_timeout = self._statement_pipeline.timeout = seconds
         self._outage = outage
@@ -78,7 +76,7 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         return not self._outage.is_suspected and time.monotonic() - self.used_at < _MAX_IDLE_SECONDS
 
     @contextmanager
-    def hurried(self, seconds: float) -> Iterator[None]:
+    def temporary_timeout(self, seconds: float) -> Iterator[None]:
         """Use a different response timeout inside the `with` block."""
         previous_timeout = self._response_timeout
         self._response_timeout = seconds
@@ -104,13 +102,13 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
             self._outage.suspect()
             raise ServerSilent(f"Expected an answer within {limit} s, but there was none.") from error
 
-    def reads_one_moment(self, wanted: bool) -> None:  # noqa: FBT001 - a setter for the next BEGIN
+    def set_repeatable_read(self, enabled: bool) -> None:  # noqa: FBT001 - a setter for the next BEGIN
         """Set whether all queries of the next transaction read the same snapshot (REPEATABLE READ)."""
-        level = psycopg.IsolationLevel.REPEATABLE_READ if wanted else None
+        level = psycopg.IsolationLevel.REPEATABLE_READ if enabled else None
         if self.isolation_level is not level:
             self.isolation_level = level
 
-    def ask(self, sql: str, parameters: Any) -> Answer:
+    def run_statement(self, sql: str, parameters: Any) -> Answer:
         """Run a statement after all queued ones and return its result, or return its prefetched result."""
         if self._prefetched:
             values, answer, _tables = self._prefetched.get(sql, (None, None, None))
@@ -118,9 +116,9 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
                 return answer
             if not sql.startswith("SELECT"):
                 self._prefetched.clear()
-        return self.ask_all([(sql, parameters)])[0]
+        return self.run_statements([(sql, parameters)])[0]
 
-    def ask_all(self, statements: Iterable[tuple[str, Any]]) -> list[Answer]:
+    def run_statements(self, statements: Iterable[tuple[str, Any]]) -> list[Answer]:
         """Run independent statements in one round trip with the queued ones, and return their results."""
         queued = self._queued
         self._queued = []
@@ -140,8 +138,8 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
             self._prefetched[prefetch.sql] = (prefetch.values, answer, tables)
         return answers[: len(queries)]
 
-    def ask_ahead(self, sql: str, parameters: Any, tables: frozenset[str]) -> None:
-        """Prefetch a query with the next round trip. `ask` reuses the result until one of `tables` changes."""
+    def prefetch(self, sql: str, parameters: Any, tables: frozenset[str]) -> None:
+        """Prefetch a query with the next round trip. Its result is reused until one of `tables` changes."""
         self._prefetch_queue.append((Statement(sql, parameters), tables))
 
     def keep_plans(self) -> None:
@@ -158,11 +156,11 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         prefetches = self._prefetch_queue
         self._prefetch_queue = []
         try:
-            return self.ask_all([(query.sql, query.values)])[0]
+            return self.run_statements([(query.sql, query.values)])[0]
         finally:
             self._prefetch_queue = prefetches
 
-    def later(
+    def defer_write(
         self, sql: str, parameters: Any, tables: frozenset[str], otherwise: Callable[[], Exception] | None = None
     ) -> None:
         """Queue a write until the next query or the commit, and discard prefetched results of its tables."""
@@ -174,25 +172,25 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
             }
         self._queued.append(Statement(sql, parameters, otherwise))
 
-    def send_waiting(self, *, before: str = "") -> None:
+    def send_queued(self, *, before: str = "") -> None:
         """Send the queued statements ahead of the SQL `before`, which bypasses the queue and may write."""
         if not before.startswith("SELECT"):
             self._prefetched.clear()
         if self._queued:
-            self.ask_all(())
+            self.run_statements(())
 
-    def commit_waiting(self) -> bool:
+    def commit_queued(self) -> bool:
         """Send the queued statements and COMMIT in one round trip. Return False if no COMMIT was sent."""
         self._prefetch_queue.clear()
         self._prefetched.clear()
         if not self._queued or self.autocommit:
-            self.send_waiting()
+            self.send_queued()
             return False
         self._queued.append(_COMMIT)
-        self.ask_all(())
+        self.run_statements(())
         return True
 
-    def forget_waiting(self) -> None:
+    def discard_queued(self) -> None:
         """Discard the queued statements and prefetches, because their transaction is being rolled back."""
         self._queued.clear()
         self._prefetch_queue.clear()
@@ -205,11 +203,11 @@ class PostgresDialect(PGDialect_psycopg):
     supports_statement_cache = True
 
     @cached_property
-    def of_journeys(self) -> Dialect:
+    def pipeline_dialect(self) -> Dialect:
         """The dialect for compiling pipeline statements, which use the server's native `$1` placeholders."""
-        pipeline_dialect = PGDialect_psycopg(paramstyle="numeric_dollar", dbapi=self.dbapi)  # type: ignore[no-untyped-call]
-        pipeline_dialect.server_version_info = self.server_version_info
-        return pipeline_dialect
+        dialect = PGDialect_psycopg(paramstyle="numeric_dollar", dbapi=self.dbapi)  # type: ignore[no-untyped-call]
+        dialect.server_version_info = self.server_version_info
+        return dialect
 
     @override
     def connect(self, *arguments: Any, **options: Any) -> Any:
@@ -221,7 +219,7 @@ class PostgresDialect(PGDialect_psycopg):
                 " `createdb --template=template0 --encoding=UTF8 --locale=C.UTF-8`.",
                 reason="encoding",
             )
-        connection.prepare_only_journeys()
+        connection.disable_driver_prepare()
         return connection
 
     @override
@@ -233,7 +231,7 @@ class PostgresDialect(PGDialect_psycopg):
     @override
     def do_execute(self, cursor: Any, statement: Any, parameters: Any, context: Any = None) -> None:
         connection = cursor.connection
-        connection.send_waiting(before=statement)
+        connection.send_queued(before=statement)
         # A query for a column's default borrows the context and cursor of its INSERT or UPDATE.
         may_prepare = connection.prepares_reads and context is not None and not (context.isinsert or context.isupdate)
         is_streamed = isinstance(cursor, psycopg.ServerCursor)
@@ -244,18 +242,18 @@ class PostgresDialect(PGDialect_psycopg):
 
     @override
     def do_executemany(self, cursor: Any, statement: Any, parameters: Any, context: Any = None) -> None:
-        cursor.connection.send_waiting()
+        cursor.connection.send_queued()
         cursor.executemany(statement, parameters)
 
     @override
     def do_execute_no_params(self, cursor: Any, statement: Any, context: Any = None) -> None:
-        cursor.connection.send_waiting()
+        cursor.connection.send_queued()
         cursor.execute(statement)
 
     @override
     def do_commit(self, dbapi_connection: Any) -> None:
         try:
-            committed = dbapi_connection.commit_waiting()
+            committed = dbapi_connection.commit_queued()
         except BaseException:
             if not dbapi_connection.closed:
                 # SQLAlchemy assumes that a failed commit has ended the transaction.
@@ -266,7 +264,7 @@ class PostgresDialect(PGDialect_psycopg):
 
     @override
     def do_rollback(self, dbapi_connection: Any) -> None:
-        dbapi_connection.forget_waiting()
+        dbapi_connection.discard_queued()
         super().do_rollback(dbapi_connection)  # type: ignore[no-untyped-call]
 
 

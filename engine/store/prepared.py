@@ -4,8 +4,7 @@ The statements that every command runs use this module, because SQLAlchemy's exe
 SQLite needs for the work. Statements keep their SQLAlchemy types and raise SQLAlchemy's errors. If an engine has event
 listeners or echoes its SQL, the statements run through SQLAlchemy as usual.
 
-`raw` is the engine's subclass of the driver's connection. Its `ask` runs a statement, `later` queues a write and
-`ask_ahead` prefetches a query. `travels` is true if queries cost a network round trip.
+`raw` is the engine's subclass of the driver's connection, from `database.py` (SQLite) or `postgresql.py`.
 """
 
 from __future__ import annotations
@@ -120,7 +119,7 @@ class Prepared:
             return
         compiled = self._get_compiled(connection, values[0])
         try:
-            raw.later(compiled.sql, compiled.parameters(values[0]), compiled.tables, otherwise)
+            raw.defer_write(compiled.sql, compiled.parameters(values[0]), compiled.tables, otherwise)
         except connection.dialect.loaded_dbapi.Error as error:
             raise _wrap_driver_error(connection, compiled.sql, error) from error
 
@@ -132,7 +131,7 @@ class Prepared:
             chunk = values[start : start + chunk_size]
             compiled = self._get_compiled(connection, chunk[0], len(chunk))
             try:
-                raw.later(
+                raw.defer_write(
                     compiled.sql, list(chain.from_iterable(map(compiled.parameters, chunk))), compiled.tables, otherwise
                 )
             except connection.dialect.loaded_dbapi.Error as error:
@@ -144,9 +143,9 @@ class Prepared:
         Running it later with the same values needs no round trip, unless its tables were written to in between.
         """
         raw = _driver_connection(connection)
-        if raw is not None and raw.travels:
+        if raw is not None and raw.is_remote:
             compiled = self._get_compiled(connection, values)
-            raw.ask_ahead(compiled.sql, compiled.parameters(values), compiled.tables)
+            raw.prefetch(compiled.sql, compiled.parameters(values), compiled.tables)
 
     def row(self, connection: Connection, values: Values) -> dict[str, Any] | None:
         """Run the query and return its first row as a dictionary, or None if there are no rows."""
@@ -255,7 +254,9 @@ def first_rows(connection: Connection, *queries: BoundQuery) -> list[dict[str, A
         for statement, values in queries
     ]
     try:
-        cursors = raw.ask_all([(compiled.sql, compiled.parameters(values)) for compiled, values in compiled_queries])
+        cursors = raw.run_statements(
+            [(compiled.sql, compiled.parameters(values)) for compiled, values in compiled_queries]
+        )
         raw_rows = [cursor.fetchone() for cursor in cursors]
     except connection.dialect.loaded_dbapi.Error as error:
         raise _wrap_driver_error(connection, compiled_queries[-1][0].sql, error) from error
@@ -284,14 +285,14 @@ def prepare_reads(connection: Connection) -> None:
 
 def _execute_raw(connection: Connection, raw: Any, compiled: _CompiledStatement, values: Values) -> Any:
     try:
-        return raw.ask(compiled.sql, compiled.parameters(values))
+        return raw.run_statement(compiled.sql, compiled.parameters(values))
     except connection.dialect.loaded_dbapi.Error as error:
         raise _wrap_driver_error(connection, compiled.sql, error) from error
 
 
 def _compile(statement: Any, dialect: Dialect, names: tuple[str, ...]) -> _CompiledStatement:
     # PostgreSQL has a separate dialect, with `$1` placeholders, for statements that are sent directly.
-    dialect = getattr(dialect, "of_journeys", dialect)
+    dialect = getattr(dialect, "pipeline_dialect", dialect)
     compiled = statement.compile(dialect=dialect, column_keys=list(names) or None)
     assert isinstance(compiled, SQLCompiler)
     assert compiled.positiontup is not None  # Both databases take positional parameters.
@@ -358,7 +359,7 @@ def _driver_connection(connection: Connection) -> Any:
     if transaction is None or not transaction.is_active or pooled is None:
         return None
     raw = pooled.dbapi_connection
-    return raw if hasattr(raw, "ask") else None
+    return raw if hasattr(raw, "run_statement") else None
 
 
 def _wrap_driver_error(connection: Connection, sql: str, error: Exception) -> BaseException:
