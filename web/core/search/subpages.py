@@ -1,6 +1,7 @@
-"""Finds the pages, settings and forms that the navigation does not list.
+"""Lets the search find the pages, settings and forms that the navigation does not list.
 
-The access table supplies each page's title and the roles that are offered it. The page still checks access itself.
+Each area lists such pages in its own `subpages.py`. A page becomes a result if its text matches, the access table lets
+the user's role open it, and there is a record to open it for, if it needs one. The page still checks access itself.
 """
 
 from __future__ import annotations
@@ -38,12 +39,12 @@ class Subpage:
 
     endpoint: str
     keywords: str = ""  # Synonyms for the page, in English and Thai.
-    title: LazyString | None = None  # replaces the title from the access table
-    arguments: Mapping[str, Any] = field(default_factory=dict)  # a tab or an anchor
-    names: tuple[LazyString | str, ...] = ()  # other titles, such as the label of its tab
+    title: LazyString | None = None  # Replaces the title from the access table.
+    arguments: Mapping[str, Any] = field(default_factory=dict)  # URL arguments that select a tab or an anchor.
+    names: tuple[LazyString | str, ...] = ()  # Other titles, such as the label of its tab.
     template: str = ""  # The template whose headings are searched.
-    is_view: bool = False  # whether only its own title and keywords are searched
-    leads_to: str = ""  # the form for which the page lists records; only its users are offered the page
+    is_view: bool = False  # A tab or section of a page. Only its own title and keywords are searched.
+    leads_to: str = ""  # If the page lists records for a form, only users of that form are offered the page.
 
 
 class SubpageTarget(NamedTuple):
@@ -58,8 +59,8 @@ SubpageMatch = tuple[Subpage, SubpageTarget]
 
 
 def subpages(*pages: Subpage, locate: Locate | None = None) -> SearchSource[SubpageMatch]:
-    """Return the source for some pages. `locate` finds their record, and runs only if one of them matches."""
-    return SearchSource("pages", partial(_find, pages, locate), _describe, texts=partial(_texts, pages))
+    """Return a search source for the pages. `locate` finds their record, and runs only if one of them matches."""
+    return SearchSource("pages", partial(_find_matches, pages, locate), _describe, texts=partial(_page_texts, pages))
 
 
 def view(endpoint: str, title: LazyString, keywords: str = "", **arguments: object) -> Subpage:
@@ -85,25 +86,26 @@ def named_area(search: SearchRequest) -> str | None:
         return None
     words = search.terms.words
     # The English name of a province has up to four words.
-    names = (" ".join(words[start : start + length]) for length in (4, 3, 2, 1) for start in range(len(words)))
-    return next(filter(None, map(find_area, names)), None)
+    phrases = (" ".join(words[start : start + length]) for length in (4, 3, 2, 1) for start in range(len(words)))
+    return next((area for phrase in phrases if (area := find_area(phrase))), None)
 
 
-def _find(
+def _find_matches(
     pages: Sequence[Subpage], locate: Locate | None, search: SearchRequest
 ) -> Iterator[tuple[Rank, SubpageMatch]]:
     for page in pages:
-        rank = _searchable_words(page).rank(search)
+        rank = _searchable_text(page).rank(search)
         if rank is None or not _is_offered(page, has_record=locate is not None):
             continue
         if not page.is_view and is_navigation_match(search, page.endpoint):
             continue
-        if target := search.shared(locate) if locate else SubpageTarget({}):
+        target = search.shared(locate) if locate else SubpageTarget({})
+        if target is not None:
             yield rank, (page, target)
 
 
-def _texts(pages: Sequence[Subpage], _search: SearchRequest) -> list[str]:
-    return [normalised_name(_searchable_words(page).text) for page in pages]
+def _page_texts(pages: Sequence[Subpage], _search: SearchRequest) -> list[str]:
+    return [normalised_name(_searchable_text(page).text) for page in pages]
 
 
 def _is_offered(page: Subpage, *, has_record: bool) -> bool:
@@ -113,15 +115,12 @@ def _is_offered(page: Subpage, *, has_record: bool) -> bool:
     if has_record:
         role = _PROVINCIAL_ROLES.get(role, role)
     endpoint = page.leads_to or page.endpoint
-    return page_routes()[endpoint].lines[0].answer(role) is ExpectedResponse.YES and opens(endpoint)
-
-
-def _title(page: Subpage) -> str:
-    return str(page.title or page_routes()[page.endpoint].description)
+    expected_response = page_routes()[endpoint].lines[0].answer(role)
+    return expected_response is ExpectedResponse.YES and opens(endpoint)
 
 
 @lru_cache(maxsize=512)
-def _searchable_words(page: Subpage) -> SearchablePageText:
+def _searchable_text(page: Subpage) -> SearchablePageText:
     if page.is_view:
         return read_view_text(page.title or "", page.keywords)
     return read_searchable_text(page.endpoint, page.template, (page.title or "", *page.names), page.keywords)
@@ -130,5 +129,7 @@ def _searchable_words(page: Subpage) -> SearchablePageText:
 def _describe(_search: SearchRequest, matches: Sequence[SubpageMatch]) -> Iterator[Result]:
     for page, target in matches:
         url = url_for(page.endpoint, **target.arguments, **page.arguments)
-        parent = page_routes()[page.endpoint].description if page.is_view else ""
-        yield Result(title=_title(page), url=url, icon="arrow-right", context=[target.name or parent])
+        route_title = page_routes()[page.endpoint].description
+        parent_title = route_title if page.is_view else ""
+        title = str(page.title or route_title)
+        yield Result(title=title, url=url, icon="arrow-right", context=[target.name or parent_title])

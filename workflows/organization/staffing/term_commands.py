@@ -1,8 +1,6 @@
 """Commands that end, transfer, correct or restore existing terms (appointments and acting orders).
 
-`check` tests the requester's permission. `covers` lists the actions of the two-person rule that a command may perform,
-and `actions` returns those that apply to this change. `subjects` are the people and positions on whose pages a waiting
-request is listed.
+Requests that wait for a second person store these commands' fields by name, so `term` and `holding` keep their names.
 """
 
 from __future__ import annotations
@@ -56,7 +54,7 @@ TERM_END_ENTRY: Final = "term_end"
 
 
 def term_fields(appointment: PositionAppointment) -> dict[str, object]:
-    """Return the present values of the fields that `CorrectTerm` edits."""
+    """Return the current values of the fields that `CorrectTerm` edits."""
     return {"title": appointment.title, "start": day_of(appointment.valid_from), "end": last_day(appointment.valid_to)}
 
 
@@ -75,8 +73,7 @@ class EndTerm(StaffingCommand[bool]):
     kind: ClassVar[str] = "end_term"
     covers: ClassVar[tuple[str, ...]] = ("dismiss",)
 
-    # The id of the appointment or, with `is_order`, of the acting order.
-    term: int
+    term: int  # The ID of the appointment or, with `is_order`, of the acting order.
     reason: str
     is_order: bool = False
 
@@ -122,9 +119,9 @@ class EndTerm(StaffingCommand[bool]):
 
 @dataclass(frozen=True, slots=True)
 class AppointmentCommand(StaffingCommand[Result]):
-    """Changes one appointment, whose id is `holding`. The actor must manage its person and staff its position."""
+    """Changes one appointment. The actor must manage its person and staff its position."""
 
-    holding: int
+    holding: int  # The ID of the appointment.
 
     def row(self, session: Session) -> PositionAppointment:
         """Return the appointment, or raise `UnknownRecord`."""
@@ -158,11 +155,11 @@ class TransferPerson(AppointmentCommand[AppointmentResult]):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         super().check(uow)
-        row = self.row(uow.session)
+        appointment = self.row(uow.session)
         rules = StaffingRules(uow)
         rules.require(rules.may_staff(self.position))
-        if row not in unexpired_appointments(uow, row.person_id):
-            raise PeriodRefused(f"Expected a position that the person still holds, but {row.id} has ended.")
+        if appointment not in unexpired_appointments(uow, appointment.person_id):
+            raise PeriodRefused(f"Expected a position that the person still holds, but {appointment.id} has ended.")
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
@@ -177,8 +174,8 @@ class TransferPerson(AppointmentCommand[AppointmentResult]):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AppointmentResult:
-        person = self.row(uow.session).person_id
-        start = earliest_start_on(uow.session, self.position, person, start_of_day(self.start))
+        person_id = self.row(uow.session).person_id
+        start = earliest_start_on(uow.session, self.position, person_id, start_of_day(self.start))
         transfer_person(
             uow.session,
             self.holding,
@@ -189,7 +186,7 @@ class TransferPerson(AppointmentCommand[AppointmentResult]):
             actor=uow.actor,
             now=uow.now,
         )
-        return AppointmentResult(person, start)
+        return AppointmentResult(person_id, start)
 
 
 @dataclass(frozen=True, slots=True)
@@ -238,10 +235,10 @@ class CorrectTerm(AppointmentCommand[None]):
     ) -> tuple[dt.datetime, dt.datetime | None, str]:
         """Return the new start, end and title. A day that stays the same keeps its time of day."""
         changed_by = partial(term_changed_by, session, appointment)
-        typed = {"title": self.title, "start": self.start, "end": self.end}
-        present = term_fields(appointment)
+        entered = {"title": self.title, "start": self.start, "end": self.end}
+        current = term_fields(appointment)
         edited = {
-            name for name in edited_fields(typed, present, self.shown, changed_by) if typed[name] != present[name]
+            name for name in edited_fields(entered, current, self.shown, changed_by) if entered[name] != current[name]
         }
         end = end_of_day(self.end) if self.end else None
         return (
@@ -350,13 +347,13 @@ class CloseOffice(StaffingCommand[None]):
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
         office_positions = select(Position.code).where(Position.unit == self.unit)
-        staffed: list[str] = []
+        staffed_positions: list[str] = []
         for table in (PositionAppointment, ActingOrder):
             open_terms = select(table.position).where(
                 table.position.in_(office_positions), overlaps(table, uow.now, None)
             )
-            staffed += uow.session.scalars(open_terms.distinct())
-        return StaffingRules(uow).actions(ends=staffed or None)
+            staffed_positions += uow.session.scalars(open_terms.distinct())
+        return StaffingRules(uow).actions(ends=staffed_positions or None)
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
