@@ -31,9 +31,9 @@ from workflows.core.database.ids import is_valid_id
 from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
 from workflows.notifications.delivery.log import (
     DeliveryNotFound,
+    DeliveryStillQueued,
+    LinkNotStored,
     LogFilter,
-    NothingEnclosed,
-    StillOnItsWay,
     count_abandoned_deliveries,
     count_refused_deliveries,
     facts_of,
@@ -133,7 +133,7 @@ def again() -> Response:
             try:
                 send_again(uow.session, delivery, actor=uow.actor, now=uow.now)
                 count += 1
-            except (DeliveryNotFound, NothingEnclosed, StillOnItsWay):
+            except (DeliveryNotFound, LinkNotStored, DeliveryStillQueued):
                 continue
         return count
 

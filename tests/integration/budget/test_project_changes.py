@@ -22,7 +22,7 @@ from workflows.budget.project_changes.proposals import ProjectEdit
 from workflows.budget.project_changes.queries import report_entries
 from workflows.budget.project_changes.values import BODIES, ProjectChangeStep
 from workflows.plans.errors import LetterRequired
-from workflows.plans.paper_records.errors import BodyWorksHere, DateOutOfOrder
+from workflows.plans.paper_records.errors import BodyNotExternal, DateOutOfOrder
 from workflows.processes.definitions import bundle
 
 FUNDED = {"paving": 6 * MILLION, "lights": 2 * MILLION, "weir": 4 * MILLION}
@@ -154,7 +154,7 @@ def test_a_body_that_works_here_decides_online(sqlite_url, tmp_path):
         office.employ("region", position_for_change_step(ProjectChangeStep.REGIONAL, "TH-55"))
         change = office.send(CUT_FLAGSHIP)
         office.approve(change, ProjectChangeStep.REGIONAL)
-        with pytest.raises(BodyWorksHere):
+        with pytest.raises(BodyNotExternal):
             office.decide(change)
         with pytest.raises(DateOutOfOrder):
             office.answer(office.task_of(change), "region", document_date=ago(1))

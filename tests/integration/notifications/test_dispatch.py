@@ -33,8 +33,8 @@ from workflows.notifications.delivery.dispatch import (
 )
 from workflows.notifications.delivery.log import (
     DeliveryNotFound,
+    DeliveryStillQueued,
     LogFilter,
-    StillOnItsWay,
     count_abandoned_deliveries,
     find_deliveries,
     send_again,
@@ -291,7 +291,7 @@ def test_what_is_on_its_way_or_unknown_is_not_sent_once_more(session: Session) -
     tell(session, "ann", "a", now=january_at("10:00"))
     (row,) = find_deliveries(session, LogFilter())
 
-    with pytest.raises(StillOnItsWay):
+    with pytest.raises(DeliveryStillQueued):
         send_again(session, row.id, actor=ADMIN, now=january_at("10:00"))
     with pytest.raises(DeliveryNotFound):
         send_again(session, row.id + 1, actor=ADMIN, now=january_at("10:00"))

@@ -48,7 +48,7 @@ _SIGN_IN_TABLES: Final = (
 )
 
 
-class StillActing(DomainError):
+class PersonStillActive(DomainError):
     """Expected somebody who has left, but the person holds a position or has open tasks."""
 
     code = "still_acting"
@@ -149,7 +149,7 @@ def anonymise(
 
     Raises:
         ReasonNeeded: There is no reason.
-        StillActing: The person holds a position today or has open tasks.
+        PersonStillActive: The person holds a position today or has open tasks.
         NothingToErase: There is no data left to remove.
         NotAuthorized: The actor is not an administrator.
     """
@@ -157,7 +157,7 @@ def anonymise(
         raise ReasonNeeded
     impact = preview(uow, subject)
     if impact.positions or impact.tasks:
-        raise StillActing(
+        raise PersonStillActive(
             f"Expected somebody who has left, but {subject.id} acts in {len(impact.positions)} positions and has "
             f"{impact.tasks} open tasks; end the positions and hand the tasks over first.",
             positions=impact.positions,

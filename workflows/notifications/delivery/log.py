@@ -52,14 +52,14 @@ class DeliveryNotFound(DomainError):
     status = HTTPStatus.NOT_FOUND
 
 
-class StillOnItsWay(DomainError):
+class DeliveryStillQueued(DomainError):
     """Expected a delivery that has ended, but this one still waits for its scheduled time or its next attempt."""
 
     code = "still_on_its_way"
     user_message = N_("This message is still being sent. Wait for the result before resending it.")
 
 
-class NothingEnclosed(DomainError):
+class LinkNotStored(DomainError):
     """Expected a message that can be resent, but its link was not stored: a new link is sent instead."""
 
     code = "nothing_enclosed"
@@ -151,16 +151,16 @@ def send_again(session: Session, delivery_id: int, *, actor: Actor, now: dt.date
 
     Raises:
         DeliveryNotFound: The delivery does not exist.
-        StillOnItsWay: The delivery is still queued.
-        NothingEnclosed: The email contained an account link, which is no longer stored.
+        DeliveryStillQueued: The delivery is still queued.
+        LinkNotStored: The email contained an account link, which is no longer stored.
     """
     delivery = session.get(Delivery, delivery_id)
     if delivery is None:
         raise DeliveryNotFound(f"Expected a delivery, but {delivery_id} was not found.", delivery=delivery_id)
     if delivery.state == DeliveryState.WAITING:
-        raise StillOnItsWay(f"Expected a delivery that has ended, but {delivery_id} is on its way.")
+        raise DeliveryStillQueued(f"Expected a delivery that has ended, but {delivery_id} is on its way.")
     if delivery.kind in ACCOUNT_MESSAGE_KINDS:
-        raise NothingEnclosed(f"Expected a message that can be resent, but {delivery_id} contained a link.")
+        raise LinkNotStored(f"Expected a message that can be resent, but {delivery_id} contained a link.")
     parcel = delivery.parcel or delivery.id
     originals = session.scalars(
         select(Delivery).where(_DELIVERY.parcel == parcel).order_by(_DELIVERY.id).with_for_update()

@@ -89,7 +89,7 @@ class OpinionsUnanswered(DomainError):
     user_message = N_("Some opinions are held or have no answer yet. Resolve them in the register first.")
 
 
-class RoundAtWork(DomainError):
+class RoundStillActive(DomainError):
     """Expected a round that has ended, but it is still active; publish it by its task."""
 
     code = "round_at_work"
@@ -137,7 +137,7 @@ class NothingChosen(DomainError):
     user_message = N_("Choose the opinions, and choose or name the topic that they go into.")
 
 
-class KeyingRefused(DomainError):
+class ManualEntryRefused(DomainError):
     """Expected a channel, a sector and a date in the last two years, but the fact `field` is invalid; correct it."""
 
     code = "keying_refused"

@@ -73,7 +73,7 @@ class OutcomeNotPossible(DomainError):
     )
 
 
-class BodyWorksHere(DomainError):
+class BodyNotExternal(DomainError):
     """Expected an external body, but this one works in this installation and records its own work."""
 
     code = "body_works_here"

@@ -28,7 +28,7 @@ from workflows.organization.structure.installation_scope import is_external
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 from workflows.plans.paper_records.errors import (
-    BodyWorksHere,
+    BodyNotExternal,
     DateInFuture,
     DateOutOfOrder,
     LetterRecordedAlready,
@@ -87,7 +87,7 @@ def ensure_external(uow: UnitOfWork, position: str, *, field: str) -> None:
     if not is_external(uow.session, split_group(position)[1], uow.now) and filter_filled_positions(
         uow.session, [position], uow.now
     ):
-        raise BodyWorksHere(field=field)
+        raise BodyNotExternal(field=field)
 
 
 def ensure_date(uow: UnitOfWork, date: dt.date, *, earliest: dt.date | None, field: str) -> None:

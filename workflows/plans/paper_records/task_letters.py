@@ -24,7 +24,7 @@ from workflows.plans.editions.lifecycle import find_document, planner_group_of
 from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.models import Document, PaperRecordKind
 from workflows.plans.paper_records import recording
-from workflows.plans.paper_records.errors import BodyWorksHere, PaperIncomplete, PlanMovedOn
+from workflows.plans.paper_records.errors import BodyNotExternal, PaperIncomplete, PlanMovedOn
 from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, Letter
 from workflows.plans.rules.paper_source import FROM_MEMBER, TO_CLUSTER
 from workflows.plans.schedule.cycles import plan_key
@@ -99,7 +99,7 @@ class RecordClusterLetter(TaskLetter):
         kind, sender, external_unit = _parties(task, document)
         recording.ensure_position(uow, planner_group_of(document))
         if find_document(uow.session, plan_key(text(task.variables, "cycle"), external_unit)) is not None:
-            raise BodyWorksHere(field=LETTER_NUMBER_FIELD)
+            raise BodyNotExternal(field=LETTER_NUMBER_FIELD)
         recording.ensure_date(uow, self.letter.dated, earliest=None, field=LETTER_DATE_FIELD)
         recording.ensure_new_letter(uow, document, self.letter, kind=kind, sender=sender)
         if not text(self.answers, "projects"):

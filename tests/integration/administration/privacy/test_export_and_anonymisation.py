@@ -18,8 +18,8 @@ from tests.support.product import Product
 from web.administration.privacy.anonymisation import (
     AnonymisationPreview,
     NothingToErase,
+    PersonStillActive,
     ReasonNeeded,
-    StillActing,
     anonymise,
     preview,
     record_privacy_action,
@@ -264,7 +264,7 @@ def test_the_preview_counts_what_goes_and_what_stays_and_changes_nothing(product
 
 
 def test_who_still_acts_is_not_taken_out(product: Product, name: str) -> None:
-    with pytest.raises(StillActing):
+    with pytest.raises(PersonStillActive):
         take_out(product)
 
     assert name in whole_database(product)

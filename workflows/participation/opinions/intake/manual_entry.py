@@ -16,7 +16,7 @@ from workflows.core.personal_data.masking import NAME_PLACEHOLDER, SCREENING
 from workflows.core.personal_data.patterns import NAME, THREAT
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.opinions.answers.groups import regroup
-from workflows.participation.opinions.errors import KeyingRefused, OpinionChanged, OpinionRefused, RoundNotOpen
+from workflows.participation.opinions.errors import ManualEntryRefused, OpinionChanged, OpinionRefused, RoundNotOpen
 from workflows.participation.opinions.intake import receipts
 from workflows.participation.opinions.intake.subjects import SubjectMatcher
 from workflows.participation.opinions.register import MAX_OPINION_LENGTH, NewOpinion, add_opinions
@@ -132,7 +132,7 @@ def enter_manually(uow: UnitOfWork, round_: Round, entry: EnteredOpinion, *, for
 
     Raises:
         OpinionRefused: The text is empty or too long.
-        KeyingRefused: The channel, sector or day is invalid.
+        ManualEntryRefused: The channel, sector or day is invalid.
     """
     lock_round_for_entry(uow, round_)
     idempotency_key = f"{TYPED_CHANNEL}:{digest_of(form)}:{entry.content_hash}"
@@ -238,7 +238,7 @@ def _validate_entry(
     }
     for field, is_valid in validity.items():
         if not is_valid and (before is None or getattr(before, field) != getattr(entry, field)):
-            raise KeyingRefused(field=field)
+            raise ManualEntryRefused(field=field)
     return build_new_opinion(
         uow, entry, channel=TYPED_CHANNEL, about=SubjectMatcher(uow.session, round_).find(entry.on_what), once=None
     )

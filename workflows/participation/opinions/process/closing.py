@@ -22,7 +22,7 @@ from engine import Actor, attest
 from workflows.participation.opinions.answers.effects import ConsultationDiff, effects_of, ensure_effects
 from workflows.participation.opinions.answers.report import answer_rows, serialise_proof
 from workflows.participation.opinions.comment_period import ensure_comment_period_over
-from workflows.participation.opinions.errors import RoundAtWork
+from workflows.participation.opinions.errors import RoundStillActive
 from workflows.participation.opinions.models import OpinionHistoryEntry
 from workflows.participation.opinions.process.unanswered_check import ensure_answered
 from workflows.participation.opinions.process.waivers import is_publication_waived, waiver_of
@@ -83,13 +83,13 @@ def publish_later(uow: UnitOfWork, round_: Round) -> None:
 
     Raises:
         NotAuthorized: The actor is not a drafter.
-        RoundAtWork: The round has not ended, so it must be published through its task.
+        RoundStillActive: The round has not ended, so it must be published through its task.
     """
     check_drafter(uow, round_)
     lock_round(uow.session, round_)
     consultation = round_.consultation
     if not round_.is_final:
-        raise RoundAtWork
+        raise RoundStillActive
     if consultation.published_at is None:
         edition = consultation.amended_number or consultation.edition_number
         close_answers(uow.session, round_, uow.now)

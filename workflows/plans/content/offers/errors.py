@@ -18,14 +18,14 @@ class NothingOffered(DomainError):
     user_message = N_("Tick the projects that are to be offered.")
 
 
-class GainUntold(DomainError):
+class JointBenefitMissing(DomainError):
     """Expected a description of the offer's joint benefit to the provinces, but it is empty."""
 
     code = "gain_untold"
     user_message = N_("Describe the shared benefit of these projects to the provinces.")
 
 
-class OfferNameless(DomainError):
+class OfferedProjectUnnamed(DomainError):
     """Expected projects with names, but one has none; name it first."""
 
     code = "offer_nameless"

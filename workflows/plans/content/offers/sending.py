@@ -21,7 +21,13 @@ from workflows.plans.content.objects.funders import Funder, paid_by
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import file_of_items, read_file
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.errors import GainUntold, NothingOffered, OfferChanged, OfferNameless, TooManyOffers
+from workflows.plans.content.offers.errors import (
+    JointBenefitMissing,
+    NothingOffered,
+    OfferChanged,
+    OfferedProjectUnnamed,
+    TooManyOffers,
+)
 from workflows.plans.content.offers.events import POSITION_ACTS, Act, Scope, Side
 from workflows.plans.content.offers.follow_up import get_locked_proposal, reconcile
 from workflows.plans.content.offers.permissions import acting_side, may_withdraw
@@ -75,8 +81,8 @@ def offer_projects(
         NotAuthorized: The actor is not a writer of the plan.
         PlanNotFound: The plan has no such project, or no cluster.
         NothingOffered: No project is named.
-        OfferNameless: A project has no name.
-        GainUntold: The note, which explains how the provinces benefit together, is empty.
+        OfferedProjectUnnamed: A project has no name.
+        JointBenefitMissing: The note, which explains how the provinces benefit together, is empty.
         TooManyOffers: The province would exceed `MAX_OFFERS`.
     """
     session = uow.session
@@ -264,7 +270,7 @@ def _ensure_projects(content: Content, uids: Sequence[str]) -> None:
         if uid not in content.items or not isinstance(content.items[uid].body, Project):
             raise PlanNotFound(f"Expected a project {uid!r} in {content.frame.plan}, but there is none.", uid=uid)
         if not content.items[uid].body.name.strip():
-            raise OfferNameless(uid=uid)
+            raise OfferedProjectUnnamed(uid=uid)
 
 
 def _next_edition(session: Session, plan: Document) -> int:
@@ -278,7 +284,7 @@ def _terms(proposal: Proposal | None, note: str, served: set[str]) -> tuple[str,
         note = proposal.current.row.note
         served = served | set(proposal.current.row.provinces.split())
     if not note:
-        raise GainUntold(field="note")
+        raise JointBenefitMissing(field="note")
     return note, " ".join(sorted(served))
 
 
