@@ -36,9 +36,9 @@ from workflows.notifications.delivery.log import (
     LogFilter,
     count_abandoned_deliveries,
     count_refused_deliveries,
-    facts_of,
     find_deliveries,
-    send_again,
+    notification_facts_by_id,
+    resend_delivery,
 )
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
 from workflows.notifications.models import Delivery
@@ -131,7 +131,7 @@ def again() -> Response:
         count = 0
         for delivery in selected_ids[:PAGE_SIZE]:
             try:
-                send_again(uow.session, delivery, actor=uow.actor, now=uow.now)
+                resend_delivery(uow.session, delivery, actor=uow.actor, now=uow.now)
                 count += 1
             except (DeliveryNotFound, LinkNotStored, DeliveryStillQueued):
                 continue
@@ -166,7 +166,7 @@ def _page(read: Reading, criteria: LogCriteria, *, people: Hits | None = None, n
     page_rows, pagination = cursor_page("before", deliveries, PAGE_SIZE, lambda delivery: delivery.id)
     refused, trouble = count_refused_deliveries(read.session)
     names = directory().names_of(read.session, {row.person_id for row in page_rows} | {criteria.person} - {""})
-    facts = facts_of(read.session, page_rows)
+    facts = notification_facts_by_id(read.session, page_rows)
     subjects = composition().panels.subjects(
         read, sorted({str(message_facts.get("business_key")) for message_facts in facts.values()})
     )

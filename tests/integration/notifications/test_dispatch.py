@@ -37,8 +37,8 @@ from workflows.notifications.delivery.log import (
     LogFilter,
     count_abandoned_deliveries,
     find_deliveries,
-    send_again,
-    waiting_since,
+    oldest_overdue_due_at,
+    resend_delivery,
 )
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
@@ -277,7 +277,7 @@ def test_a_dead_letter_is_sent_once_more_under_another_key(session: Session) -> 
     record_delivery_failure(session, parcel, "refused", now=january_at("08:32"), final=True)
     session.commit()
 
-    send_again(session, parcel.id, actor=ADMIN, now=january_at("14:00"))
+    resend_delivery(session, parcel.id, actor=ADMIN, now=january_at("14:00"))
     session.commit()
     (again,) = lease_parcels(session, january_at("14:00"))
 
@@ -292,9 +292,9 @@ def test_what_is_on_its_way_or_unknown_is_not_sent_once_more(session: Session) -
     (row,) = find_deliveries(session, LogFilter())
 
     with pytest.raises(DeliveryStillQueued):
-        send_again(session, row.id, actor=ADMIN, now=january_at("10:00"))
+        resend_delivery(session, row.id, actor=ADMIN, now=january_at("10:00"))
     with pytest.raises(DeliveryNotFound):
-        send_again(session, row.id + 1, actor=ADMIN, now=january_at("10:00"))
+        resend_delivery(session, row.id + 1, actor=ADMIN, now=january_at("10:00"))
 
 
 def test_the_log_is_searched_page_by_page(session: Session) -> None:
@@ -309,8 +309,8 @@ def test_the_log_is_searched_page_by_page(session: Session) -> None:
     assert [row.person_id for row in (*newest, *rest)] == ["bob", "ann", "ann"]
     assert len(find_deliveries(session, LogFilter(state=DeliveryState.SENT, channel=EMAIL, persons=["ann"]))) == 1
     assert find_deliveries(session, LogFilter(channel=Channel.LINE)) == []
-    assert waiting_since(session, january_at("10:30")) == january_at("10:00")
-    assert waiting_since(session, january_at("09:00")) is None
+    assert oldest_overdue_due_at(session, january_at("10:30")) == january_at("10:00")
+    assert oldest_overdue_due_at(session, january_at("09:00")) is None
 
 
 @pytest.mark.both_databases

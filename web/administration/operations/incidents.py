@@ -14,7 +14,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import Incident, Instance, Job, JobState
-from web.administration.operations.stranded_plans import StrandedWork, read_stranded
+from web.administration.operations.stranded_plans import StrandedWork, read_stranded_work
 from web.administration.operations.worker_monitor import monitored_workers
 from web.core.composition import Reading, composition
 from web.core.display.instance_labels import describe_incident, element_names, instance_title
@@ -92,7 +92,7 @@ def load_incidents_page(read: Reading, *, after: int | None) -> IncidentsPage:
         pagination=pagination,
         retried=_retried_jobs(read),
         engine=_worker_summary(read),
-        stranded=read_stranded(read),
+        stranded=read_stranded_work(read),
     )
 
 

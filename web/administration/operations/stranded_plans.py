@@ -19,7 +19,7 @@ from web.core.text.translated_names import translated
 from web.organization.accounts.unattended_tasks import UnattendedTask, find_unattended_tasks
 from web.processes.repairs.page import instance_title
 from web.processes.repairs.values import InstanceValues
-from workflows.notifications.new_tasks.unsignable import excludes_those_at_work, find_unsignable_tasks
+from workflows.notifications.new_tasks.unsignable import excludes_all_candidates, find_unsignable_tasks
 from workflows.organization.directory.vacancies import filter_existing_positions
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import split_group
@@ -72,7 +72,7 @@ class StrandedWork:
     unattended: Sequence[UnattendedTaskRow]
 
 
-def read_stranded(read: Reading) -> StrandedWork:
+def read_stranded_work(read: Reading) -> StrandedWork:
     """Return the stranded plans and the unattended tasks. Plans without a task come before those with a vacancy."""
     unreported = (step for step in find_pending_steps(read, filter_filled_positions) if step.is_unreported)
     pending_steps = sorted(unreported, key=lambda step: step.wait_kind is WaitKind.VACANT)
@@ -126,7 +126,7 @@ def _unsignable_task_row(read: Reading, task: Task) -> StrandedPlanRow:
     reason = no_signer_message(
         task.name,
         directory().group_title(read.session, position),
-        has_excluded=excludes_those_at_work(read, task),
+        has_excluded=excludes_all_candidates(read, task),
     )
     page_url = url_for("processes.instance", instance_id=instance.id)
     remedy_url = url_for("staffing.show", position=position, order=1)

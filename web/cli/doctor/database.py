@@ -49,7 +49,11 @@ from web.core.config.databases import is_read_only, read_schema_revision
 from web.core.config.settings import Settings
 from web.core.text.notifications import describe_delivery_failure
 from web.organization.accounts.unattended_tasks import find_unattended_tasks
-from workflows.notifications.delivery.log import count_abandoned_deliveries, count_refused_deliveries, waiting_since
+from workflows.notifications.delivery.log import (
+    count_abandoned_deliveries,
+    count_refused_deliveries,
+    oldest_overdue_due_at,
+)
 from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.safeguards.last_administrator import administrators
@@ -307,7 +311,7 @@ def _check_report_recipients(session: Session, now: dt.datetime) -> DoctorFindin
 def _check_deliveries(session: Session, now: dt.datetime) -> DoctorFinding:
     """Check for notifications that are rejected, abandoned or delayed."""
     abandoned_count = count_abandoned_deliveries(session)
-    since = waiting_since(session, now)
+    since = oldest_overdue_due_at(session, now)
     delay = now - since if since is not None else dt.timedelta()
     facts = {"dead_letters": abandoned_count, "oldest_waiting_seconds": round(delay.total_seconds())}
     refused, trouble = count_refused_deliveries(session)

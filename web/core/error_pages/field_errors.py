@@ -59,10 +59,10 @@ def specific_error_message(error: DomainError | EngineError) -> str:
         facts["step"] = facts["missing_step"]
     if error.code == "data_period_mismatch" and "nearest" in facts:
         facts["nearest"] = period_label(str(facts["nearest"]), str(facts["kind"]))
-    return _PLACEHOLDER.sub(lambda found: _fact_in_words(found[1], facts), user_message(error))
+    return _PLACEHOLDER.sub(lambda found: _format_fact(found[1], facts), user_message(error))
 
 
-def _fact_in_words(name: str, facts: Mapping[str, object]) -> str:
+def _format_fact(name: str, facts: Mapping[str, object]) -> str:
     """Format a fact for the placeholder of its name. A placeholder without a fact stays for the caller to fill."""
     if name not in facts:
         return f"%({name})s"

@@ -203,7 +203,7 @@ def _already_held_message(positions: str) -> str:
     return str(message)
 
 
-def heads_country(read: Reading) -> bool:
+def manages_all_units(read: Reading) -> bool:
     """Return whether the signed-in user manages the offices and people of the whole country."""
     return _POLICY.heads_unit(read.session, NATION, current_user.actor, read.now)
 
@@ -217,7 +217,7 @@ def anybody(read: Reading, *, near: Collection[str] = (), without: Collection[st
     elsewhere only by full name or email address, so that the search does not reveal who works there.
     """
     among = Among(units=tuple(near), without=tuple(without), others=Others.EVERYBODY, left=left)
-    if not heads_country(read):
+    if not manages_all_units(read):
         among = replace(among, areas=_own_areas(), others=Others.BY_NAME)
     return People(read, among)
 

@@ -281,8 +281,8 @@ class Form(FieldSet, Action):
 
     def _schema_fields(self) -> Iterator[Field]:
         numbers = count(1)
-        drawn = (field for field in self.fields.values() if field.control_type)
-        for group, members in groupby(drawn, key=lambda field: field.group):
+        visible_fields = (field for field in self.fields.values() if field.control_type)
+        for group, members in groupby(visible_fields, key=lambda field: field.group):
             if group is None:
                 yield from (field.schema_field(numbers, self.name_prefix) for field in members)
                 continue

@@ -36,7 +36,7 @@ def significant_terms(query: str) -> SearchTerms:
 def basic_terms(query: str) -> SearchTerms:
     """Return the words of a query without filler words and plural endings. Thai is split into words."""
     expanded = significant_terms(expand_abbreviations(query))
-    words = (word for word in _THAI_RUN.sub(_with_spaces, expanded.text).split() if not is_filler(word))
+    words = (word for word in _THAI_RUN.sub(_split_thai_words, expanded.text).split() if not is_filler(word))
     return significant_terms(" ".join(_ACRONYMS.get(word) or _PLURAL.sub("", word) for word in words))
 
 
@@ -53,7 +53,7 @@ def alternatives(query: str, speller: Speller) -> Iterator[SearchTerms]:
     yield basic_terms(query)
     if any(map(str.isalpha, query)):
         yield SearchTerms.parse(in_other_layout(query))
-    yield from speller.corrections(SearchTerms.parse(_THAI_PHRASE.sub(_around_long_words, expanded.text)))
+    yield from speller.corrections(SearchTerms.parse(_THAI_PHRASE.sub(_split_at_long_words, expanded.text)))
 
 
 def mistypings(query: str, terms: SearchTerms, speller: Speller) -> Iterator[SearchTerms]:
@@ -62,13 +62,13 @@ def mistypings(query: str, terms: SearchTerms, speller: Speller) -> Iterator[Sea
     yield SearchTerms.parse(in_other_layout(query))
 
 
-def _around_long_words(thai_match: re.Match[str]) -> str:
+def _split_at_long_words(thai_match: re.Match[str]) -> str:
     """Split a Thai phrase around its long words. The short pieces of a misspelt word stay together."""
     runs = groupby(split_into_tokens(thai_match[0]), key=lambda word: len(word) >= _LONG_WORD)
     return " ".join((" " if is_long else "").join(words) for is_long, words in runs)
 
 
-def _with_spaces(thai_match: re.Match[str]) -> str:
+def _split_thai_words(thai_match: re.Match[str]) -> str:
     """Split Thai into words. A leftover letter suggests a name or a typing error, which stays whole."""
     words = split_into_tokens(thai_match[0])
     return " ".join(words) if min(map(len, words)) > 1 else thai_match[0]

@@ -134,8 +134,8 @@ class PolicyFields(Form):
         roles = {f"{ROLE}{role}": role_display_name(role) for role in current_role_names().roles}
         superiors = {str(code): AUDIENCES[code] for code in (Audience.SUPERIOR, Audience.SECOND_SUPERIOR)}
         self.change("rungs.tells", choices={**AUDIENCES, **roles}, folded_choices=frozenset(roles))
-        workers = {code: name for code, name in roles.items() if code.removeprefix(ROLE) not in READ_ONLY_ROLES}
-        self.change("rungs.offer", choices={**superiors, **workers})
+        working_roles = {code: name for code, name in roles.items() if code.removeprefix(ROLE) not in READ_ONLY_ROLES}
+        self.change("rungs.offer", choices={**superiors, **working_roles})
 
     def command(self, name: str) -> SavePolicy:
         """Return the command that saves the entries as the policy of this name."""

@@ -61,7 +61,7 @@ from workflows.core.database.ids import MAX_ID, is_valid_id
 from workflows.core.errors import DomainError
 from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.notifications.channels import Channel
-from workflows.notifications.delivery.log import facts_of
+from workflows.notifications.delivery.log import notification_facts_by_id
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind
 from workflows.notifications.models import Delivery
 from workflows.notifications.states import DeliveryState
@@ -142,7 +142,7 @@ def recent_link_emails(session: Session, person_id: str) -> Sequence[SentEmail]:
         Delivery.person_id == person_id, Delivery.channel == str(Channel.EMAIL), is_account_email
     )
     rows = session.scalars(query.order_by(Delivery.id.desc()).limit(MAX_EMAILS_SHOWN)).all()
-    facts = facts_of(session, rows)
+    facts = notification_facts_by_id(session, rows)
     return [
         SentEmail(
             kind=MESSAGE_KINDS.get(MessageKind(row.kind), row.kind),

@@ -158,7 +158,9 @@ class AbsenceForm(Form):
             return
         reason = str(error.facts.get("why", "period" if isinstance(error, PeriodRefused) else "substitute"))
         describe = {"beyond": eligibility_end_message, "taken": conflicting_order_message}.get(reason)
-        self.add_error(_FIELD_BY_REASON.get(reason, "substitute"), describe(error) if describe else _refusal(reason))
+        self.add_error(
+            _FIELD_BY_REASON.get(reason, "substitute"), describe(error) if describe else _refusal_message(reason)
+        )
 
 
 @blueprint.get("/away")
@@ -290,9 +292,9 @@ def _planned_ends(read: Reading, absences: Sequence[Absence]) -> dict[int, dt.da
     return {key: end for key, (start, end) in planned.items() if end is not None and end > max(start, read.now)}
 
 
-def _current(read: Reading, lasting: Sequence[Absence]) -> Absence | None:
+def _current_absence(read: Reading, absences_not_ended: Sequence[Absence]) -> Absence | None:
     """Return the absence from which the user would return now: the one with an active substitute, or the newest."""
-    begun = [absence for absence in lasting if absence.valid_from <= read.now]
+    begun = [absence for absence in absences_not_ended if absence.valid_from <= read.now]
     running = [absence for absence in begun if absence.valid_to is not None and absence.valid_to > read.now]
     return next(iter(running or begun), None)
 
@@ -326,7 +328,7 @@ def _page(read: Reading, form: AbsenceForm) -> str:
         gaps=gaps,
         uncovered=_uncovered_messages(read, absences),
         planned_ends=planned,
-        current=_current(read, [absence for absence in absences if absence.id in planned]),
+        current=_current_absence(read, [absence for absence in absences if absence.id in planned]),
         orders=[
             (order, describe_acting_order(read, order), may_staff(read, order.position, delegating=True))
             for order in orders
@@ -363,7 +365,7 @@ def _heads_office(positions: Sequence[str]) -> bool:
     return any(role_of(split_group(position)[0]).has_single_holder for position in positions)
 
 
-def _refusal(reason: str) -> str:
+def _refusal_message(reason: str) -> str:
     texts = {
         "period": _("The last day must not be before the first, nor in the past."),
         "twice": _(

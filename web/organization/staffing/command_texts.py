@@ -223,7 +223,7 @@ def _refusal(error: DomainError) -> str:
     """Return the message for an approver, who has filled in no form."""
     from workflows.organization.staff_import.applying import ListChanged
 
-    if isinstance(error, ChangedMeanwhile) and "closed_at" not in error.theirs:
+    if isinstance(error, ChangedMeanwhile) and "closed_at" not in error.changed_values:
         return changed_since_request(error)
     if isinstance(error, ChangedMeanwhile | ListChanged | PeriodRefused):
         return str(_("Someone has changed this item since the request was made."))

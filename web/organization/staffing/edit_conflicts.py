@@ -84,7 +84,7 @@ def changed_since_request(error: ChangedMeanwhile) -> str:
             who=authors[key],
             value=_format_value(value),
         )
-        for key, value in error.theirs.items()
+        for key, value in error.changed_values.items()
     )
 
 

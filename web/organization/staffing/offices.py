@@ -15,7 +15,7 @@ from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.forms.change_commands import WaitsForAnother, submit_change, submit_change_in, would_need_approval
 from web.core.forms.confirm_effects import Question, transact_shown
-from web.core.forms.people_picker import heads_country
+from web.core.forms.people_picker import manages_all_units
 from web.core.inputs import Button, Code, Parameter, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -183,7 +183,7 @@ def _render_office(read: Reading, unit: Unit, rejected_form: EditOfficeForm | Cl
         kinds=[(kind, labels.label(labels.UNIT_KINDS, kind)) for kind in IN_PROVINCES],
         edit_form=rejected_form if isinstance(rejected_form, EditOfficeForm) else EditOfficeForm(unit),
         closing=rejected_form if isinstance(rejected_form, ClosingForm) else ClosingForm(unit),
-        area_choices=served_area_choices(clusters_too=True) if heads_country(read) else (),
+        area_choices=served_area_choices(clusters_too=True) if manages_all_units(read) else (),
     )
 
 

@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from web.core.composition import Reading, directory, reading
-from web.core.forms.people_picker import heads_country
+from web.core.forms.people_picker import manages_all_units
 from web.core.inputs import Parameter, Query
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions import expect
@@ -67,7 +67,7 @@ def vacant(unit: str) -> str:
             selected_day=day,
             is_today=day <= bangkok_date(read.now),
             days=_selectable_days(read),
-            area_choices=served_area_choices(clusters_too=True) if opens_cycles or heads_country(read) else (),
+            area_choices=served_area_choices(clusters_too=True) if opens_cycles or manages_all_units(read) else (),
             found=vacant_positions,
             pagination=page,
             titles=directory().group_titles(read.session, [vacancy.position for vacancy in vacant_positions]),

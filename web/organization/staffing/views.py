@@ -20,7 +20,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
 from web.core.display.acting_orders import substitution_notes
-from web.core.forms.people_picker import heads_country
+from web.core.forms.people_picker import manages_all_units
 from web.core.http.preferences import select_locale
 from web.core.inputs import Code, Flag, Query
 from web.core.pagination import PAGE_SIZE, Page, offset_page
@@ -156,7 +156,7 @@ def index() -> str:
     """Show the positions of an office with their holders. Administrators can choose any office."""
     with reading() as read:
         home = current_user.capacity.unit if current_user.capacity else ""
-        reads_all = POLICY.works_as_auditor(read.session, current_user.actor, read.now) or heads_country(read)
+        reads_all = POLICY.works_as_auditor(read.session, current_user.actor, read.now) or manages_all_units(read)
         unit = PositionQuery().unit if reads_all else ""
         unit = unit or home or NATION
         sub_offices = select(Unit.code).where(

@@ -92,7 +92,7 @@ class SubstitutionRuleView:
     """The roles that may act for a role today. `newest` is the ID of its newest rule, which may begin later."""
 
     role: str
-    able: Substitutes
+    substitutes: Substitutes
     newest: int
 
 
@@ -132,7 +132,7 @@ class RuleForm(EditForm[SubstitutionRuleView]):
 
     @override
     def values_of(self, rule: SubstitutionRuleView, /) -> Mapping[str, object]:
-        return {other_role: _eligibility_of(rule.able, other_role) for other_role in self.others}
+        return {other_role: _eligibility_of(rule.substitutes, other_role) for other_role in self.others}
 
     @override
     def state_of(self, rule: SubstitutionRuleView, /) -> object:
@@ -217,7 +217,7 @@ def _page(read: Reading, form: RuleForm) -> str:
     return render_template(
         "substitutes/role.html",
         role=role,
-        current_rule=_describe_substitutes(role, form.record.able),
+        current_rule=_describe_substitutes(role, form.record.substitutes),
         is_unchangeable=not possible_substitute_roles(role),
         form=form,
         rules=[(_describe_rule(rule), rule) for rule in rules],

@@ -13,7 +13,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.error_pages.field_errors import specific_error_message
-from web.core.forms.people_picker import heads_country
+from web.core.forms.people_picker import manages_all_units
 from web.core.inputs import Many, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -38,7 +38,7 @@ class JoiningQuery(Query):
 
 
 @dataclass(frozen=True, slots=True)
-class Joinable:
+class JoiningOptions:
     """A cycle with the units that are not in it and their proposed dates. `refusal` says why none can join."""
 
     cycle: Cycle
@@ -53,9 +53,9 @@ class Joinable:
 def ask_joining(code: str) -> str:
     """Show the form for choosing the units that join a cycle, and their due dates."""
     with reading() as read:
-        joinable = _joinable(read, code)
-        chosen = joinable.country.chosen(JoiningQuery().units, ())
-        return _page(joinable, JoiningForm(joinable.variables), chosen)
+        options = _joining_options(read, code)
+        chosen = options.country.chosen(JoiningQuery().units, ())
+        return _page(options, JoiningForm(options.variables), chosen)
 
 
 @blueprint.post("/<code>/units")
@@ -64,61 +64,61 @@ def ask_joining(code: str) -> str:
 def join(code: str) -> str | tuple[str, int] | Response:
     """Preview the effects of adding the chosen units, or add them if exactly these were previewed."""
     with reading() as read:
-        joinable = _joinable(read, code)
-        form = JoiningForm(joinable.variables)
+        options = _joining_options(read, code)
+        form = JoiningForm(options.variables)
         form.validate()
-        chosen = joinable.country.chosen(form.units, form.areas)
+        chosen = options.country.chosen(form.units, form.areas)
         previewed = form.previewed.split()
-        if previewed and not chosen and joinable.country.codes.isdisjoint(previewed):
+        if previewed and not chosen and options.country.codes.isdisjoint(previewed):
             flash(_("These units are in the cycle already."), "done")
             return redirect(url_for("cycles.cycle", code=code), code=303)
-        if joinable.refusal:
-            return _page(joinable, form, chosen), 409
+        if options.refusal:
+            return _page(options, form, chosen), 409
         if not chosen:
             form.bound.errors = (no_units_error(), *form.bound.errors)
         if form.errors:
-            return _page(joinable, form, chosen), 422
+            return _page(options, form, chosen), 422
         if previewed != chosen:
-            return _page(joinable, form, chosen, **_joining_preview(read, joinable, chosen))
+            return _page(options, form, chosen, **_joining_preview(read, options, chosen))
         units = units_for_cycle(read.session, chosen, read.now)
     if not form.submit(lambda uow: add_to_cycle(uow, code, units, form.calendar)):
         with reading() as read:
-            return _page(_joinable(read, code), form, chosen), form.status
+            return _page(_joining_options(read, code), form, chosen), form.status
     flash(ngettext("%(num)d unit has joined the cycle.", "%(num)d units have joined the cycle.", len(units)), "done")
     return redirect(url_for("cycles.cycle", code=code), code=303)
 
 
-def _joinable(read: Reading, code: str) -> Joinable:
+def _joining_options(read: Reading, code: str) -> JoiningOptions:
     if not may_manage(read, code):
         abort(403)
     cycle = get_cycle(read.session, code)
     country = read_country(read.session, read.now)
     country = country.without(country.codes - missing_units(read.session, cycle, read.now))
     refusal = why_not_join(read, cycle)
-    return Joinable(cycle, country, {"calendar": proposed_dates(read.session, cycle, read.now)}, refusal)
+    return JoiningOptions(cycle, country, {"calendar": proposed_dates(read.session, cycle, read.now)}, refusal)
 
 
-def _joining_preview(read: Reading, joinable: Joinable, chosen: Sequence[str]) -> dict[str, object]:
+def _joining_preview(read: Reading, options: JoiningOptions, chosen: Sequence[str]) -> dict[str, object]:
     """Return the preview, with the units' vacancies and the members that a joining cluster will not ask."""
-    started_units = units_of(read.session, joinable.cycle) if joinable.variables["calendar"] else ()
+    started_units = units_of(read.session, options.cycle) if options.variables["calendar"] else ()
     newcomers = set(chosen) - {unit.unit for unit in started_units}
     return {
         "joining": units_for_cycle(read.session, chosen, read.now),
         # Provinces that started before their joining cluster, which will not ask them for input.
         "ahead": [translated(unit.name) for unit in started_units if unit.cluster in newcomers],
-        "vacant": vacant_by_cluster(read, joinable.country, chosen),
-        "without_data_offices": provinces_without_data_offices(read, joinable.country, chosen),
-        "may_appoint": heads_country(read),
+        "vacant": vacant_by_cluster(read, options.country, chosen),
+        "without_data_offices": provinces_without_data_offices(read, options.country, chosen),
+        "may_appoint": manages_all_units(read),
     }
 
 
-def _page(joinable: Joinable, form: JoiningForm, chosen: Collection[str], **preview: object) -> str:
+def _page(options: JoiningOptions, form: JoiningForm, chosen: Collection[str], **preview: object) -> str:
     return render_template(
         "cycles/join.html",
-        cycle=joinable.cycle,
-        country=joinable.country,
-        refusal=joinable.refusal and specific_error_message(joinable.refusal),
-        starts_at_once=bool(joinable.variables["calendar"]),
+        cycle=options.cycle,
+        country=options.country,
+        refusal=options.refusal and specific_error_message(options.refusal),
+        starts_at_once=bool(options.variables["calendar"]),
         form=form,
         chosen=frozenset(chosen),
         units_id=UNITS_ID,

@@ -19,7 +19,7 @@ from werkzeug.wrappers import Response
 
 from engine import TaskFilter
 from web.core.composition import Reading, reading
-from web.core.forms.people_picker import heads_country
+from web.core.forms.people_picker import manages_all_units
 from web.core.inputs import Code, Query
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -183,8 +183,8 @@ def _form_defaults(read: Reading, source_code: str) -> CycleDefaults:
 
 def _usual_criteria(read: Reading) -> str:
     """Return the default source of the criteria, which is a circular unless all deciding positions are filled."""
-    deciding = filter_filled_positions(read.session, CRITERIA_POSITIONS, read.now)
-    return DRAFTED if deciding == set(CRITERIA_POSITIONS) else ANNOUNCED
+    filled_positions = filter_filled_positions(read.session, CRITERIA_POSITIONS, read.now)
+    return DRAFTED if filled_positions == set(CRITERIA_POSITIONS) else ANNOUNCED
 
 
 def _default_values(year: int, kind: CycleKind, first: int, last: int) -> dict[str, object]:
@@ -277,7 +277,7 @@ def _review(read: Reading, country: Country, new_cycle: NewCycle, form_fields: M
         chosen=chosen,
         vacant=vacant_by_cluster(read, country, chosen),
         without_data_offices=provinces_without_data_offices(read, country, chosen),
-        may_appoint=heads_country(read),
+        may_appoint=manages_all_units(read),
         provinces=ngettext("%(num)d province", "%(num)d provinces", provinces),
         clusters=ngettext("%(num)d cluster", "%(num)d clusters", len(new_cycle.units) - provinces),
         form_fields=form_fields,

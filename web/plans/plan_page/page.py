@@ -53,7 +53,7 @@ from web.plans.plan_page.status import (
 from web.plans.plan_page.submitted_edition import UnsentDraftNotice, unsent_draft_notice
 from web.plans.plan_page.tabs import PlanPagePart, plan_page_parts
 from web.plans.plan_page.vacant_positions import build_vacancy_notice
-from web.plans.plan_page.whole_process import map_of_plan
+from web.plans.plan_page.whole_process import plan_process_map
 from web.plans.plan_page.withdrawal_history import cancellation_events, content_withdrawal_events
 from web.processes.tasks.assignees import describe_awaited_position, describe_candidate_positions, prefetch_positions
 from workflows.core.calendar import day_of
@@ -516,7 +516,7 @@ def render_page(
         stuck=stuck_notice(read, document, has_tasks=bool(view.waits)),
         repair_url=repair_url(read, document),
         run=select_instance(instances, instance_id) if instance_id else None,
-        whole_map=lambda: map_of_plan(read, instances, view.page.steps, view.waits, view.phases),
+        whole_map=lambda: plan_process_map(read, instances, view.page.steps, view.waits, view.phases),
         limit=composition().settings.upload_limit,
         # the upload form's options
         wanted=upload_choice or view.default_upload_options(),

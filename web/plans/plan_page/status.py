@@ -83,8 +83,10 @@ def waits_of(steps: Sequence[StepView], context: WaitContext) -> list[Wait]:
 
 def external_waits(page: PlanPage, context: WaitContext) -> Iterator[Wait]:
     """Yield the waits outside a plan's own tasks, such as for a national body or for members' input."""
-    owing = (member for member in page.inputs if member.received_at is None or member.state == InputState.OFFERED)
-    members = tuple(f"province_strategy@{member.province}" for member in owing)
+    awaited_members = (
+        member for member in page.inputs if member.received_at is None or member.state == InputState.OFFERED
+    )
+    members = tuple(f"province_strategy@{member.province}" for member in awaited_members)
     for pending in page.pending:
         groups = members if pending.step == CLUSTER_INPUTS_STAGE else pending.groups
         since = pending.counted_from

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from workflows.plans.queries.phases import Phase
 
 
-def map_of_plan(
+def plan_process_map(
     read: Reading,
     instances: Sequence[PlanInstanceView],
     plan_tasks: Sequence[StepView],

@@ -156,7 +156,7 @@ class DraftAction:
     """An action on a draft, and the message that confirms it."""
 
     # Called with the unit of work, the draft's ID, and the submitted form.
-    do: Callable[[UnitOfWork, int, DraftActionForm], Draft]
+    perform: Callable[[UnitOfWork, int, DraftActionForm], Draft]
     success_message: LazyString
 
 
@@ -206,7 +206,7 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
     try:
         if act == "approve":
             replay_scenarios(draft_id)
-        transact(lambda uow: DRAFT_ACTIONS[act].do(uow, draft_id, form))
+        transact(lambda uow: DRAFT_ACTIONS[act].perform(uow, draft_id, form))
     except (DraftChanged, DraftNotEditable):
         return _report_conflict(draft_id, form)
     except (InvalidArgument, DeploymentRejected, NotAuthorized, DraftOvertaken, DomainError) as error:

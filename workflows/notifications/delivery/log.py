@@ -100,7 +100,7 @@ def find_deliveries(
     return session.scalars(query.order_by(_DELIVERY.id.desc()).limit(max(1, min(limit, MAX_PAGE_SIZE)))).all()
 
 
-def facts_of(session: Session, deliveries: Sequence[Delivery]) -> dict[int, Mapping[str, object]]:
+def notification_facts_by_id(session: Session, deliveries: Sequence[Delivery]) -> dict[int, Mapping[str, object]]:
     """Return the facts of the deliveries' notifications by ID. A deleted notification has empty facts."""
     facts_by_id: dict[int, Mapping[str, object]] = {row.notification_id: {} for row in deliveries}
     notifications = session.execute(select(Notification.id, Notification.facts).where(Notification.id.in_(facts_by_id)))
@@ -110,8 +110,8 @@ def facts_of(session: Session, deliveries: Sequence[Delivery]) -> dict[int, Mapp
 
 def count_abandoned_deliveries(session: Session) -> int:
     """Count the abandoned deliveries, which failed and are no longer retried."""
-    dead = select(func.count()).select_from(Delivery).where(_DELIVERY.state == str(DeliveryState.DEAD))
-    return int(session.scalar(dead) or 0)
+    query = select(func.count()).select_from(Delivery).where(_DELIVERY.state == str(DeliveryState.DEAD))
+    return int(session.scalar(query) or 0)
 
 
 def encode_failure(code: str, answer: str) -> str:
@@ -126,8 +126,8 @@ def count_refused_deliveries(session: Session) -> tuple[int, str]:
     )
     is_refused |= _DELIVERY.trouble.like(encode_failure("certificate", "%"))
     is_refused |= _DELIVERY.trouble.in_(_LASTING_FAILURES)
-    count, trouble = session.execute(select(func.count(), func.min(_DELIVERY.trouble)).where(WAITING, is_refused)).one()
-    return count, trouble or ""
+    count, failure = session.execute(select(func.count(), func.min(_DELIVERY.trouble)).where(WAITING, is_refused)).one()
+    return count, failure or ""
 
 
 def count_overdue_deliveries(session: Session, now: dt.datetime) -> tuple[int, dt.datetime | None]:
@@ -139,12 +139,12 @@ def count_overdue_deliveries(session: Session, now: dt.datetime) -> tuple[int, d
     return count, oldest
 
 
-def waiting_since(session: Session, now: dt.datetime) -> dt.datetime | None:
+def oldest_overdue_due_at(session: Session, now: dt.datetime) -> dt.datetime | None:
     """Return when the oldest overdue delivery was due, or None if there is none."""
     return count_overdue_deliveries(session, now)[1]
 
 
-def send_again(session: Session, delivery_id: int, *, actor: Actor, now: dt.datetime) -> int:
+def resend_delivery(session: Session, delivery_id: int, *, actor: Actor, now: dt.datetime) -> int:
     """Resend a delivery's parcel as a new one that is due immediately. The original stays in the log.
 
     Return the ID of the new parcel. An abandoned original is marked as resent.
@@ -168,8 +168,8 @@ def send_again(session: Session, delivery_id: int, *, actor: Actor, now: dt.date
     new_parcel_id = queue_copies(
         session, originals or [delivery], Channel(delivery.channel), now=now, asked_by=actor.id
     )
-    dead = (_DELIVERY.parcel == parcel, _DELIVERY.state == str(DeliveryState.DEAD))
-    session.execute(update(Delivery).where(*dead).values(state=str(DeliveryState.REPEATED)))
+    is_abandoned = (_DELIVERY.parcel == parcel, _DELIVERY.state == str(DeliveryState.DEAD))
+    session.execute(update(Delivery).where(*is_abandoned).values(state=str(DeliveryState.REPEATED)))
     return new_parcel_id
 
 

@@ -62,7 +62,7 @@ def filter_unsignable_tasks(uow: UnitOfWork, tasks: Iterable[Task]) -> list[Task
     return list(filter(is_unsignable, waiting))
 
 
-def excludes_those_at_work(uow: UnitOfWork, task: Task) -> bool:
+def excludes_all_candidates(uow: UnitOfWork, task: Task) -> bool:
     """Return whether an unsignable task lacks people because its diagram excludes them, and not by an absence."""
     excluded = excluded_people(uow.session, task)
     holders = {holder.person for holder in holders_of_any(uow.session, task.candidate_groups, uow.now)}
@@ -98,7 +98,7 @@ def notify_unsignable_tasks(uow: UnitOfWork, tasks: Iterable[Task]) -> None:
 
 def _notices(uow: UnitOfWork, task: Task) -> Iterator[Notice]:
     position = next((group for group in task.candidate_groups if includes_signer([group])), task.candidate_groups[0])
-    has_excluded = excludes_those_at_work(uow, task)
+    has_excluded = excludes_all_candidates(uow, task)
     heads = appointing_positions(position) if excluded_people(uow.session, task) else ()
     recipient_positions = [ADMIN, *heads, *filter(None, [office_manager_of(position)]), position]
     holders = sorted(

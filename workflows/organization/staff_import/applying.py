@@ -186,7 +186,7 @@ def import_staff_list(
         )
         if previewed.fingerprint != seen.fingerprint:
             raise ListChanged
-    offices = _make_offices(session, proposal, province)
+    offices = _create_offices(session, proposal, province)
     _require_data_from_newly_staffed_offices(
         session, proposal, today=register.today, reason=reason, actor=actor, now=now
     )
@@ -215,7 +215,7 @@ def import_staff_list(
     )
 
 
-def _make_offices(session: Session, proposal: StaffImportProposal, province: str) -> Mapping[str, str]:
+def _create_offices(session: Session, proposal: StaffImportProposal, province: str) -> Mapping[str, str]:
     """Create the new offices, and return their codes by their placeholders."""
     codes = {}
     for office in proposal.offices:

@@ -24,9 +24,9 @@ class ChangedMeanwhile(DomainError):
         self, changed_by_others: Mapping[str, object], changed_by: ChangedBy, edited: frozenset[str] = frozenset()
     ) -> None:
         super().__init__(fields=sorted(edited & changed_by_others.keys()))
-        self.theirs = changed_by_others  # the present values that differ from those shown
+        self.changed_values = changed_by_others
         self.authors = {field: changed_by(field) for field in changed_by_others}
-        self.mine = edited  # the fields that the editor changed
+        self.edited = edited
 
 
 def edited_fields(

@@ -100,11 +100,11 @@ def _assignees(uow: UnitOfWork, terms: Sequence[PositionAppointment]) -> Iterato
         term for term in terms if term.valid_from <= uow.now and (term.valid_to is None or term.valid_to > uow.now)
     ]
     conditions = task.state == TaskState.ASSIGNED, task.assignee.in_({term.person_id for term in current})
-    busy = set(uow.session.scalars(select(task.assignee).where(*conditions).distinct()))
+    assignee_ids = set(uow.session.scalars(select(task.assignee).where(*conditions).distinct()))
     yield from (
         term.person_id
         for term in current
-        if term.person_id in busy and any(tasks_assigned_to(uow, term.person_id, position=term.position))
+        if term.person_id in assignee_ids and any(tasks_assigned_to(uow, term.person_id, position=term.position))
     )
 
 

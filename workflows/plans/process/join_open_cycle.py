@@ -199,8 +199,8 @@ def _set_unit_dates(
     days_off = cycles.cycle_non_working_days(session, cycle)
     stored = {(row.step, row.unit): row for row in session.scalars(select(CycleDue).filter_by(cycle_id=cycle.id))}
     for step in _unit_steps(cycle):
-        general = stored.get((step.code, ""))  # A due date with an empty unit applies to all units.
-        follows = general is not None and as_day(general.due) == dates[step.code]
+        shared_due = stored.get((step.code, ""))  # A due date with an empty unit applies to all units.
+        follows = shared_due is not None and as_day(shared_due.due) == dates[step.code]
         due = end_of(dates[step.code] if follows else days_off.next_working(dates[step.code]))
         for unit in units:
             if earlier := stored.get((step.code, unit)):  # The date of a plan that was cancelled.

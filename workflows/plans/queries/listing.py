@@ -221,9 +221,9 @@ def _conditions(session: Session, criteria: PlanFilter, now: dt.datetime) -> lis
         subjects = (find_subjects(session.connection(), text) for text in era_variants(criteria.text))
         conditions.append(or_(*map(Document.plan_key.in_, subjects)))
     if criteria.late:
-        conditions.append(is_overdue(now, by_own_fault=True))
+        conditions.append(is_overdue(now, arrived_in_time_only=True))
     if criteria.arrived_overdue:
-        conditions += [is_overdue(now), ~is_overdue(now, by_own_fault=True)]
+        conditions += [is_overdue(now), ~is_overdue(now, arrived_in_time_only=True)]
     return conditions
 
 

@@ -223,9 +223,9 @@ def set_calendar(session: Session, cycle: Cycle, calendar: object) -> None:
         step.name for step in required_steps(session, cycle, dates_by_step) if dates_by_step.get(step.code) is None
     ]
     if unknown or missing:
-        wrong = ", ".join([*sorted(unknown), *missing])
+        invalid_steps = ", ".join([*sorted(unknown), *missing])
         raise CalendarRefused(
-            f"Expected a date for every step, but these are unknown or have none: {wrong}.", steps=wrong
+            f"Expected a date for every step, but these are unknown or have none: {invalid_steps}.", steps=invalid_steps
         )
     days_off = cycle_non_working_days(session, cycle)
     stored_dues = {due.step: due for due in session.scalars(select(CycleDue).filter_by(cycle_id=cycle.id, unit=""))}

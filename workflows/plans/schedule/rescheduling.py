@@ -217,11 +217,11 @@ def affected_units(cycle: Cycle, step: str, unit: str) -> Select[str]:
 
 def _closed_collections(session: Session, cycle: Cycle, step: str, unit: str) -> Sequence[str]:
     """Return the titles of the affected plans that have stopped collecting the input due at a step."""
-    concerned = affected_units(cycle, step, unit)
+    affected = affected_units(cycle, step, unit)
     plans = select(Document.title).where(Document.cycle_id == cycle.id).order_by(Document.unit)
-    is_affected = Document.unit.in_(concerned)
+    is_affected = Document.unit.in_(affected)
     if step == "cluster_inputs":
-        has_affected_member = Document.unit.in_(concerned.with_only_columns(CycleUnit.cluster))
+        has_affected_member = Document.unit.in_(affected.with_only_columns(CycleUnit.cluster))
         return session.scalars(
             plans.where(is_affected | has_affected_member, Document.inputs_closed_at.is_not(None))
         ).all()

@@ -160,15 +160,19 @@ def pending_steps_by_plan(
     """Return what plans wait for in order of urgency, with one entry for each stage or, if asked, for each step."""
     waits_by_plan: dict[int, list[Pending]] = {plan.id: [] for plan in documents}
     tasks = list(_pending_tasks(session, documents, now, by_step=by_step))
-    by_letter = _awaiting_letters(session, [plan_id for plan_id, pending in tasks if pending.stage == REVIEW_STAGE])
+    awaiting_letter = _awaiting_letters(
+        session, [plan_id for plan_id, pending in tasks if pending.stage == REVIEW_STAGE]
+    )
     for plan_id, pending in (
         *tasks,
-        *_waits_for_others(session, [plan for plan in documents if plan.id not in by_letter]),
+        *_waits_for_others(session, [plan for plan in documents if plan.id not in awaiting_letter]),
     ):
         waits_by_plan[plan_id].append(pending)
-    with_drafters = (plan for plan in documents if plan.state in {DocumentState.DRAFTING, DocumentState.RETURNED})
+    plans_in_drafting = (plan for plan in documents if plan.state in {DocumentState.DRAFTING, DocumentState.RETURNED})
     if idle := [
-        plan.id for plan in with_drafters if all(wait.stage == CLUSTER_INPUTS_STAGE for wait in waits_by_plan[plan.id])
+        plan.id
+        for plan in plans_in_drafting
+        if all(wait.stage == CLUSTER_INPUTS_STAGE for wait in waits_by_plan[plan.id])
     ]:
         for plan_id, pending in _open_comment_periods(session, idle, now):
             waits_by_plan[plan_id].append(pending)
@@ -177,16 +181,16 @@ def pending_steps_by_plan(
     return waits_by_plan
 
 
-def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement[bool]:
+def is_overdue(now: dt.datetime, *, arrived_in_time_only: bool = False) -> ColumnElement[bool]:
     """Return the SQL condition that a `Document` has an overdue wait, as listed by `pending_steps_by_plan`.
 
-    With `by_own_fault`, a wait counts only if it began by its due date.
+    With `arrived_in_time_only`, a wait counts only if it began by its due date.
     """
     task = select(PlanStep.id).where(
         PlanStep.cycle_id == Document.cycle_id,
         PlanStep.state == StepState.OPEN,
         PlanStep.document_id == Document.id,
-        is_late_in_sql(PlanStep.due, PlanStep.opened_at, now) if by_own_fault else PlanStep.due < now,
+        is_late_in_sql(PlanStep.due, PlanStep.opened_at, now) if arrived_in_time_only else PlanStep.due < now,
     )
     step = case({stage: step for stage, (_group, step) in _REVIEWER_BY_STAGE.items()}, value=Document.review_stage)
     intake_due = (
@@ -194,10 +198,10 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
     )
     awaits_batch = and_(Document.review_stage == ReviewStage.SCREENED, Document.bundle == 0)
     review_due = func.coalesce(case((awaits_batch, intake_due)), _due_of(step))
-    by_letter = select(PlanStep.id).where(PlanStep.document_id == Document.id, _AWAITS_LETTER).exists()
-    review_overdue = and_(Document.state == DocumentState.SUBMITTED, review_due < now, ~by_letter)
+    awaits_letter = select(PlanStep.id).where(PlanStep.document_id == Document.id, _AWAITS_LETTER).exists()
+    review_overdue = and_(Document.state == DocumentState.SUBMITTED, review_due < now, ~awaits_letter)
     inputs_overdue = and_(_TAKES_INPUTS, _due_of(CLUSTER_INPUTS_STAGE) < now)
-    if by_own_fault:
+    if arrived_in_time_only:
         decided = select(func.max(Decision.at)).where(Decision.document_id == Document.id, _IS_NATIONAL_DECISION)
         objected = select(func.max(PlanStep.done_at)).where(PlanStep.document_id == Document.id, _OBJECTION)
         submitted_at = func.coalesce(Document.submitted_at, Document.opened_at)
@@ -227,13 +231,13 @@ def _due_of(step: ColumnElement[str] | str) -> ScalarSelect[dt.datetime]:
 def _most_urgent_tasks_query(*, by_step: bool) -> Executable:
     """Select the most urgent open task (see `urgency_sort_key`) of each plan and stage, using the step index."""
     is_open = (PlanStep.cycle_id.in_(bindparam("cycles")), PlanStep.state == StepState.OPEN)
-    by_own_fault = case(((PlanStep.due < bindparam("now")) & (PlanStep.opened_at <= PlanStep.due), PlanStep.due))
+    due_if_late = case(((PlanStep.due < bindparam("now")) & (PlanStep.opened_at <= PlanStep.due), PlanStep.due))
     keys = ["cycle_id", "document_id", "stage", *(["element_id"] if by_step else [])]
     columns = [getattr(PlanStep, name) for name in keys]
     stages = (
         select(
             *columns,
-            func.coalesce(func.min(by_own_fault), func.min(PlanStep.due)).label("due"),
+            func.coalesce(func.min(due_if_late), func.min(PlanStep.due)).label("due"),
             func.min(PlanStep.id).label("first"),
             func.count().label("tasks"),
         )
@@ -360,8 +364,8 @@ def _open_intakes(session: Session, documents: Sequence[Document]) -> dict[int, 
 def _takes_inputs(document: Document) -> bool:
     """Return whether a cluster waits for its provinces' input. They send none to an action plan."""
     is_open = document.opened_at is not None and document.state not in FINAL_STATES
-    collects = document.level == PlanLevel.CLUSTER and not document.is_action_plan
-    return collects and is_open and document.inputs_closed_at is None
+    is_cluster_plan = document.level == PlanLevel.CLUSTER and not document.is_action_plan
+    return is_cluster_plan and is_open and document.inputs_closed_at is None
 
 
 def _last_review_activity(session: Session, documents: Sequence[Document]) -> dict[int | None, dt.datetime]:
@@ -369,8 +373,8 @@ def _last_review_activity(session: Session, documents: Sequence[Document]) -> di
     ids = [document.id for document in documents]
     decided = select(Decision.document_id, Decision.at).where(Decision.document_id.in_(ids), _IS_NATIONAL_DECISION)
     objected = select(PlanStep.document_id, PlanStep.done_at).where(PlanStep.document_id.in_(ids), _OBJECTION)
-    moves = union_all(decided, objected).subquery()
-    return {row.document_id: row.at for row in session.execute(select(moves).order_by(moves.c.at))}
+    activity = union_all(decided, objected).subquery()
+    return {row.document_id: row.at for row in session.execute(select(activity).order_by(activity.c.at))}
 
 
 def first_day_of(document: Document, cycle: Cycle) -> dt.date:

@@ -20,7 +20,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
-from web.core.forms.people_picker import heads_country
+from web.core.forms.people_picker import manages_all_units
 from web.core.http.request_limits import takes_files
 from web.core.inputs import Action, Button, Code, Many, Parameter, Query
 from web.core.permissions import expect
@@ -114,7 +114,7 @@ class StaffImporter(TableImporter):
 
     @override
     def form(self, read: Reading, /) -> ImportPage:
-        province_choices = _province_choices() if heads_country(read) else ()
+        province_choices = _province_choices() if manages_all_units(read) else ()
         return self._page("staffing/list_form.html", provinces=province_choices)
 
     @override

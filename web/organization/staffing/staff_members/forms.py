@@ -121,7 +121,7 @@ class DepartureForm(StaffingForm, RegisterEditForm[Person]):
             message = _(
                 "%(who)s has changed this in the meantime to “%(value)s”. That stays as it is.",
                 who=self.author_of("end"),
-                value=self.fields["end"].in_words(error.theirs["end"]),
+                value=self.fields["end"].in_words(error.changed_values["end"]),
             )
         self.add_error("end", message)
 

@@ -29,7 +29,7 @@ from web.organization.staffing.offices import get_headed_unit
 from web.organization.staffing.periods import FirstDay, LastDay
 from web.organization.staffing.permissions import rules_for_current_user
 from web.organization.staffing.staff_members.person_field import CandidateForm
-from web.organization.staffing.staff_members.successor import lead_to_successor
+from web.organization.staffing.staff_members.successor import render_successor_page
 from web.organization.staffing.views import blueprint
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.lifecycle import RequestOutdated
@@ -111,7 +111,7 @@ def add_member(unit: str) -> str | tuple[str, int] | Response:
     with reading() as read:
         successor_page = None
         if isinstance(form.refusal, PositionTaken):
-            successor_page = lead_to_successor(read, form.command().position, form.refusal, form.end)
+            successor_page = render_successor_page(read, form.command().position, form.refusal, form.end)
         return successor_page or _page(read, office_record, form), form.status
 
 

@@ -163,7 +163,7 @@ def _stored_succession(uow: UnitOfWork, stored_form: StoredForm) -> StaffingComm
     )
 
 
-def lead_to_successor(read: Reading, position: str, error: PositionTaken, last_day: object) -> str | None:
+def render_successor_page(read: Reading, position: str, error: PositionTaken, last_day: object) -> str | None:
     """Return the successor page, prefilled from a form that failed because the position has a current holder."""
     leaving = _outgoing_appointment(read, position)
     if leaving is None or leaving.person_id != error.facts.get("by"):
