@@ -13,7 +13,7 @@ from tests.support.pages.diagram_editor import open_more
 from tests.support.web import Office
 from workflows.processes.definitions import bundle
 
-pytestmark = pytest.logo.browser
+pytestmark = pytest.mark.browser
 IS_LOGO_UNCOVERED = """() => {
   const logo = document.querySelector(".bjs-powered-by");
   logo.scrollIntoView({ block: "center" });

@@ -62,9 +62,8 @@ def test_pages_warn_of_omitted_amounts_duplicates_and_a_skipped_signature(drafti
         page: fetch_texts(governor, page, WARNINGS_XPATH).count(warning) for page in warning_counts
     } == warning_counts
     duplicates = ["โครงการ: โครงการสร้างฝาย · “สร้างฝาย”"]
-    assert [fetch_texts(governor, page, "//*[@data-twice]//li") for page in (f"/tasks/{task}", summary)] == [
-        duplicates
-    ] * 2
+    for page in (f"/tasks/{task}", summary):
+        assert fetch_texts(governor, page, "//*[@data-twice]//li") == duplicates
 
     # An administrator skips the signature, and the screener is warned of that.
     skip_step(drafting, drafting.task(PLAN, "sign_submission").instance_id, "sign_submission", basis=BASIS)
