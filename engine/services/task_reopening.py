@@ -1,4 +1,8 @@
-"""Reopens completed tasks, so that a user can undo a completion that has had no consequences yet."""
+"""Reopens completed tasks, so that a user can undo a completion that has had no consequences yet.
+
+`keeping` writes a journal of what a completion changes, `refusal` says whether that can still be undone, and `reopen`
+undoes it. An instance keeps only the journal of its latest completion.
+"""
 
 from __future__ import annotations
 
@@ -20,12 +24,6 @@ from engine.states import JobKind, TaskState
 from engine.views import Job, KeptCompletion, Task
 
 
-def _is_own_delivery(job: Job, instance: LockedInstance) -> bool:
-    """Return whether a job delivers something to an instance or, after its end, to its caller."""
-    receiver_id = instance.parent_id if instance.ended_at else instance.id
-    return job.kind in {JobKind.MESSAGE, JobKind.CHILD_DONE} and job.instance_id == str(receiver_id)
-
-
 class Reopenings:
     """Undo the completion of user tasks."""
 
@@ -35,9 +33,9 @@ class Reopenings:
 
     @contextmanager
     def keeping(self, task_id: str, *, memo: object = None) -> Iterator[CompletionJournal]:
-        """Save a snapshot so that a task completed inside this `with` block can be reopened later.
+        """Save a journal so that a task completed inside this `with` block can be reopened later.
 
-        No snapshot is kept if the completion exchanges messages with other instances, starts or cancels them, runs a
+        No journal is kept if the completion exchanges messages with other instances, starts or cancels them, runs a
         handler that has no entry in `Ports.inverses`, or if the application calls `make_final`. After the block,
         `is_reversible` of the yielded object says whether one was kept. `memo` is stored and deleted with it.
 
@@ -99,7 +97,7 @@ class Reopenings:
 
         Raises:
             TaskNotFound: The task does not exist.
-            TaskFollowed: The process has advanced, or `keeping` saved no snapshot. `facts` has the details.
+            TaskFollowed: The process has advanced, or `keeping` saved no journal. `facts` has the details.
             NotAuthorized: The actor lacks permission.
         """
         key = parse_id(task_id, TaskNotFound)
@@ -117,33 +115,42 @@ class Reopenings:
         These jobs would otherwise run after the commit. If one fails, they are all rolled back. That makes the
         completion final, as does any other job, or a message from elsewhere, which reopening would lose.
         """
-        tx = self._tx
+        try:
+            with self._undone_on_failure(instance):
+                self._deliver_in_order(journal, instance)
+        except StepFailed:
+            journal.make_final(AUTOMATIC_STEP)
+
+    def _deliver_in_order(self, journal: CompletionJournal, instance: LockedInstance) -> None:
         jobs = Jobs(self._tx)
-        # A savepoint does not undo these in-memory lists, so they are cut back by hand. `tx.woken` holds the IDs of the
-        # jobs to run after the commit.
-        log_lengths = [(log, len(log)) for log in (tx.dispatched_events, tx.handler_calls, tx.immediate_job_ids)]
-        done_count = 0
+        seen_count = 0
         message_count = 0
+        while seen_count < len(journal.new_job_ids):  # A delivery can queue further jobs.
+            job = jobs.get(journal.new_job_ids[seen_count])
+            seen_count += 1
+            if job.kind == JobKind.MESSAGE:
+                message_count += 1
+            if _is_own_delivery(job, instance) and message_count <= journal.sent_message_count():
+                jobs.run(job.id, wait=True)
+            elif job.kind != JobKind.TIMER:
+                journal.make_final(OTHER_INSTANCE)
+                return
+
+    @contextmanager
+    def _undone_on_failure(self, instance: LockedInstance) -> Iterator[None]:
+        """Open a savepoint. If a step fails in it, also forget what the transaction has noted in memory since."""
+        tx = self._tx
+        log_lengths = [(log, len(log)) for log in (tx.dispatched_events, tx.handler_calls, tx.immediate_job_ids)]
         try:
             with tx.savepoint():
-                while done_count < len(journal.new_job_ids):
-                    job_id = journal.new_job_ids[done_count]
-                    job = jobs.get(job_id)
-                    done_count += 1
-                    message_count += job.kind == JobKind.MESSAGE
-                    if _is_own_delivery(job, instance) and message_count <= journal.sent_message_count():
-                        jobs.run(job_id, wait=True)
-                    elif job.kind != JobKind.TIMER:
-                        journal.make_final(OTHER_INSTANCE)
-                        break
+                yield
         except StepFailed:
             for log, length in log_lengths:
                 del log[length:]
             tx.forget_events()
-            # The cached instances are stale after the rollback and must be reloaded.
             for stale_id in filter(None, (instance.id, instance.parent_id)):
                 tx.locked_instances.pop(stale_id, None)
-            journal.make_final(AUTOMATIC_STEP)
+            raise
 
     def _check_can_reopen(self, task: Task, actor: Actor | None = None, *, ignore_claims: bool = False) -> None:
         if task.state is not TaskState.COMPLETED:
@@ -155,3 +162,9 @@ class Reopenings:
         )
         if obstacle is not None:
             raise task_reopening.make_reopen_error(int(task.id), obstacle)
+
+
+def _is_own_delivery(job: Job, instance: LockedInstance) -> bool:
+    """Return whether a job delivers something to an instance or, after its end, to its caller."""
+    receiver_id = instance.parent_id if instance.ended_at else instance.id
+    return job.kind in {JobKind.MESSAGE, JobKind.CHILD_DONE} and job.instance_id == str(receiver_id)

@@ -55,7 +55,7 @@ def complete_with_form(uow: UnitOfWork, task: Task, variables: Mapping[str, obje
     if bound.to_confirm:  # a program cannot answer "Are you sure?", so only refusals count
         bound = form.submit(task.variables, {**inputs, SURE: [bound.to_confirm]})
     if bound.errors:
-        errors = [f"`{control.field.key}`: {message}" for control, message in bound.said()]
+        errors = [f"`{control.field.key}`: {message}" for control, message in bound.labelled_errors()]
         raise _form_error(" ".join(errors[:_MAX_ERRORS]))
     outcome = str(bound.outcome.value) if bound.outcome else None
     values = {**undeclared, **bound.values}

@@ -107,7 +107,7 @@ class Question:
     back: str = ""  # the URL that cancels; without one, a button leads back to the submitted form
 
 
-class NotShown(Exception):
+class ConfirmationNeeded(Exception):
     """Expected the page to have shown how this action affects others, but it did not; nothing was done."""
 
     def __init__(self, effects: Effects, question: Question | None = None) -> None:
@@ -150,11 +150,11 @@ class Shown:
 
 
 def register(app: Flask) -> None:
-    """Handle `NotShown` with a confirmation page that carries the submitted form unchanged."""
-    app.register_error_handler(NotShown, _render_confirmation)
+    """Handle `ConfirmationNeeded` with a confirmation page that carries the submitted form unchanged."""
+    app.register_error_handler(ConfirmationNeeded, _render_confirmation)
 
 
-def _render_confirmation(error: NotShown) -> tuple[str, int]:
+def _render_confirmation(error: ConfirmationNeeded) -> tuple[str, int]:
     question = error.question
     assert question is not None, "a view that asks nothing shows the effects itself"
     with reading() as read:
@@ -185,7 +185,7 @@ def transact_shown(
         question: The texts of a separate confirmation page. Omit it if the view shows the effects itself.
 
     Raises:
-        NotShown: The effects have not been confirmed, or have changed since they were shown.
+        ConfirmationNeeded: The effects have not been confirmed, or have changed since they were shown.
     """
     confirmed = confirmed_mark()
 
@@ -195,7 +195,7 @@ def transact_shown(
         result = act(uow)
         effects = collect_side_effects(uow, first_event_index=since, extra_effects=further)
         if effects.found and effects.mark != confirmed:
-            raise NotShown(effects, question)
+            raise ConfirmationNeeded(effects, question)
         return result
 
     return transact(run_if_confirmed)
@@ -219,7 +219,7 @@ def transact_with_what_follows(
         always: Ask for confirmation even if nobody is affected now, because the action applies to future work.
 
     Raises:
-        NotShown: The effects have not been confirmed, or have changed since they were shown.
+        ConfirmationNeeded: The effects have not been confirmed, or have changed since they were shown.
     """
     direct: Effects | None = None
     try:
@@ -235,12 +235,12 @@ def transact_with_what_follows(
         log.warning("effects_not_foretold", exc_info=True)
         effects = direct
     if (effects.found or always) and effects.mark != confirmed_mark():
-        raise NotShown(effects, question)
+        raise ConfirmationNeeded(effects, question)
 
     def run_if_unchanged(uow: UnitOfWork) -> Result:
         result = act(uow)
         if collect_side_effects(uow, extra_effects=further).mark != direct.mark:
-            raise NotShown(effects, question)
+            raise ConfirmationNeeded(effects, question)
         return result
 
     return transact(run_if_unchanged)

@@ -87,7 +87,7 @@ def read_answers(form: TaskForm, variables: Mapping[str, object], typed: RawInpu
         questions = Questions([error.message for error in bound.errors], mark, are_open)
         bound = TaskForm.submit(form, variables, {**answers, SURE: [mark]})
     bound.to_confirm = bound.confirmed = ""  # only the confirmation page accepts questions, never the form
-    bound.errors = tuple(replace(error, sure_id="") for error in bound.errors)
+    bound.errors = tuple(replace(error, confirmation_id="") for error in bound.errors)
     return bound, questions
 
 

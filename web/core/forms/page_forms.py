@@ -41,7 +41,7 @@ def page_form(
         records[POSITIONS] = positions
     if OFFICES in form_schema.searched:
         records[OFFICES] = Offices(read, IN_PROVINCES)
-    days = days or Days(off=holiday_name_lookup(read))
+    days = days or Days(holiday_name=holiday_name_lookup(read))
     return PageForm(form_schema, evaluate=evaluate, today=bangkok_date(read.now), records=records, days=days)
 
 

@@ -1,7 +1,6 @@
 """Checks an answer against date limits, the form's conditions and the holiday calendar.
 
-A `scope` holds the variables and answers that the form's expressions can use. A limit's `say` is its custom message,
-and an issue's `mark` is the fingerprint with which the user confirms it.
+A `scope` holds the variables and answers that the form's expressions can use.
 """
 
 from __future__ import annotations
@@ -36,7 +35,7 @@ class AnswerChecker:
         day = as_local_date(value) if form_field.limits or form_field.tells_day_off else None
         if day is not None:
             limits = {
-                replace(limit, say=self.render_message(limit.say, scope)): self._reference_day(limit.day, scope)
+                replace(limit, message=self.render_message(limit.message, scope)): self._reference_day(limit.day, scope)
                 for limit in form_field.limits
             }
             issues += list(limit_violations(limits, node.id, day, label=form_field.label))[:1]
@@ -47,7 +46,7 @@ class AnswerChecker:
         issues += warnings_for_field(form_field.key, node.id, scope)
         if refusal := next((issue for issue in issues if issue.refuses), None):
             return refusal
-        if day is not None and form_field.tells_day_off and (holiday_name := self.days.off(day)):
+        if day is not None and form_field.tells_day_off and (holiday_name := self.days.holiday_name(day)):
             issues.append(holiday_warning(node.id, day, holiday_name))
         if not issues:
             return None
@@ -61,7 +60,7 @@ class AnswerChecker:
             return KnownDay(self.today, _("today"))
         # A name that begins with "=" is an expression, often the key of another date field.
         if not name.startswith("="):
-            return self.days.known(name)
+            return self.days.reference_day(name)
         day = as_local_date(self.evaluate(name[1:], scope))
         if day is None:
             return None

@@ -34,7 +34,7 @@ class FormError:
     searched: bool = False  # Not an error: the user ran a search and can now choose a result.
     filled: bool = False  # Not an error: pasted data was put into the rows.
     asked: bool = False  # The answer may be correct, but the user must confirm it.
-    sure_id: str = ""  # The HTML ID of the confirmation checkbox.
+    confirmation_id: str = ""  # The HTML ID of the confirmation checkbox.
     has_remarks: bool = False  # The paste produced remarks for the user to review.
 
 
@@ -218,7 +218,7 @@ class BoundForm:
         for control in self.controls:
             yield from control.walk()
 
-    def said(self) -> Iterator[tuple[Control, str]]:
+    def labelled_errors(self) -> Iterator[tuple[Control, str]]:
         """Yield each control that has an error, with its message prefixed by the row's or search field's name."""
         row_labels = {
             id(child): row.called(number)
@@ -234,7 +234,7 @@ class BoundForm:
                 yield control, f"{name}: {control.error}" if name else control.error
 
     @property
-    def sure_id(self) -> str:
+    def confirmation_id(self) -> str:
         """The HTML ID of the checkbox with which the user confirms the questioned answers."""
         return f"sure-{self.controls[0].field.html_id.removeprefix('field-')}" if self.controls else "sure"
 

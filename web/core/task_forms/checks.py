@@ -26,11 +26,11 @@ RenderText = Callable[[str, Mapping[str, object]], str]
 class Check:
     """A condition over all answers.
 
-    If it is true, the answer is rejected or needs confirmation, with the message `say`.
+    If it is true, the answer is rejected or needs confirmation, with the message.
     """
 
     when: str  # FEEL
-    say: str
+    message: str
     refuses: bool = False
 
 
@@ -66,7 +66,7 @@ def find_first_issue(
     """Return the issue for the first true condition. A condition that cannot be evaluated counts as false."""
     for check in checks:
         if evaluate(check.when, scope) is True:
-            return create_issue(node_id, value, render_text(check.say, scope), refuses=check.refuses)
+            return create_issue(node_id, value, render_text(check.message, scope), refuses=check.refuses)
     return None
 
 

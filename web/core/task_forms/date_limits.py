@@ -29,8 +29,8 @@ class Limit:
     side: str
     day: str  # `today`, the name of a known day, or `=` followed by a FEEL expression.
     days: int = 0
-    asks: bool = False  # If true, the user can confirm a date beyond the limit.
-    say: str = ""  # The form's custom message for this rule.
+    can_be_confirmed: bool = False  # Whether the user may confirm a date beyond the limit.
+    message: str = ""  # The form's custom message for this rule.
 
 
 NOT_PAST: Final = (Limit(EARLIEST, TODAY),)
@@ -47,10 +47,10 @@ class KnownDay:
 
 @dataclass(frozen=True, slots=True)
 class Days:
-    """The calendar lookups of a form. `known` finds a reference day by name, and `off` returns a holiday's name."""
+    """The calendar lookups of a form."""
 
-    known: Callable[[str], KnownDay | None] = lambda _name: None
-    off: Callable[[dt.date], str] = lambda _day: ""
+    reference_day: Callable[[str], KnownDay | None] = lambda _name: None
+    holiday_name: Callable[[dt.date], str] = lambda _day: ""
 
 
 def read_limits(properties: Mapping[str, object]) -> tuple[Limit, ...]:
@@ -67,7 +67,13 @@ def read_limits(properties: Mapping[str, object]) -> tuple[Limit, ...]:
             days = definition.get("days", 0)
             if isinstance(day, str) and day and isinstance(days, int) and abs(days) <= MAX_OFFSET_DAYS:
                 limits.append(
-                    Limit(side, day, days, asks=definition.get("ask") is True, say=str(definition.get("say") or ""))
+                    Limit(
+                        side,
+                        day,
+                        days,
+                        can_be_confirmed=definition.get("ask") is True,
+                        message=str(definition.get("say") or ""),
+                    )
                 )
     return tuple(limits)
 
@@ -103,16 +109,17 @@ def limit_violations(
             violations.append((limit, reference, excess_days))
     # Sort rejections before warnings, then by the size of the excess, then custom messages first.
     for limit, reference, excess_days in sorted(
-        violations, key=lambda violation: (violation[0].asks, -abs(violation[2]), not violation[1].refusal)
+        violations, key=lambda violation: (violation[0].can_be_confirmed, -abs(violation[2]), not violation[1].refusal)
     ):
         boundary = day - dt.timedelta(days=excess_days)
         message = (
             _confirmation_message(limit, reference, day)
-            if limit.asks
+            if limit.can_be_confirmed
             else _rejection_message(limit, reference, boundary, label)
         )
         yield replace(
-            create_issue(node_id, day, message, refuses=not limit.asks), nearest=None if limit.asks else boundary
+            create_issue(node_id, day, message, refuses=not limit.can_be_confirmed),
+            nearest=None if limit.can_be_confirmed else boundary,
         )
 
 
@@ -123,15 +130,15 @@ def holiday_warning(node_id: str, day: dt.date, name: str) -> AnswerIssue:
 
 
 def _confirmation_message(limit: Limit, reference: KnownDay, day: dt.date) -> str:
-    return limit.say or _(
+    return limit.message or _(
         "%(date)s is %(when)s. Is the date right?", date=long_date(day), when=_describe_limit(limit, reference)
     )
 
 
 def _rejection_message(limit: Limit, reference: KnownDay, boundary: dt.date, label: str) -> str:
-    if reference.refusal and not limit.days and not limit.say:
+    if reference.refusal and not limit.days and not limit.message:
         return reference.refusal
-    rule = limit.say or _("“%(label)s” must not be %(when)s.", label=label, when=_describe_limit(limit, reference))
+    rule = limit.message or _("“%(label)s” must not be %(when)s.", label=label, when=_describe_limit(limit, reference))
     if limit.side == EARLIEST:
         nearest = _("The first possible day is %(day)s.", day=weekday_date(boundary))
     else:

@@ -59,7 +59,7 @@ def _translate_field(field: Field, parent: str) -> Field:
         pattern_message=translated(field.pattern_message),
         options=tuple(map(translated_option, field.options)),
         mark_all=translated_option(field.mark_all) if field.mark_all else None,
-        checks=tuple(replace(check, say=translated(check.say)) for check in field.checks),
-        limits=tuple(replace(limit, say=translated(limit.say)) for limit in field.limits),
+        checks=tuple(replace(check, message=translated(check.message)) for check in field.checks),
+        limits=tuple(replace(limit, message=translated(limit.message)) for limit in field.limits),
         children=tuple(_translate_field(child, field.key) for child in field.children),
     )

@@ -1,6 +1,6 @@
 """The pages that reschedule ("reissue") a step in a planning cycle's calendar, even after its date has passed.
 
-The first submission is a trial run. It is rolled back with `NotShown`, and its effects are shown for confirmation.
+The first submission is a trial run. It is rolled back, and its effects are shown for confirmation.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
-from web.core.forms.confirm_effects import NotShown, told_effects, transact_with_what_follows
+from web.core.forms.confirm_effects import ConfirmationNeeded, told_effects, transact_with_what_follows
 from web.core.forms.confirm_questions import confirmation_context
 from web.core.inputs import Code, Query
 from web.core.permissions import expect
@@ -70,7 +70,7 @@ def reissue_submit(code: str) -> str | tuple[str, int] | Response:
             return _page(cycle, page, form), 422
     try:
         saved = form.attempt(lambda: _apply_change(code, form))
-    except NotShown as unseen:
+    except ConfirmationNeeded as unseen:
         with reading() as read:
             cycle, page = load_reschedulable_cycle(read, code)
             effects = told_effects(read, unseen.effects)
@@ -98,7 +98,7 @@ def _apply_change(code: str, form: ReschedulingForm) -> None:
     """Reschedule the step.
 
     Raises:
-        NotShown: The user has not seen the effects, or the effects have changed since.
+        ConfirmationNeeded: The user has not seen the effects, or the effects have changed since.
     """
 
     def reschedule(uow: UnitOfWork) -> None:

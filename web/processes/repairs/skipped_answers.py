@@ -17,8 +17,8 @@ from flask_babel import gettext as _
 from engine import Element, ElementKind, Instance, Process, Task, Token
 from web.core.composition import Reading, composition, evaluate
 from web.core.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
-from web.core.task_forms.binding import References
 from web.core.task_forms.date_limits import TODAY
+from web.core.task_forms.parsed_form import References
 from web.core.task_forms.schema import FormSchema
 from web.core.task_forms.translation import translated_form
 from web.core.text.formatting import bangkok_date
@@ -150,7 +150,7 @@ def _make_optional(field: Field, element_id: str, index_offset: int) -> Field:
 
 def _make_independent(field: Field) -> Field:
     """Return a copy of a field that depends on no other field and asks for no confirmation."""
-    limits = tuple(limit for limit in field.limits if limit.day == TODAY and not limit.asks)
+    limits = tuple(limit for limit in field.limits if limit.day == TODAY and not limit.can_be_confirmed)
     return replace(field, required=False, hide="", checks=(), limits=limits, tells_day_off=False)
 
 

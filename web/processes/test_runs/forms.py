@@ -22,8 +22,8 @@ from web.core.inputs import Action, Button, Code, Flag, Parameter, Query, QueryO
 from web.core.permissions.installation_scope import served_area_choices
 from web.core.record_forms import Choice, Day, FieldSet, Form, Rows, Text
 from web.core.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
-from web.core.task_forms.binding import TEMPLATE_ROW_ID
 from web.core.task_forms.checks import SURE
+from web.core.task_forms.controls import TEMPLATE_ROW_ID
 from web.core.task_forms.date_limits import TODAY
 from web.core.task_forms.process_variables import KIND_NAMES, UnreadableValue, describe_variables, read_value
 from web.core.task_forms.translation import translated_form
@@ -290,7 +290,7 @@ def _example_text(field: Field) -> str:
         return format_plain(field.minimum or 1)
     if field.pattern and (hinted_example := next(filter(field.pattern.matches, field.hint.split()), None)):
         return hinted_example  # the example that the form itself gives
-    if url_match := next(filter(None, (_EXAMPLE_URL.search(check.say) for check in field.checks)), None):
+    if url_match := next(filter(None, (_EXAMPLE_URL.search(check.message) for check in field.checks)), None):
         return url_match[1]
     special = {"email": "name@example.go.th", "phone": "054 265 014"}.get(field.text_kind)
     word = str(_("Example"))

@@ -35,8 +35,8 @@ from workflows.processes import definitions
 
 START = {**DATE, "key": "start", "dateLabel": "Start"}
 DAYS = Days(
-    known=lambda name: KnownDay(dt.date(2026, 12, 10), "the draft is due") if name == "cycle:draft" else None,
-    off=lambda day: "Sunday" if day.isoweekday() == 7 else "",
+    reference_day=lambda name: KnownDay(dt.date(2026, 12, 10), "the draft is due") if name == "cycle:draft" else None,
+    holiday_name=lambda day: "Sunday" if day.isoweekday() == 7 else "",
 )
 
 
@@ -147,7 +147,7 @@ def test_every_shipped_date_has_an_earliest_and_a_latest_day() -> None:
         for entry in parse_form(path.read_bytes()).walk()
         for field in (entry, *entry.children)
         if field.type is FieldType.DATETIME and field.subtype != "time" and field.has_value
-        if {limit.side for limit in field.limits if not limit.asks} != {"earliest", "latest"}
+        if {limit.side for limit in field.limits if not limit.can_be_confirmed} != {"earliest", "latest"}
     ]
 
     assert unlimited == []

@@ -220,9 +220,8 @@ def record(year_id: int) -> Response | tuple[str, int]:
         unconfirmed = marks_to_confirm([state.doubt] if state.doubt else [], read_confirmed_marks(state.inputs))
         if reply.problems or unconfirmed or not reply.reports:
             entries = state.entries or [("report-form", _("Answer for at least one project."))]
-            # `asked` marks an entry as a question, and `sure_id` is the HTML id of the control that confirms it.
             errors = [
-                {"html_id": html_id, "message": message, "asked": bool(unconfirmed), "sure_id": "sure"}
+                {"html_id": html_id, "message": message, "asked": bool(unconfirmed), "confirmation_id": "sure"}
                 for html_id, message in entries
             ]
             return _render_report_form(frame, widget, state, errors, unconfirmed), 422

@@ -48,7 +48,13 @@ def limits_field(document: FormDocument, part: PlacedComponent) -> Rows[LimitFie
 def limit_rows(component: Component) -> list[dict[str, Any]]:
     """Return the limits of a field as rows."""
     return [
-        {"side": limit.side, "day": limit.day, "days": limit.days or None, "ask": limit.asks, "say": limit.say or None}
+        {
+            "side": limit.side,
+            "day": limit.day,
+            "days": limit.days or None,
+            "ask": limit.can_be_confirmed,
+            "say": limit.message or None,
+        }
         for limit in _limits_of(component)
     ]
 
@@ -77,7 +83,11 @@ def _limits_of(component: Component) -> tuple[Limit, ...]:
 
 
 def _limit_to_json(limit: Limit) -> object:
-    options = {name: value for name, value in (("days", limit.days), ("ask", limit.asks), ("say", limit.say)) if value}
+    options = {
+        name: value
+        for name, value in (("days", limit.days), ("ask", limit.can_be_confirmed), ("say", limit.message))
+        if value
+    }
     return {"day": limit.day, **options} if options else limit.day
 
 

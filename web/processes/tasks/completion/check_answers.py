@@ -14,7 +14,7 @@ from flask import render_template
 
 from engine import Task, TaskNotActive, UnitOfWork
 from web.core.composition import Reading, transact
-from web.core.forms.confirm_effects import NotShown, confirmed_mark, sent_again, told_effects
+from web.core.forms.confirm_effects import ConfirmationNeeded, confirmed_mark, sent_again, told_effects
 from web.core.forms.confirm_questions import Questions
 from web.core.task_forms.checks import SURE
 from web.processes.tasks.form_drafts.store import DraftAnswers
@@ -55,7 +55,7 @@ def complete_if_confirmed(
         typed: The form's inputs, with which the task starts if it is reopened.
 
     Raises:
-        NotShown: The user has not confirmed, or the consequences have changed since the confirmation page.
+        ConfirmationNeeded: The user has not confirmed, or the consequences have changed since the confirmation page.
     """
     confirmed = confirmed_mark()
     from_page = TaskSubmission().is_from_page
@@ -77,7 +77,7 @@ def complete_if_confirmed(
         is_far_reaching = not effects.can_be_taken_back or SideEffectKind.LATER in effects.counts
         needs_confirmation = must_ask or (effects.found and (is_far_reaching or opens_work_for_others(uow)))
         if questions.are_open or (needs_confirmation and effects.mark != confirmed):
-            raise NotShown(effects)
+            raise ConfirmationNeeded(effects)
         return Completion(completed_task, is_new=True, effects=effects)
 
     return transact(attempt, idempotency_key=key)

@@ -28,7 +28,7 @@ from engine import (
 from web.core.composition import Reading, composition, present_user, reading, unit_of_work
 from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import INVALID_INPUT_ERRORS
-from web.core.forms.confirm_effects import NotShown
+from web.core.forms.confirm_effects import ConfirmationNeeded
 from web.core.forms.confirm_questions import Questions, read_answers
 from web.core.http.post_redirect_get import keep_page
 from web.core.http.prefetch import prefetches
@@ -60,7 +60,7 @@ from web.processes.tasks.form_drafts.unsent_answers import (
 from web.processes.tasks.form_loading import read_form
 from web.processes.tasks.page import TaskPageView, build_page
 from web.processes.tasks.page_sections.newer_drafts import (
-    NewerDraftUntold,
+    NewerDraftNotShown,
     ensure_newer_draft_unchanged,
     ensure_newer_draft_was_shown,
 )
@@ -189,7 +189,7 @@ def _complete_valid_task(
         result = complete_if_confirmed(
             task, outcome, questions, finish, _idempotency_key(task_id), typed=bound.typed if bound else {}
         )
-    except NotShown as unconfirmed:
+    except ConfirmationNeeded as unconfirmed:
         version = _save_answers(task_id, bound, version)
         with reading() as read:
             page = confirmation_page(
@@ -285,7 +285,7 @@ def _render_errors(
     errors: list[DomainError | EngineError] = [] if raised is None else [raised]
     errors += [error for error in predicted if type(error) is not type(raised)]
     messages = [message for error in errors for message in attach_error_to_form(error, bound)]
-    reports_change = any(isinstance(error, ShownChanged | NewerDraftUntold) for error in errors)
+    reports_change = any(isinstance(error, ShownChanged | NewerDraftNotShown) for error in errors)
     return _save_and_redisplay(
         task_id, bound, version, blockers=messages, remedies=remedy_links(errors), reports_change=reports_change
     )

@@ -2,7 +2,7 @@
 
 Most errors concern an edition, which is a numbered version of a plan: it lacks required files (`EnclosuresMissing`), it
 has changed since the page showed it (`ShownChanged`), or a newer one was started that the page did not mention
-(`NewerDraftUntold`).
+(`NewerDraftNotShown`).
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
 from web.processes.tasks.completion.remedies import describe_blocked_step
-from web.processes.tasks.page_sections.newer_drafts import NewerDraftUntold
+from web.processes.tasks.page_sections.newer_drafts import NewerDraftNotShown
 from web.processes.tasks.page_sections.required_files import (
     describe_duplicate_files,
     describe_missing_files,
@@ -44,7 +44,7 @@ def attach_error_to_form(error: DomainError | EngineError, form: BoundForm | Non
         if isinstance(error, LimitExceeded):
             return [_("The answers are too long in total. Shorten the longest and submit again.")]
         return [specific_error_message(error)]
-    if isinstance(error, NewerDraftUntold):
+    if isinstance(error, NewerDraftNotShown):
         advice = _(
             "It was started after this page was opened. Decide again: on this edition as it is, or send it back."
         )

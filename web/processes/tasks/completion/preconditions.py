@@ -14,7 +14,7 @@ from engine import Task
 from web.core.composition import Reading
 from web.core.task_forms import BoundForm
 from web.processes.tasks.page_sections.newer_drafts import (
-    NewerDraftUntold,
+    NewerDraftNotShown,
     ensure_newer_draft_unchanged,
     ensure_newer_draft_was_shown,
 )
@@ -46,7 +46,7 @@ def predict_completion_errors(read: Reading, task: Task, form: BoundForm | None,
     unseen_changes = (
         list(_unseen_change_errors(read, task, shown_editions, edition_to_submit, shown_token)) if shown_token else []
     )
-    if any(isinstance(error, NewerDraftUntold) and error.draft.is_chosen for error in unseen_changes):
+    if any(isinstance(error, NewerDraftNotShown) and error.draft.is_chosen for error in unseen_changes):
         # The user must choose the edition again, so errors about the old one are irrelevant.
         return unseen_changes
     return [*unseen_changes, *_edition_errors(read, task, form, shown_editions, edition_to_submit)]
@@ -69,7 +69,7 @@ def _unseen_change_errors(
         ensure_newer_draft_was_shown(read, task, shown_editions, shown_token)
         if edition_to_submit is not None and not shown_editions:
             ensure_newer_draft_unchanged(read, task, edition_to_submit, shown_token)
-    except NewerDraftUntold as error:
+    except NewerDraftNotShown as error:
         yield error
 
 

@@ -71,7 +71,7 @@ class NewerDraft:
         return f"{warning} {files_note}" if self.supplied_file_names else str(warning)
 
 
-class NewerDraftUntold(DomainError):
+class NewerDraftNotShown(DomainError):
     """Expected the page to have shown the newest draft, but one was started since; review it and decide again.
 
     The files or drafts changed after the page was opened. Review them and submit again.
@@ -117,18 +117,18 @@ def ensure_newer_draft_was_shown(read: Reading, task: Task, shown: Sequence[Show
     """Reject a decision from a page that did not warn of the newest draft.
 
     Raises:
-        NewerDraftUntold: The draft was created after the page was shown.
+        NewerDraftNotShown: The draft was created after the page was shown.
     """
     newer = newer_draft_for_task(read, task, shown)
     if newer is not None and newer.mark not in mark.split():
-        raise NewerDraftUntold(newer)
+        raise NewerDraftNotShown(newer)
 
 
 def ensure_newer_draft_unchanged(read: Reading, task: Task, edition_to_submit: int, mark: str) -> None:
     """Reject an edition's submission, whatever its reason, if the page did not show the newer draft.
 
     Raises:
-        NewerDraftUntold: The draft was created or changed after the page was shown.
+        NewerDraftNotShown: The draft was created or changed after the page was shown.
     """
     document = find_document(read.session, task.business_key or "")
     edition = find_edition(read.session, document, edition_to_submit) if document is not None else None
@@ -142,7 +142,7 @@ def ensure_newer_draft_unchanged(read: Reading, task: Task, edition_to_submit: i
     }
     seen_hashes = {shown.hash for shown in parse_shown_editions(mark) if shown.edition == newer.number}
     if current_hashes != seen_hashes or _not_warned_token(newer.number) in mark.split():
-        raise NewerDraftUntold(NewerDraft(newer.number, edition_to_submit, is_chosen=True))
+        raise NewerDraftNotShown(NewerDraft(newer.number, edition_to_submit, is_chosen=True))
 
 
 def with_new_editions(mark: str, offered: Sequence[ShownEdition]) -> str:
