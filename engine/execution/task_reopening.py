@@ -132,6 +132,13 @@ def make_reopen_error(task_id: int, obstacle: ReopenObstacle) -> TaskFollowed:
     return TaskFollowed(None, task_id=str(task_id), **codec.fields_of(obstacle))
 
 
+def find_journal(tx: Transaction, instance_id: int) -> dict[str, Any] | None:
+    """Return the journal that covers an instance's tasks. The caller keeps that of a called instance that has ended."""
+    instance = tx.connection.execute(_STATE, {"run": instance_id}).one()
+    is_kept_by_caller = instance.state == InstanceState.COMPLETED and instance.parent_id is not None
+    return read_journal(tx, instance.parent_id if is_kept_by_caller else instance_id)
+
+
 def lock_journal_owner(instance: LockedInstance) -> LockedInstance:
     """Lock and return the instance that keeps the journal of a task, which is the caller after a called one ends."""
     if instance.state is InstanceState.COMPLETED and instance.parent_id:

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 
 from engine.errors import EngineError, NotAuthorized, TaskAlreadyClaimed, TaskFollowed, TaskNotFound
 from engine.execution import task_reopening
-from engine.execution.completion_journal import AUTOMATIC_STEP, OTHER_INSTANCE, CompletionJournal, read_journal
+from engine.execution.completion_journal import AUTOMATIC_STEP, OTHER_INSTANCE, CompletionJournal
 from engine.execution.run_locks import lock_instance
 from engine.execution.stepper import StepFailed
 from engine.execution.transaction import LockedInstance, Transaction
@@ -64,8 +64,12 @@ class Reopenings:
             TaskNotFound: The task does not exist.
         """
         task = self._tasks.get(task_id)
-        owner = task_reopening.lock_journal_owner(lock_instance(self._tx, int(task.instance_id)))
-        journal = read_journal(self._tx, owner.id)
+        task_reopening.lock_journal_owner(lock_instance(self._tx, int(task.instance_id)))
+        return self.kept(task)
+
+    def kept(self, task: Task) -> KeptCompletion:
+        """Return what was kept of a task's completion, without locking anything."""
+        journal = task_reopening.find_journal(self._tx, int(task.instance_id))
         if journal is None or journal["task"] != int(task.id):
             return KeptCompletion()
         return KeptCompletion(

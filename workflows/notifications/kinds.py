@@ -87,6 +87,7 @@ class MessageKind(StrEnum):
     `taken_back` is about one or more tasks, and has the `task_id`, `name`, `business_key` and `group` of the first. It
     adds `count`, `how` (a `TaskRemoval`), `reason` (if one was given) and `all_in` (the national intake closed
     automatically). It has `unstarted` if the tasks are simply no longer needed and the recipient had claimed none.
+    If the task is an agreement that the recipient gave, `how` is a `RequestChange`.
 
     `acted_for` has `name` (the order's number), `group` (the position), `person` (the substitute), `by` (who recorded
     it), `how` (the kind of order, missing in older messages), `from` and `until` (timestamps, null for no end) and
@@ -152,6 +153,14 @@ class TaskRemoval(StrEnum):
     WITHDRAWN = "withdrawn"  # nobody has to do it any more
     HANDED_ON = "handed_on"  # reassigned to someone else
     RELEASED = "released"  # released to its candidates
+
+
+class RequestChange(StrEnum):
+    """What happened to a request after the recipient had agreed to it."""
+
+    ASKED_BACK = "asked_back"  # its sender wants to change it
+    RETURNED = "returned"  # it went back for changes
+    CORRECTED = "corrected"  # it got a correction note
 
 
 class AccountChangeKind(StrEnum):

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import select
 
 from engine import InstanceState, NotAuthorized
+from workflows.core.process_ids import SHIPPED
 from workflows.organization.assignees import (
     OFFICE_VARIABLE,
     PLANNING_PROCESSES,
@@ -19,12 +20,12 @@ from workflows.organization.assignees import (
     unit_kinds_of,
 )
 from workflows.organization.authority import may_start
-from workflows.organization.errors import CaseNotRunning
+from workflows.organization.errors import CaseNotRunning, SubjectRefused, UnitNotSuitable
 from workflows.organization.geography import NATION, clusters, province_of, provinces, regions
 from workflows.organization.instance_trees import cancel_tree, lock_active_tree
 from workflows.organization.models import Unit
 from workflows.organization.positions.capacities import Directory
-from workflows.organization.roles import UnitKind, group, split_group
+from workflows.organization.roles import UnitKind, group, role_of, split_group
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -92,6 +93,38 @@ def offices_for(session: Session, process: Process, groups: Collection[str], are
     ]
 
 
+def why_not_start(session: Session, process: Process, variables: Mapping[str, object]) -> UnitNotSuitable | None:
+    """Refuse a `unit` or an `office` at which the roles of an office's own process do not exist.
+
+    Their tasks would go to positions that nobody can hold. A variable that no role reads may have any value, and one
+    that is missing may be set by a later step.
+    """
+    if process.id in SHIPPED:
+        return None
+    roles = [(variable, role_of(role).level) for _element, role, variable in roles_at_variables(process)]
+    for name in (UNIT_VARIABLE, OFFICE_VARIABLE):
+        kinds = {kind for variable, kind in roles if variable == name}
+        code = variables.get(name)
+        if kinds and code is not None and _kind_of_open_unit(session, code) not in kinds:
+            listed = " or ".join(sorted(kinds))
+            message = f"Expected another `{name}`, but got {code!r}: the roles of {process.id} are at a {listed}."
+            return UnitNotSuitable(message, field=name)
+    return None
+
+
+def start_instance(
+    uow: UnitOfWork, process_id: str, variables: Mapping[str, object], business_key: str | None, **options: Any
+) -> Instance:
+    """Start an instance with the options of `uow.instances.start`, or raise what `why_not_start` returns.
+
+    The engine goes first, because it checks the actor's permission and chooses the version.
+    """
+    instance = uow.instances.start(process_id, variables, business_key, **options)
+    if refusal := why_not_start(uow.session, uow.deployments.process(instance.definition_id), variables):
+        raise refusal
+    return instance
+
+
 def start_case(
     uow: UnitOfWork,
     new_case: NewCase,
@@ -105,14 +138,22 @@ def start_case(
 
     Raises:
         NotAuthorized: The actor may not start the process.
+        SubjectRefused: The subject is empty or too long.
+        UnitNotSuitable: The unit or the office does not exist, or does not suit the process.
     """
+    subject = " ".join(new_case.subject.split())
+    if not 0 < len(subject) <= MAX_SUBJECT_LENGTH:
+        raise SubjectRefused(f"Expected 1 to {MAX_SUBJECT_LENGTH} characters, but got {len(subject)}.", field="subject")
     unit = new_case.unit
     if unit == NATION:
         process = uow.deployments.process(uow.deployments.latest(new_case.process_id).id)
         unit = starters_area(process, Directory().groups_of(uow.session, uow.actor, uow.now))
-    area = uow.session.get_one(Unit, unit)
-    unit_name = uow.session.get_one(Unit, new_case.office).name_th if new_case.office else area.name_th
-    subject = " ".join(new_case.subject.split())
+    area = uow.session.get(Unit, unit)
+    if area is None:
+        raise UnitNotSuitable(f"Expected the code of a unit, but got {unit!r}.", field=UNIT_VARIABLE)
+    owner = uow.session.get(Unit, new_case.office) if new_case.office else area
+    if owner is None or area.code not in {owner.code, owner.parent}:
+        raise UnitNotSuitable(f"Expected an office of {unit}, but got {new_case.office!r}.", field=OFFICE_VARIABLE)
     # Diagrams read the subject of the case from the variable "matter".
     variables: dict[str, object] = {
         **(values or {}),
@@ -131,9 +172,8 @@ def start_case(
             "convener": group(head, area.code),
             "secretariat": group(secretariat, area.code),
         }
-    return uow.instances.start(
-        new_case.process_id, variables, case_business_key(subject, unit_name), idempotency_key=idempotency_key
-    )
+    business_key = case_business_key(subject, owner.name_th)
+    return start_instance(uow, new_case.process_id, variables, business_key, idempotency_key=idempotency_key)
 
 
 def is_own_case(read: UnitOfWork, instance: Instance, person_id: str) -> bool:
@@ -190,3 +230,12 @@ def parse_case_key(business_key: str) -> tuple[str, str] | None:
     """Return the subject and the unit's name from a case's business key, or None for any other key."""
     subject, separator, unit = business_key.rpartition(_KEY_SEPARATOR)
     return (subject, unit) if separator else None
+
+
+def _kind_of_open_unit(session: Session, code: object) -> str | None:
+    if not isinstance(code, str) or not code.isprintable():
+        return None
+    if code in provinces():  # The usual case needs no query.
+        return UnitKind.PROVINCE
+    unit = session.get(Unit, code)
+    return unit.kind if unit and unit.closed_at is None else None

@@ -111,3 +111,17 @@ class CaseNotRunning(DomainError):
 
     code = "case_not_running"
     user_message = N_("This case is paused or has ended, so it cannot be cancelled.")
+
+
+class SubjectRefused(DomainError):
+    """Expected a subject for the case that is neither empty nor too long."""
+
+    code = "subject_refused"
+    user_message = N_("Write a short subject for the case.")
+
+
+class UnitNotSuitable(DomainError):
+    """Expected a unit at which the roles of the process exist."""
+
+    code = "unit_not_suitable"
+    user_message = N_("This process cannot be started for that area or office. Choose another.")

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.core.ordering import Ordered
 from workflows.organization.authority import Authority
 from workflows.participation.committees.process import MEETING
-from workflows.participation.committees.task_items import guard_agendas, guard_resolutions, meetings_on_plans
+from workflows.participation.committees.task_items import guard_resolutions, is_on_agenda, meetings_on_plans
 from workflows.participation.invitations.issuing import issue_links
 from workflows.participation.opinions.answers.agency_tasks import (
     OFFICE_ANSWERS,
@@ -24,7 +24,11 @@ from workflows.participation.opinions.closing_orders import RecordClosingOrder
 from workflows.participation.opinions.intake.undo import UndoOpinionImport
 from workflows.participation.opinions.process.contract import CONSULTATION
 from workflows.participation.opinions.process.guards import guard_handlers, guard_rounds
-from workflows.participation.opinions.process.handlers import CONSULTATION_INVERSES, ConsultationHandlers
+from workflows.participation.opinions.process.handlers import (
+    CONSULTATION_INVERSES,
+    ConsultationHandlers,
+    discard_written_opinions,
+)
 from workflows.participation.partnerships.offers import OFFER
 from workflows.participation.partnerships.process import AGREEMENT
 from workflows.participation.partnerships.tasks import COMMITMENT
@@ -40,6 +44,7 @@ from workflows.plans.declarations import HandlerTable, PlanningArea
 from workflows.plans.documents.annexes import ANSWERS_ANNEX
 from workflows.plans.editions.generated_minutes import COMMITTEE_MEETINGS
 from workflows.plans.models import Consultation, Edition
+from workflows.plans.process.take_back import DISCARD_OPINIONS, IS_ON_AGENDA
 from workflows.plans.tracking.progress import WorkingDays
 
 if TYPE_CHECKING:
@@ -55,7 +60,6 @@ def _handlers(base_handlers: HandlerTable, parties: Parties) -> HandlerTable:
 def _planning_listeners(_working_days: WorkingDays) -> list[Ordered[EventListener]]:
     return [
         Ordered(5, guard_resolutions),
-        Ordered(6, guard_agendas),
         Ordered(20, guard_rounds),
         Ordered(70, mark_stopped_rounds),
     ]
@@ -98,6 +102,8 @@ AREA: Final = PlanningArea(
     provides=(
         ANSWERS_ANNEX.provided_by(_answers_annex),
         COMMITTEE_MEETINGS.provided_by(meetings_on_plans),
+        DISCARD_OPINIONS.provided_by(discard_written_opinions),
+        IS_ON_AGENDA.provided_by(is_on_agenda),
         OFFICE_REGISTRAR.provided_by(register_offices),
     ),
     scheduled_jobs=_scheduled_jobs,

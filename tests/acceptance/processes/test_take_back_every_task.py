@@ -16,7 +16,7 @@ from sqlalchemy import event
 from engine import SYSTEM, NotAuthorized, TaskFilter, TaskFollowed, TaskState
 from tests.support.pages.task_targets.demo_run import copy_of_demo, demo_run
 from tests.support.pages.task_targets.scripts import OPINION, REMARK, every_task, name_of, shipped_tasks
-from web.processes.tasks.completion.reopen_refusals import REASONS
+from web.processes.tasks.withdrawal_offer import REASONS
 from workflows.budget.monitoring.reports.form_input import CHANGED
 from workflows.budget.monitoring.reports.queries import projects_for_request
 from workflows.budget.monitoring.reports.tasks import REPORT
@@ -151,12 +151,12 @@ class Trials:
             with uow.reopenings.keeping(task.id):
                 uow.tasks.complete(task.id, variables, **options)
             try:
-                take_back_task(uow, task.id, "ส่งเร็วไป")
+                open_task = take_back_task(uow, task.id, "ส่งเร็วไป")
             except TaskFollowed as refusal:
                 self.results[key] = refusal.facts["kind"]
             else:
                 uow.session.flush()
-                self.results[key] = RESTORED
+                self.results[key] = RESTORED if open_task.id == task.id else "asked_again"
                 after = current_rows(connection, tables)
             raise _RollBack
         if self.results[key] == RESTORED:
@@ -181,6 +181,6 @@ def test_every_shipped_task_is_restored_or_refused_with_a_reason(tmp_path_factor
     print(*sorted(trials.results.items()), counts, sep="\n")
     assert trials.traces == {}
     assert results.keys() == shipped_tasks()
-    assert set(trials.results.values()) <= {RESTORED, "elsewhere", "paper", *REASONS}
+    assert set(trials.results.values()) <= {RESTORED, "asked_again", "elsewhere", "paper", *REASONS}
     assert results["action-plan-rank"] == RESTORED
     assert counts[RESTORED] >= LEAST_RESTORED

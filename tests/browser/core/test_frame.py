@@ -18,7 +18,7 @@ from tests.support.pages.browser import (
     sign_in,
 )
 from tests.support.web import Office
-from web.processes.tasks.form_drafts.store import find_draft
+from workflows.processes.tasks.drafts import find_draft
 
 pytestmark = pytest.mark.browser
 

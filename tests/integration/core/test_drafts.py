@@ -8,12 +8,12 @@ import pytest
 
 from engine import ProcessEngine
 from tests.support.engine.driver import Driver
-from web.processes.tasks.form_drafts import store
+from workflows.processes.tasks import drafts
 
 
-def keep(engine: ProcessEngine, typed: str) -> store.Draft:
+def keep(engine: ProcessEngine, typed: str) -> drafts.Draft:
     with engine.unit_of_work() as uow:
-        return store.save_draft(
+        return drafts.save_draft(
             uow.session, "1", {"v:note": [typed]}, person_id="ann", version=0, force=False, now=uow.now
         )
 
@@ -31,12 +31,12 @@ def test_the_first_draft_of_two_windows_at_once_is_kept_by_both(driver: Driver) 
 
     started = threading.Event()
     with driver.engine.unit_of_work() as uow:
-        store.save_draft(uow.session, "1", {"v:note": ["same"]}, person_id="ann", version=0, force=False, now=uow.now)
+        drafts.save_draft(uow.session, "1", {"v:note": ["same"]}, person_id="ann", version=0, force=False, now=uow.now)
         window = threading.Thread(target=other)
         window.start()
         started.wait(0.3)  # let it arrive where it has to wait
     window.join()
 
     (second,) = found
-    assert isinstance(second, store.Draft), second
+    assert isinstance(second, drafts.Draft), second
     assert second.typed == {"v:note": ["same"]}

@@ -183,6 +183,28 @@ def test_completion_applies_the_checks_of_the_form(api: Api, own: FlaskClient) -
     post(own, f"{task}/completion", 409, variables=sent)
 
 
+def test_completion_leaves_a_persons_draft_for_her_to_read(api: Api, own: FlaskClient) -> None:
+    start(own, "review")
+    key = search(own, "user-tasks")[0]["userTaskKey"]
+    page = f"/tasks/{decode_key(KeyKind.TASK, key)}"
+    planner = api.product.browser(api.product.holder(DESK).actor.id, DESK)
+    planner.post(f"{page}/draft", {"v:amount": "987"})
+
+    post(own, f"user-tasks/{key}/completion", 204, variables={"amount": 1})
+
+    assert "987" in planner.get(page).text
+    assert "Check" in planner.get("/notifications").text
+
+
+def test_a_case_starts_only_for_a_unit_at_which_its_roles_exist(api: Api, own: FlaskClient) -> None:
+    national = api.client()
+    for unit in ("TH-99", "NU1", 52):
+        refusal = post(national, "process-instances", 400, processDefinitionId="review", variables={"unit": unit})
+        assert refusal["code"] == "unit_not_suitable"
+    assert search(national, "process-instances") == []
+    start(own, "archive", variables={"unit": "kg"})
+
+
 def test_variables_are_plain_exact_json(api: Api, own: FlaskClient) -> None:
     key = start(own, "archive", variables={"a": {"$decimal": "1"}, "b": 10**30, "z": "x" * 9000})
     api.engine.set_variables(str(decode_key(KeyKind.INSTANCE, key)), {"c": [Decimal("1.50"), dt.timedelta(days=1)]})

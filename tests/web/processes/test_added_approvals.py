@@ -14,7 +14,10 @@ from web.processes.instances.earlier_answers import _is_outdated_decision
 from web.simulation.demo.english_pages import translate_page
 from workflows import install
 from workflows.core.typed_values.numbers import BAHT, parse_number
+from workflows.deadlines.conversation.queries import asked_of
+from workflows.deadlines.conversation.time_requests import request_time
 from workflows.deadlines.due_dates.escalation_recipients import Ownership, find_recipients
+from workflows.deadlines.overview import Cause
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import list_notifications
 from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
@@ -31,6 +34,8 @@ from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.letter_layout import build_letter, with_added_field
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle
 from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.process.correction_notes.commands import add_correction
+from workflows.plans.process.correction_notes.errors import ApprovalIsOpen
 from workflows.plans.process.plan_facts import read_plan_facts
 from workflows.processes.definitions import bundle
 
@@ -105,6 +110,10 @@ def messages(product, position, task, kind):
     with product.engine.reading() as read:
         found = list_notifications(read.session, person, limit=100)
     return [item for item in found if (item.kind, item.facts.get("business_key")) == (kind, task.business_key)]
+
+
+def changes_told(product, position, task):
+    return [message.facts["how"] for message in messages(product, position, task, MessageKind.TAKEN_BACK)]
 
 
 def lists_with(product, person, task):
@@ -192,6 +201,75 @@ def test_a_request_for_the_work_is_shown_before_and_after_completion(product):
     assert "data-asked-back" in browser(product, HEAD).get(f"/tasks/{task.id}").text
     answer(product, task)
     assert "data-return-lapsed" in planner.get(f"/conversations/{task.id}").text
+
+
+def test_a_changed_request_goes_back_by_the_return_path_and_is_approved_again(product):
+    first, second = request(product, "changed", PLANNER, [HEAD, GOVERNOR])
+    (sent,) = product.engine.tasks(instance_id=first.instance_id, state="completed")
+    planner, governor = browser(product, PLANNER), browser(product, GOVERNOR)
+    ask_back = f"/corrections/completed_task/{sent.id}"
+
+    def offers():
+        page = planner.get(f"/tasks/{sent.id}").text
+        return f"/tasks/{sent.id}/take-back" in page, ask_back in page, "data-add-correction" in page
+
+    assert offers() == (True, False, False)
+    answer(product, first)
+    assert offers() == (False, True, False)
+    with pytest.raises(ApprovalIsOpen), product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        add_correction(uow, "completed_task", sent.id, "ยอดผิด")
+    assert planner.post(ask_back, {"correction": "ยอดที่ถูกคือ 520,000"}).status_code == 303
+    assert "520,000" in governor.get(f"/tasks/{second.id}").text
+
+    assert "data-return-lapsed" not in governor.post(f"/conversations/{second.id}/return", follow_redirects=True).text
+
+    assert changes_told(product, HEAD, first) == ["returned", "asked_back"]
+    assert "ไม่นับ" in browser(product, HEAD).get("/notifications").text
+    (again,) = product.engine.tasks(instance_id=first.instance_id)
+    assert [task.candidate_groups for task in answer(product, again)] == [(HEAD,), (GOVERNOR,)]
+
+
+def test_approvers_are_told_of_a_later_correction_and_the_last_can_withdraw(product):
+    (task,) = request(product, "corrected", PLANNER, [HEAD])
+    (sent,) = product.engine.tasks(instance_id=task.instance_id, state="completed")
+    answer(product, task)
+
+    browser(product, PLANNER).post(f"/corrections/completed_task/{sent.id}", {"correction": "ยอดผิด"})
+
+    assert changes_told(product, HEAD, task) == ["corrected"]
+    assert browser(product, HEAD).post(f"/tasks/{task.id}/take-back").status_code == 303
+
+
+def test_a_paused_case_offers_no_work_and_says_why(product):
+    (task,) = request(product, "paused", PLANNER, [HEAD])
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        uow.instances.suspend(task.instance_id, reason="รอคำสั่ง")
+
+    page = browser(product, HEAD).get(f"/tasks/{task.id}?detail=all").text
+
+    assert "data-refused" in page
+    assert not any(offer in page for offer in ("/claim", "/hand-over", 'value="approve"'))
+
+
+def test_a_request_for_time_ends_when_a_migration_gives_the_task_to_another_role(product):
+    def deploy(role):
+        model = process("timed").start().user_task("do", groups=role, form="do", due="working-days:3").end()
+        product.engine.deploy({"timed.bpmn": model.xml(), "do.form": b'{"id": "do", "components": []}'})
+
+    def migrate(role):
+        deploy(role)
+        version = product.engine.task(task.id).version
+        product.engine.migrate(product.engine.plan_migration("timed", version, version + 1), task.instance_id)
+        with product.engine.reading() as read:
+            return len(asked_of(read.session, product.holder(HEAD).actor.id, [HEAD]))
+
+    deploy(PLANNER)
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        (task,) = uow.tasks.open_in(start_case(uow, NewCase("timed", "timed", "TH-52")).id, limit=1)
+        request_time(uow, task.id, task.due_at.date() + dt.timedelta(days=7), Cause.OTHER, "รอข้อมูล")
+
+    assert migrate(f"{PLANNER},{GOVERNOR}") == 1
+    assert migrate(GOVERNOR) == 0
 
 
 def test_a_decision_is_outdated_once_the_request_is_sent_again():

@@ -20,16 +20,19 @@ from web.core.task_forms.values import MAX_DIGITS, value_to_inputs
 from web.core.text.formatting import bangkok_date
 from web.processes.tasks.page_sections.panel_answers import keys_answered_before
 from web.processes.tasks.uploads import file_options
+from workflows.plans.process.completion import Submission
 
 Inputs = dict[str, list[str]]
 _MAX_ERRORS: Final = 20
 
 
-def complete_with_form(uow: UnitOfWork, task: Task, variables: Mapping[str, object], action: str | None) -> None:
-    """Complete a task with its form's checked values, and with the variables that the form does not mention."""
+def read_submission(uow: UnitOfWork, task: Task, variables: Mapping[str, object], action: str | None) -> Submission:
+    """Return the checked values of a task's form, together with the variables that the form does not mention."""
     uow.tasks.check("complete", task)  # first, because a form's messages can quote the task's variables
+    if not task.form_id:
+        return Submission(values=variables, comment=action)
     try:
-        schema = parse_form(uow.deployments.form(task.definition_id, task.form_id or ""))
+        schema = parse_form(uow.deployments.form(task.definition_id, task.form_id))
     except FormSchemaError as error:
         raise StateConflict(f"The task's form cannot be checked. Deploy a corrected form. {error}") from error
     form = TaskForm(
@@ -59,8 +62,7 @@ def complete_with_form(uow: UnitOfWork, task: Task, variables: Mapping[str, obje
         raise _form_error(" ".join(errors[:_MAX_ERRORS]))
     outcome = str(bound.outcome.value) if bound.outcome else None
     values = {**undeclared, **bound.values}
-    # `words` holds the labels of the chosen answers.
-    uow.tasks.complete(task.id, values, outcome=outcome, comment=bound.reason or action, words=bound.words)
+    return Submission(values=values, outcome=outcome, comment=bound.reason or action, labels=bound.words)
 
 
 def _field_inputs(field: Field, value: object) -> Inputs:

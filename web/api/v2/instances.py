@@ -23,6 +23,7 @@ from web.api.v2.search import definition_fields, instance_fields, search_respons
 from web.api.v2.visibility import checked_tenant, get_visible_record
 from web.api.v2.waiting import deadline_after, reserve_result_waiter
 from web.core.composition import reading
+from workflows.organization import custom_cases
 
 _LATEST_VERSION: Final = -1
 _STATES: Final[dict[str, str]] = {
@@ -119,7 +120,8 @@ def _start(body: JsonBody, variables: Mapping[str, object], uow: UnitOfWork) -> 
         version = definition.version
     if tag and version != _LATEST_VERSION:
         raise invalid("Choose the version by its key, its number or its tag, not by several of them.")
-    return uow.instances.start(
+    return custom_cases.start_instance(
+        uow,
         process_id,
         variables,
         body.text("businessId", MAX_NAME) or None,

@@ -12,12 +12,13 @@ from web.api.common.authentication import caller, requires, transact_as_caller
 from web.api.v2 import filters
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import MAX_NAME, read_body
-from web.api.v2.form_answers import complete_with_form
+from web.api.v2.form_answers import read_submission
 from web.api.v2.keys import KeyKind, decode_key, derived_key, element_key, encode_key
 from web.api.v2.responses import json_response, no_content
 from web.api.v2.search import definition_fields, instance_fields, search_response
 from web.api.v2.visibility import get_visible_record
 from web.core.composition import reading
+from workflows.plans.process import completion
 
 _STATES: Final[dict[str, str]] = {
     TaskState.CREATED: "CREATED",
@@ -103,10 +104,7 @@ def complete_task(key: str) -> Response:
 
     def complete(uow: UnitOfWork) -> None:
         task = uow.tasks.hold(_find(uow, key).record.id)
-        if task.form_id:
-            complete_with_form(uow, task, variables, action)
-        else:
-            uow.tasks.complete(task.id, variables, comment=action)
+        completion.complete_task(uow, task, read_submission(uow, task, variables, action))
 
     transact_as_caller(complete)
     return no_content()

@@ -31,50 +31,47 @@ if TYPE_CHECKING:
 def command(*, process: str, subject: str, unit: str, office: str, variables: dict[str, Any], once: str | None) -> None:
     """Start the newest version of the process with the id PROCESS, and print the status of the new case."""
     from web.cli.context import open_installation
-    from workflows.organization.custom_cases import MAX_SUBJECT_LENGTH, NewCase, start_case
+    from workflows.organization.custom_cases import NewCase, start_case
+    from workflows.organization.errors import SubjectRefused, UnitNotSuitable
 
-    if not 0 < len(subject.strip()) <= MAX_SUBJECT_LENGTH:
-        raise click.BadParameter(
-            f"Expected 1 to {MAX_SUBJECT_LENGTH} characters, but got {len(subject.strip())}.", param_hint="--subject"
-        )
     case = NewCase(process, subject, unit, office)
     with open_installation() as engine:
-        with engine.unit_of_work() as uow:
-            _validate_case(uow, case)
-            instance = start_case(uow, case, idempotency_key=once, values=variables)
+        try:
+            with engine.unit_of_work() as uow:
+                _check_options(uow, case)
+                instance = start_case(uow, case, idempotency_key=once, values=variables)
+        except (SubjectRefused, UnitNotSuitable) as error:
+            raise click.BadParameter(error.message, param_hint=f"--{error.facts['field']}") from error
         instance = engine.instance(instance.id)
         print_line(f"run {instance.id} of {instance.process_id} version {instance.version}: {instance.state}")
         for incident in engine.incidents(instance_id=instance.id):
             print_line(f"stuck at {incident.element_id}: {incident.message}")
 
 
-def _validate_case(uow: UnitOfWork, case: NewCase) -> None:
-    """Reject a process, unit or office that the web interface would not offer to an administrator."""
-    from workflows.organization.assignees import UNIT_VARIABLE, unit_kinds_of
-    from workflows.organization.custom_cases import areas_for, offices_for
+def _check_options(uow: UnitOfWork, case: NewCase) -> None:
+    """Refuse a process that people do not start, an option that it does not use, and a missing office."""
+    from workflows.organization.assignees import UNIT_VARIABLE, is_standalone, unit_kinds_of
+    from workflows.organization.custom_cases import offices_for
+    from workflows.organization.geography import NATION
     from workflows.organization.roles import ADMIN
 
     process = uow.deployments.process(uow.deployments.latest(case.process_id).id)
-    areas = areas_for(process, [ADMIN])
-    if not areas:
+    if not is_standalone(process):
         raise click.ClickException(
             f"Expected a process that people start, but {process.id} begins by an event, or works on plans."
         )
-    if case.unit not in areas:
-        kind = unit_kinds_of(process)[UNIT_VARIABLE]
+    if unit_kinds_of(process)[UNIT_VARIABLE] is None and case.unit != NATION:
         raise click.BadParameter(
-            f"Expected a {kind} such as {areas[0]}, but got {case.unit!r}: the roles of {process.id} are at a {kind}."
-            if kind
-            else f"Expected no unit, but got {case.unit!r}: no role of {process.id} is at the unit of its instance. "
+            f"Expected no unit, but got {case.unit!r}: no role of {process.id} is at the unit of its instance. "
             "Leave --unit out.",
             param_hint="--unit",
         )
     offices = offices_for(uow.session, process, [ADMIN], case.unit)
     if offices is None and case.office:
         raise click.BadParameter(f"Expected none, but got {case.office!r}: no role asks for it.", param_hint="--office")
-    if offices is not None and case.office not in {office.code for office in offices}:
-        available = (
-            ", ".join(f"{office.code} ({office.name_th})" for office in offices)
-            or "its offices, of which there are none yet"
+    if offices is not None and not case.office:
+        available = ", ".join(f"{office.code} ({office.name_th})" for office in offices)
+        raise click.BadParameter(
+            f"Expected one of {available or 'its offices, of which there are none yet'}, but got none.",
+            param_hint="--office",
         )
-        raise click.BadParameter(f"Expected one of {available}, but got {case.office!r}.", param_hint="--office")

@@ -25,6 +25,7 @@ from workflows.deadlines.overview import Cause
 from workflows.organization.approvals.commands import Attachment
 from workflows.organization.roles import group
 from workflows.organization.supervision import is_outside_office
+from workflows.processes.tasks.assignment import reassign_task
 
 _NOT_MASKED: Final = _l("Personal data in this is not hidden from partners.")
 _SHOWN_IN_FULL: Final = _l("Your colleague sees all of this, including any personal data.")
@@ -124,11 +125,6 @@ class TimeRequestForm(TaskActionForm):
         """Send the request."""
         request_time(uow, self.task.id, self.until, Cause(self.cause), self.text)
 
-    @override
-    def check(self, _read: Reading, /) -> None:
-        if self.cause == Cause.OTHER and not self.text:
-            self.add_error("text", _("Describe the other cause."))
-
 
 class TimeAnswerForm(TaskActionForm):
     """Gives more time or, without its date, declines. `request_id` is the request that the page showed."""
@@ -156,17 +152,11 @@ class SuperiorReassignForm(TaskActionForm):
 
     def write(self, uow: UnitOfWork) -> None:
         """Reassign the task, unless the person already has it."""
-        if uow.tasks.hold(self.task.id).assignee != self.colleague:
-            uow.tasks.assign(self.task.id, self.colleague, reason=self.reason)
+        reassign_task(uow, self.task.id, self.colleague, self.reason)
 
     @override
     def people(self, read: Reading, /) -> People:
         return people_in(read, self.task.candidate_groups, persons=self.task.candidate_users)
-
-    @override
-    def check(self, read: Reading, /) -> None:
-        if read.tasks.refusal("assign", self.task, current_user.actor, assignee=self.colleague):
-            self.add_error("colleague", _("This person may not do this task. Choose another."))
 
 
 def attached(file: Attachment | None) -> list[Attachment]:

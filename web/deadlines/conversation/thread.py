@@ -10,8 +10,9 @@ from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Task, TaskNotFound, TaskState
+from engine import EngineError, InstanceNotActive, NotAuthorized, Task, TaskFollowed, TaskNotFound, TaskState
 from web.core.composition import Reading, composition, directory
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, is_partner_by_key
 from web.core.permissions.visibility import may_open_task, sight
 from web.core.task_panels.registry import Panels, TaskSubject
@@ -21,12 +22,14 @@ from web.deadlines.conversation.forms import CommentForm
 from web.deadlines.conversation.history import describe_deadline_history
 from web.processes.tasks.assignees import describe_task_holders
 from web.processes.tasks.page_sections.history_and_diagram import HistoryLine, RecentHistory, task_history
+from web.processes.tasks.withdrawal_offer import describe_obstacle
 from workflows.core.calendar import end_of
+from workflows.core.errors import DomainError
 from workflows.core.lazy_property import lazy_property
 from workflows.deadlines.conversation import queries, time_rules
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.deadlines.conversation.permissions import TASK_SIDE, Participant, participant_in
-from workflows.deadlines.conversation.return_requests import find_unreturnable_task
+from workflows.deadlines.conversation.return_requests import find_unreturnable_task, why_not_give_back
 from workflows.deadlines.conversation.time_rules import Extension, TimeRule
 from workflows.deadlines.due_dates import DeadlineEventKind, DeadlineView, find_deadline
 from workflows.deadlines.impact.results import SafeDate
@@ -142,6 +145,13 @@ class TaskThread:
         """The task that was asked back, if it can only be corrected now."""
         asked = self.last_return_request
         return find_unreturnable_task(self._read, self.task, asked) if asked else ""
+
+    @lazy_property
+    def give_back_refusal(self) -> str:
+        """Why the holder cannot give the work back as requested, or an empty string if they can."""
+        asked = self.return_request
+        error = why_not_give_back(self._read, self.task, asked, current_user.actor) if asked else None
+        return describe_give_back_refusal(self._read, self.task, error) if error else ""
 
     @lazy_property
     def rule(self) -> TimeRule:
@@ -292,6 +302,15 @@ def visible_thread(read: Reading, task_id: int) -> TaskThread:
     if not thread.is_visible:
         raise TaskNotFound
     return thread
+
+
+def describe_give_back_refusal(read: Reading, task: Task, error: EngineError | DomainError) -> str:
+    """Say why the work of a task cannot be given back."""
+    if isinstance(error, NotAuthorized) and error.facts.get("act") == "reopen":
+        return str(_("The person who asked can no longer withdraw their task."))
+    if isinstance(error, TaskFollowed | InstanceNotActive):
+        return describe_obstacle(read, task, error)
+    return describe_form_refusal(error, error.status)
 
 
 def install_thread_panel(panels: Panels) -> None:

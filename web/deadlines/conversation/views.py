@@ -8,7 +8,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import NotAuthorized, TaskFollowed
+from engine import NotAuthorized, StateConflict
 from web.core.composition import Reading, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.permissions import expect
@@ -19,9 +19,7 @@ from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.core.text.formatting import long_date
 from web.deadlines.conversation import forms
 from web.deadlines.conversation.entries import describe_notes
-from web.deadlines.conversation.thread import TaskThread, visible_thread
-from web.processes.tasks.completion.reopen import reopen_with_answers
-from web.processes.tasks.completion.reopen_refusals import describe_obstacle
+from web.deadlines.conversation.thread import TaskThread, describe_give_back_refusal, visible_thread
 from workflows.deadlines.conversation import return_requests
 from workflows.deadlines.conversation.commands import answer_question
 from workflows.deadlines.conversation.errors import NoteAlreadyAnswered
@@ -103,12 +101,10 @@ def give_back(task_id: int) -> ResponseReturnValue:
             return redirect(url, code=303)
         request_id = thread.return_request.id
     try:
-        transact(lambda uow: return_requests.give_back(uow, str(task_id), request_id, reopen_with_answers))
-    except TaskFollowed as error:
+        transact(lambda uow: return_requests.give_back(uow, str(task_id), request_id))
+    except (StateConflict, NotAuthorized) as error:
         with reading() as read:
-            flash(describe_obstacle(read, thread.task, error), "due")
-    except NotAuthorized:
-        flash(_("The person who asked can no longer withdraw their task."), "due")
+            flash(describe_give_back_refusal(read, thread.task, error), "due")
     else:
         flash(_("You have given the work back."), "done")
     return redirect(url, code=303)

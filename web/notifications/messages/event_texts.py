@@ -18,7 +18,7 @@ from web.core.text.areas import area_name
 from web.core.text.formatting import weekday_date
 from web.notifications.messages.new_task_texts import shorten_to_line
 from workflows.core.form_values import as_day, mapping, number, text
-from workflows.notifications.kinds import TaskRemoval
+from workflows.notifications.kinds import RequestChange, TaskRemoval
 from workflows.plans.content.offers.events import Scope
 from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.content.storage.removed_offers import OfferFate
@@ -28,6 +28,11 @@ _REMOVAL_TEXTS: Final[Mapping[str, LazyString]] = {
     TaskRemoval.WITHDRAWN: _l("%(task)s was cancelled. No further action is needed."),
     TaskRemoval.HANDED_ON: _l("%(task)s was reassigned. No further action is needed."),
     TaskRemoval.RELEASED: _l("%(task)s was released to its group. Claim it again if you want to continue."),
+    RequestChange.ASKED_BACK: _l("You agreed at %(task)s, and the sender has now asked to have the request back."),
+    RequestChange.RETURNED: _l(
+        "You agreed at %(task)s, but the request has gone back for changes, so your agreement no longer counts."
+    ),
+    RequestChange.CORRECTED: _l("You agreed at %(task)s, and the request has since received a correction."),
 }
 _OFFER_TEXTS: Final[Mapping[str, LazyString]] = {
     OfferState.OPEN: _l("The province %(province)s offers “%(name)s”."),

@@ -23,9 +23,7 @@ from web.participation.committees.page import load_meeting, redirect_after_save,
 from web.participation.committees.resolution_form import ResolutionForm
 from web.participation.committees.session_forms import ItemForm
 from web.participation.stakeholders.layout import writable_frame
-from web.processes.tasks.form_drafts.store import drop_draft
 from web.processes.tasks.inbox_page.other_positions import position_for
-from web.processes.tasks.page_sections.newer_drafts import ensure_newer_draft_was_shown, newer_draft_for_task
 from workflows.core.calendar import day_of
 from workflows.participation.committees.agenda import refresh_item_versions
 from workflows.participation.committees.errors import NotWaiting
@@ -34,9 +32,11 @@ from workflows.participation.committees.pending_items import PendingItem, pendin
 from workflows.participation.committees.permissions import get_agenda_item
 from workflows.participation.committees.process import HOLD, MEETING
 from workflows.participation.committees.resolutions import correct_vote, resolve, save_notes
+from workflows.plans.handover.newer_drafts import newer_draft_for_task, why_not_decide_on
 from workflows.plans.handover.shown_content import parse_shown_editions
 from workflows.processes.bindings.waiting import load_waiting_states
 from workflows.processes.claiming import can_work_on
+from workflows.processes.tasks.drafts import drop_draft
 
 
 @signed_in
@@ -84,9 +84,11 @@ def _save(
         if not meeting.quorum(agenda_item).is_met:
             return False
         if pending_item.task:
-            ensure_newer_draft_was_shown(
-                uow, pending_item.task, parse_shown_editions(agenda_item.shown), notes.newer or ""
-            )
+            editions = parse_shown_editions(agenda_item.shown)
+            if refusal := why_not_decide_on(
+                uow.session, pending_item.task, editions, notes.newer or "", uow.actor.capacity
+            ):
+                raise refusal
             drop_draft(uow.session, pending_item.task.id)
         resolve(uow, meeting_id, item_id, answers, notes.votes())
     elif notes.refresh:
@@ -125,7 +127,9 @@ def _render_item(
         in_session=load_waiting_states(read, MEETING, [meeting])[0].at(HOLD) is not None,
         version=pending_item_version(read, pending_item) if pending_item else None,
         # a draft that is newer than those editions
-        newer=newer_draft_for_task(read, task, presented_editions) if task else None,
+        newer=newer_draft_for_task(read.session, task, presented_editions, present_user().actor.capacity)
+        if task
+        else None,
         recorder=recorder,
         switch_to=position_for(read, present_user(), task) if recorder else None,
         url=_source_url(pending_item) if pending_item else "",

@@ -20,7 +20,6 @@ from web.core.task_panels.slots import Contribution
 from web.core.text.years import reader_year
 from web.participation.invitations.page import MeetingPage
 from web.participation.stakeholders.layout import unit_frame
-from web.processes.tasks.form_drafts.store import DraftAnswers
 from workflows.core.calendar import day_of
 from workflows.core.form_values import mapping, time_of_day
 from workflows.core.thai import shortened
@@ -38,6 +37,7 @@ from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.consultation.consultations import attendance_row
 from workflows.plans.editions.required_files import HOLD_MEETING_STEP
 from workflows.plans.states import Presence
+from workflows.processes.tasks.drafts import DraftAnswers
 
 _UNINVITED_ROWS_INPUT = "v:uninvited:row"
 _START_TIME_INPUT = "v:began_at:time"

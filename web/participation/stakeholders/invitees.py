@@ -25,7 +25,6 @@ from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.participation.stakeholders.layout import unit_frame, writable_frame
-from web.processes.tasks.form_drafts.store import StaleDraft, find_draft, save_draft
 from web.processes.tasks.form_loading import read_form
 from workflows.core.database.ids import MAX_ID
 from workflows.core.form_values import mapping, rows, text
@@ -39,6 +38,7 @@ from workflows.plans.consultation.consultations import invitations_of
 from workflows.plans.editions.required_files import PLAN_MEETING_STEP, SIGN_INVITATION_STEP
 from workflows.plans.models import Consultation, Document
 from workflows.processes.claiming import can_work_on, claim_for_work
+from workflows.processes.tasks.drafts import StaleDraft, find_draft, save_draft
 
 # A task form names the inputs of a list "v:<list>:<row>:<field>", and lists its row IDs under "row".
 _INVITATIONS_PREFIX: Final = "v:invitations:"

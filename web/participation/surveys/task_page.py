@@ -15,7 +15,6 @@ from web.core.composition import Reading, composition, current_access, reading, 
 from web.core.runtime.cpu_slots import heavy_computation
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
-from web.processes.tasks.form_drafts.unsent_answers import MAX_COMPLETIONS_READ
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.core.files.kinds import KIND_OF_TYPE, PDF
@@ -30,6 +29,7 @@ from workflows.plans.documents.reports.model import PrintableReport
 from workflows.plans.editions.lifecycle import find_document, get_document
 from workflows.plans.editions.submission_package import plan_level_files
 from workflows.plans.states import FileRole
+from workflows.processes.tasks.answers import MAX_COMPLETIONS_READ
 
 log = structlog.get_logger("web.surveys")
 _STEP: Final = ("provincial-plan", "survey")

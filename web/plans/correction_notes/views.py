@@ -23,6 +23,7 @@ from web.core.text.translated_names import translated
 from web.organization.approvals.descriptions import HEADINGS, CommandDescription, describe, describes
 from web.organization.approvals.forms import earlier_command, send_for_confirmation
 from web.plans.working_copy import plan_url_arguments
+from workflows.deadlines.conversation.return_requests import ask_approvers_for_return
 from workflows.organization.approvals.commands import command_of
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import get_request
@@ -32,6 +33,7 @@ from workflows.plans.process.correction_notes.commands import (
     MAX_NUMBER_LENGTH,
     CorrectPaperRecord,
     add_correction,
+    why_not_correct,
 )
 from workflows.plans.process.correction_notes.originals import Original, correctable_original
 from workflows.plans.rules.correction_notes import OriginalKind
@@ -71,8 +73,11 @@ def add(original_kind: str, original_key: str) -> ResponseReturnValue:
     with reading() as read:
         original = correctable_original(read, current_user.actor, original_kind, original_key)
         name, url = _name_and_url(read, original)
+        is_being_approved = why_not_correct(read, original) is not None
         form = CorrectionNoteForm(original, earlier_command(read, CorrectPaperRecord))
     back = safe_local_url(CorrectionQuery().next, url)
+    if is_being_approved:
+        return _ask_back(form, original, name, back)
     kind, key = original.kind, original.key
     if kind is OriginalKind.PAPER_RECORD:
         if sent := send_for_confirmation(
@@ -83,6 +88,15 @@ def add(original_kind: str, original_key: str) -> ResponseReturnValue:
         flash(_("The correction is added."), "done")
         return redirect(back, code=303)
     return form.render("corrections/add.html", original=original, name=name, back=back)
+
+
+def _ask_back(form: CorrectionNoteForm, original: Original, name: str, back: str) -> ResponseReturnValue:
+    """Send the correction to the approvers as a request to give the work back, since a note would not bind them."""
+    form.omit("letter_number")
+    if form.submit(lambda uow: ask_approvers_for_return(uow, original.key, form.correction)):
+        flash(_("You have asked to have the work back."), "done")
+        return redirect(back, code=303)
+    return form.render("corrections/ask_back.html", original=original, name=name, back=back)
 
 
 def _name_and_url(read: Reading, original: Original) -> tuple[str, str]:

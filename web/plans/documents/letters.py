@@ -39,7 +39,6 @@ from web.plans.documents.reports import RENDERING_LOCK
 from web.plans.documents.views import blueprint
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
 from web.plans.seals.office_seal import office_seal
-from web.processes.tasks.form_drafts.store import find_draft
 from web.processes.tasks.form_loading import read_form
 from web.processes.tasks.page_sections.missing_minutes import minutes_advice
 from workflows.plans.content.errors import SealBroken
@@ -60,6 +59,7 @@ from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.models import Document
 from workflows.plans.paper_records.wet_signatures import is_signature, wet_signature_refusal
 from workflows.plans.schedule.cycles import plan_key
+from workflows.processes.tasks.drafts import find_draft
 
 _LETTERS_URL: Final = "/plans/<cycle>/<unit>/letters"
 blueprint.add_app_template_global(minutes_advice)

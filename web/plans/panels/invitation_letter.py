@@ -30,7 +30,6 @@ from web.plans.documents.letter_page import readable_letters
 from web.plans.panels.round_query import RoundQuery
 from web.plans.plan_page.page import visible_document
 from web.plans.views import blueprint
-from web.processes.tasks.form_drafts.unsent_answers import submitted_variables
 from workflows.core.form_values import rows, text
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.access.edition_access import Reader, classify_reader
@@ -46,6 +45,7 @@ from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.rules.paper_source import is_before_adoption
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import Sector
+from workflows.processes.tasks.answers import submitted_variables
 
 _SIGNING: Final = (PLAN_MEETING_STEP.process_id, SIGN_INVITATION_STEP)
 _LETTER_LOCALE: Final = "th"  # regardless of the user's language

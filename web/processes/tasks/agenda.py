@@ -23,12 +23,12 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
-from web.processes.tasks.form_drafts import store
 from web.processes.tasks.return_url import redirect_to_task
 from web.processes.tasks.views import blueprint, show
 from workflows.core.form_values import rows, text
 from workflows.plans.errors import AgendasChanged
 from workflows.plans.review import agendas
+from workflows.processes.tasks import drafts
 
 # Splits an input name in a plan's row into its prefix, the row index and the field.
 _ROW_FIELD_NAME: Final = re.compile(r"(v:outcomes:s)(\d+)(:.*)")
@@ -69,7 +69,7 @@ def _move_drafts(uow: UnitOfWork, source_tasks: Sequence[Task], combined_task: T
     answers: dict[str, list[str]] = {}
     author_id = current_user.person_id
     for source_task in reversed(source_tasks):
-        draft = store.find_draft(uow.session, source_task.id)
+        draft = drafts.find_draft(uow.session, source_task.id)
         if draft is not None and draft.person_id != current_user.person_id:
             # A colleague's draft must be offered as such, not shown as the user's own.
             author_id = draft.person_id
@@ -81,8 +81,8 @@ def _move_drafts(uow: UnitOfWork, source_tasks: Sequence[Task], combined_task: T
                 answers[name] = values if any(values) else answers.get(name, values)
             elif match[2] in new_indexes:
                 answers[f"{match[1]}{new_indexes[match[2]]}{match[3]}"] = values
-        store.drop_draft(uow.session, source_task.id)
+        drafts.drop_draft(uow.session, source_task.id)
     if answers:
-        store.save_draft(
+        drafts.save_draft(
             uow.session, combined_task.id, answers, person_id=author_id, version=0, force=True, now=uow.now
         )

@@ -17,19 +17,18 @@ from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.processes.tasks.concurrent_edits import merge_with_stored_draft
-from web.processes.tasks.form_drafts import store
 from web.processes.tasks.form_drafts.merging import merge_base_of
-from web.processes.tasks.form_drafts.others_drafts import is_others_decision_draft
+from web.processes.tasks.form_drafts.others_drafts import save_form_draft
 from web.processes.tasks.form_drafts.rows import identify_answered_rows
 from web.processes.tasks.form_drafts.unsent_answers import (
     describe_task_end,
-    save_unsent_answers,
     was_submitted_with_task,
 )
 from web.processes.tasks.form_loading import read_form
 from web.processes.tasks.submission import TaskSubmission
 from web.processes.tasks.views import blueprint
 from workflows.processes.claiming import claim_for_work
+from workflows.processes.tasks.drafts import DraftTooLarge, StaleDraft, save_unsent_answers
 
 
 class AutosaveQuery(Query):
@@ -44,7 +43,6 @@ class AutosaveQuery(Query):
 @describe_route(_l("Save a task draft"), expect.TASK_AUTOSAVE)
 def draft(task_id: str) -> Response:
     """Claim the task and save its draft. Respond with the draft's state and the hidden fields."""
-    force = AutosaveQuery().force
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
         was_mine = task.assignee == current_user.person_id
@@ -54,56 +52,36 @@ def draft(task_id: str) -> Response:
             return _held_by_colleague(uow, uow.tasks.get(task_id))
         except TaskNotActive:
             task = uow.tasks.get(task_id)
-        if task.ended_at is not None:
-            return _save_after_task_ended(uow, task)
-        form = read_form(uow, task)
-        if form is None:
-            return make_response("")
-        answers = form.keep_declared(TaskSubmission().answers)
-        variables = composition().panels.variables(uow, task)
-        bound = form.open(variables, answers)
-        rows = identify_answered_rows(bound)
-        person = current_user.person_id
-        merge = None
-        version = TaskSubmission().draft_version
-        # Another person's draft of a decision is replaced, not merged.
-        overwrite = is_others_decision_draft(uow, task, form, store.find_draft(uow.session, task_id), person)
         try:
-            try:
-                saved = store.save_draft(
-                    uow.session,
-                    task_id,
-                    answers,
-                    person_id=person,
-                    version=version,
-                    force=overwrite,
-                    now=uow.now,
-                    rows=rows,
-                )
-            except store.StaleDraft as stale:
-                merge = merge_with_stored_draft(uow, task, form, answers, stale.present, keep="mine" if force else "")
-                if merge.lines:
-                    return make_response(render_template("tasks/_draft_state.html", difference=merge, task=task))
-                saved = store.save_draft(
-                    uow.session,
-                    task_id,
-                    merge.merged_answers,
-                    person_id=person,
-                    version=version,
-                    force=True,
-                    now=uow.now,
-                    rows=rows,
-                )
-        except store.DraftTooLarge:
+            return _save_after_task_ended(uow, task) if task.ended_at else _save(uow, task, is_claimed_now=not was_mine)
+        except DraftTooLarge:
             abort(413)
-        hidden = bound.hidden_boxes
-        now = uow.now
-    unseen_merge = merge if merge is not None and merge.has_unseen_answers else None
-    # `joined` is a merge whose answers the page does not show yet, and `base` is the base for the next merge.
-    state = {"draft": saved, "joined": unseen_merge, "base": merge_base_of(answers), "claimed": not was_mine}
-    response = make_response(render_template("tasks/_draft_state.html", now=now, task=task, **state))
+
+
+def _save(uow: UnitOfWork, task: Task, *, is_claimed_now: bool) -> Response:
+    """Save the answers, merged with any newer draft. If both changed a field, ask the user to choose instead."""
+    form = read_form(uow, task)
+    if form is None:
+        return make_response("")
+    answers = form.keep_declared(TaskSubmission().answers)
+    bound = form.open(composition().panels.variables(uow, task), answers)
+    rows = identify_answered_rows(bound)
+    version = TaskSubmission().draft_version
+    unseen_merge = None
+    try:
+        saved = save_form_draft(uow, task, form, answers, version, rows=rows)
+    except StaleDraft as stale:
+        keep = "mine" if AutosaveQuery().force else ""
+        merge = merge_with_stored_draft(uow, task, form, answers, stale.present, keep=keep)
+        if merge.lines:
+            return make_response(render_template("tasks/_draft_state.html", difference=merge, task=task))
+        saved = save_form_draft(uow, task, form, merge.merged_answers, version, rows=rows, force=True)
+        unseen_merge = merge if merge.has_unseen_answers else None
+    state = {"draft": saved, "joined": unseen_merge, "base": merge_base_of(answers), "claimed": is_claimed_now}
+    response = make_response(render_template("tasks/_draft_state.html", now=uow.now, task=task, **state))
     # A page that does not show the whole draft keeps its old version, so its next save is merged again.
-    event = {"form": f"task-form-{task_id}", "version": version if unseen_merge else saved.version, "hidden": hidden}
+    page_version = version if unseen_merge else saved.version
+    event = {"form": f"task-form-{task.id}", "version": page_version, "hidden": bound.hidden_boxes}
     response.headers["HX-Trigger"] = json.dumps({"draft-saved": event})
     return response
 
@@ -125,10 +103,7 @@ def _save_after_task_ended(uow: UnitOfWork, task: Task) -> Response:
     answers = form.keep_declared(TaskSubmission().answers) if form else {}
     if form is None or was_submitted_with_task(uow, task, form, answers):
         return make_response("")
-    try:
-        is_saved = save_unsent_answers(uow, task, answers, 0)
-    except store.DraftTooLarge:
-        abort(413)
+    is_saved = save_unsent_answers(uow, task, answers, 0)
     state = {"is_saved": is_saved, "can_send": composition().panels.fallback(uow, task)}
     return make_response(
         render_template("tasks/_draft_state.html", ended=describe_task_end(uow, task, person_id), task=task, **state)

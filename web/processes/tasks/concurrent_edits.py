@@ -12,9 +12,9 @@ from engine import Task
 from web.core.composition import Reading, composition, directory
 from web.core.task_forms import DifferentLine, TaskForm, differing
 from web.processes.tasks.form_drafts.merging import merge_answers
-from web.processes.tasks.form_drafts.store import Draft, DraftAnswers
 from web.processes.tasks.form_loading import describe_form_inputs
 from web.processes.tasks.submission import TaskSubmission
+from workflows.processes.tasks.drafts import Draft, DraftAnswers
 
 
 @dataclass(frozen=True, slots=True)

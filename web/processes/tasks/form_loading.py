@@ -16,8 +16,7 @@ from web.core.users.current_user import SignedIn
 from web.processes.tasks.form_drafts.others_drafts import OthersDraft, describe_others_draft, is_others_decision_draft
 from web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
 from web.processes.tasks.form_drafts.rows import EarlierDraft, restore_row_answers
-from web.processes.tasks.form_drafts.store import Draft, find_draft
-from web.processes.tasks.form_drafts.unsent_answers import is_unsent, submitted_variables, unrecorded_answers
+from web.processes.tasks.form_drafts.unsent_answers import unrecorded_answers
 from web.processes.tasks.page_sections.answers import Answers, describe_form_answers
 from web.processes.tasks.page_sections.handover_forms import adapt_handover_form
 from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
@@ -29,6 +28,8 @@ from web.processes.tasks.page_sections.panel_answers import (
 )
 from web.processes.tasks.page_sections.substance_question import with_substance_question
 from workflows.plans.access.masked_variables import masked_variables
+from workflows.processes.tasks.answers import submitted_variables
+from workflows.processes.tasks.drafts import Draft, find_draft, is_unsent
 
 log = structlog.get_logger("web.tasks")
 FormInputs = Mapping[str, Sequence[str]]

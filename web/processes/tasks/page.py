@@ -16,7 +16,14 @@ import structlog
 from flask_babel import gettext as _
 from markupsafe import Markup
 
-from engine import EngineError, InstanceState, NotAuthorized, Task, TaskAlreadyClaimed, TaskFilter, TaskState
+from engine import (
+    EngineError,
+    InstanceNotActive,
+    Task,
+    TaskAlreadyClaimed,
+    TaskFilter,
+    TaskState,
+)
 from web.core.composition import Reading, composition, directory
 from web.core.display.acting_orders import describe_acting_assignee
 from web.core.display.diagrams import Step, steps_of
@@ -34,7 +41,6 @@ from web.processes.tasks.assignees import describe_task_holders
 from web.processes.tasks.form_drafts.merging import merge_base_of_form
 from web.processes.tasks.form_drafts.others_drafts import OthersDraft
 from web.processes.tasks.form_drafts.rows import EarlierDraft, earlier_draft, unrestored_row_names
-from web.processes.tasks.form_drafts.store import Draft
 from web.processes.tasks.form_loading import (
     add_row_notes,
     load_answers,
@@ -48,13 +54,14 @@ from web.processes.tasks.inbox_page.other_positions import offered_position, pos
 from web.processes.tasks.page_sections.answers import Answers
 from web.processes.tasks.page_sections.case_numbers import case_numbers_of
 from web.processes.tasks.page_sections.history_and_diagram import own_slots
-from web.processes.tasks.page_sections.newer_drafts import NewerDraft, newer_draft_for_task, with_new_editions
 from web.processes.tasks.page_sections.other_signers import describe_other_signers, own_work_elsewhere, own_work_warning
 from web.processes.tasks.page_sections.recorded_decisions import RecordedInTask, decisions_recorded_by
 from web.processes.tasks.page_sections.required_files import EditionCheck, check_task_edition, find_edition_control
 from web.processes.tasks.page_sections.round_answers import RoundAnswer, other_answers_in_round
 from web.processes.tasks.page_sections.withdrawn import advice_after_skip, why_withdrawn
+from web.processes.tasks.withdrawal_offer import REASONS, WithdrawalOffer
 from workflows.core.calendar import late_from
+from workflows.core.errors import DomainError
 from workflows.core.lazy_property import lazy_property
 from workflows.deadlines.due_dates import is_paused
 from workflows.deadlines.due_dates.queries import task_arrival_times
@@ -66,17 +73,20 @@ from workflows.organization.safeguards.excluded_people import (
 )
 from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.access.partner_masking import PartnerMask
-from workflows.plans.data_requests.reply_corrections import find_first_reply
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import HOLD_MEETING_STEP
+from workflows.plans.handover.newer_drafts import NewerDraft, newer_draft_for_task, with_new_editions
 from workflows.plans.handover.shown_content import (
     ShownEdition,
     editions_shown_by_task,
     selectable_editions,
     serialise_shown_editions,
 )
+from workflows.plans.process.completion import why_not_complete
+from workflows.plans.process.take_back import why_not_take_back
 from workflows.plans.records import STEPS
-from workflows.plans.rules.paper_source import is_from_paper
+from workflows.processes.tasks.assignment import why_not_release
+from workflows.processes.tasks.drafts import Draft
 
 log = structlog.get_logger("web.tasks")
 
@@ -110,6 +120,7 @@ class TaskPageView:
         self.back = back  # the list from which the task was opened
         self.back_fields = back_fields(back)
         self.slots = Slots()
+        self.withdrawal: WithdrawalOffer | None = None  # A view finds it beforehand, since that needs a trial.
         # The views set the next five attributes after a submission that did not complete the task. This one is the
         # submitted page's merge base, which lacks another window's changes.
         self.submitted_merge_base: str | None = None
@@ -144,13 +155,13 @@ class TaskPageView:
         return is_anothers_opinion(self.task) and self._mask is not None
 
     @lazy_property
-    def _refusal(self) -> EngineError | None:
+    def _refusal(self) -> EngineError | DomainError | None:
         """Why the user may not do the open task."""
         if not self.is_open:
             return None
         if not self._is_candidate:
             return own_work_elsewhere(self._read, self.task, self._user)
-        return self._read.tasks.refusal("complete" if self._is_assignee else "claim", self.task, self._user.actor)
+        return why_not_complete(self._read, self.task, self._user.actor)
 
     @property
     def can_act(self) -> bool:
@@ -170,7 +181,7 @@ class TaskPageView:
     @property
     def can_release(self) -> bool:
         """Whether the user may release the task to its group."""
-        return self.is_mine
+        return self.is_mine and why_not_release(self._read, self.task, self._user.actor) is None
 
     @lazy_property
     def other_position(self) -> Capacity | None:
@@ -363,7 +374,11 @@ class TaskPageView:
     @lazy_property
     def newer_draft(self) -> NewerDraft | None:
         """A draft that is newer than the edition on which the task decides."""
-        return newer_draft_for_task(self._read, self.task, self.decided_editions) if self.can_act else None
+        return (
+            newer_draft_for_task(self._read.session, self.task, self.decided_editions, self._user.actor.capacity)
+            if self.can_act
+            else None
+        )
 
     @lazy_property
     def unmet_requirements(self) -> EditionCheck | None:
@@ -380,23 +395,6 @@ class TaskPageView:
         """The other tasks of a step that all must answer. A partner does not see them."""
         answers = other_answers_in_round(self._read, self.task)
         return answers if answers and self._mask is None else []
-
-    @lazy_property
-    def can_reopen(self) -> bool:
-        """Whether to link to the page that reopens the completed task, or says why it is too late.
-
-        A task with recorded decisions says that itself, so it has no link once reopening is refused.
-        """
-        if self.recorded_decisions and self._read.reopenings.refusal(
-            self.task.id, self._user.actor, ignore_claims=True
-        ):
-            return False
-        return (
-            self.task.state is TaskState.COMPLETED
-            and self._is_candidate
-            and not is_from_paper(self._read.session, self.task.id)
-            and self._read.instances.get(self.task.instance_id).state is not InstanceState.CANCELLED
-        )
 
     @lazy_property
     def recorded_decisions(self) -> RecordedInTask | None:
@@ -482,13 +480,6 @@ def _may_read_answers(read: Reading, user: SignedIn, task: Task) -> bool:
     return document is not None and classify_reader(user.actor.capacity, document) is Reader.OWN
 
 
-def _can_reopen(read: Reading, user: SignedIn, task: Task) -> bool:
-    if task.state is not TaskState.COMPLETED or task.completed_by != user.person_id:
-        return False
-    refusal = read.reopenings.refusal(task.id, user.actor)
-    return refusal is None or (not isinstance(refusal, NotAuthorized) and find_first_reply(read, task) is not None)
-
-
 def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | None:
     """Return the consultation's completed minutes task if the user completed it and can still reopen it."""
     process_id, element_id = HOLD_MEETING_STEP
@@ -498,7 +489,7 @@ def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | Non
         return None
     criteria = TaskFilter(instance_id=task.instance_id, element_id=element_id, state=TaskState.COMPLETED)
     latest = read.tasks.find(criteria, order="ended", limit=1)
-    return next((minutes for minutes in latest if _can_reopen(read, user, minutes)), None)
+    return next((minutes for minutes in latest if why_not_take_back(read, minutes, user.actor) is None), None)
 
 
 def reassignment_candidates(read: Reading, task: Task, user: SignedIn) -> people_picker.People:
@@ -511,10 +502,14 @@ def reassignment_candidates(read: Reading, task: Task, user: SignedIn) -> people
     )
 
 
-def _explain_refusal(read: Reading, task: Task, error: EngineError | None, other_position: Capacity | None) -> str:
+def _explain_refusal(
+    read: Reading, task: Task, error: EngineError | DomainError | None, other_position: Capacity | None
+) -> str:
     """Explain why the user may not do a task that is offered to them, and what to do instead."""
     if isinstance(error, TaskAlreadyClaimed):
         return ""  # The page already shows who has the task.
+    if isinstance(error, InstanceNotActive):
+        return str(REASONS["instance_suspended"])
     if isinstance(error, OwnRequest | SecondAnswer):
         return f"{_(error.user_message)} {describe_other_signers(read, task)}"
     if isinstance(error, OwnWork):
@@ -527,9 +522,9 @@ def _explain_refusal(read: Reading, task: Task, error: EngineError | None, other
     return str(_("You no longer have permission to do this task. It returns to those who do."))
 
 
-def _other_position(user: SignedIn, task: Task, error: EngineError | None) -> Capacity | None:
+def _other_position(user: SignedIn, task: Task, error: EngineError | DomainError | None) -> Capacity | None:
     """Return another position in which the user may do a task that the current position does not allow."""
-    if error is None or isinstance(error, TaskAlreadyClaimed | OwnWork):
+    if error is None or isinstance(error, TaskAlreadyClaimed | OwnWork | InstanceNotActive):
         return None
     return next((capacity for capacity in user.capacities if task.is_offered_to(user.person_id, capacity.groups)), None)
 

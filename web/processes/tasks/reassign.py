@@ -11,8 +11,8 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized, Task, TaskNotActive
-from web.core.composition import Reading, composition, directory, reading, unit_of_work
+from engine import NotAuthorized, Task
+from web.core.composition import Reading, directory, reading, unit_of_work
 from web.core.http.double_submit import was_just_done_by_user
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
@@ -22,6 +22,7 @@ from web.core.task_forms.record_search import Lookup, look_up
 from web.processes.tasks.forms import ReassignForm
 from web.processes.tasks.page import reassignment_candidates
 from web.processes.tasks.views import blueprint
+from workflows.processes.tasks.assignment import CannotDoTask, reassign_task, why_not_reassign
 
 log = structlog.get_logger("web.tasks")
 
@@ -33,8 +34,7 @@ def choose_colleague(task_id: str) -> str:
     """Ask for the new assignee of a task, and for the reason."""
     with reading() as read:
         task = visible_task(read, current_user, task_id)
-    _ensure_reassignable(task)
-    with reading() as read:
+        _ensure_reassignable(read, task)
         form = ReassignForm(instance=task.id)
         return _render_page(task, _look_up_colleague(read, task, form), form)
 
@@ -48,8 +48,8 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
         task = visible_task(read, current_user, task_id)
     form = ReassignForm(instance=task.id)
     try:
-        _ensure_reassignable(task)
         with reading() as read:
+            _ensure_reassignable(read, task)
             lookup = _look_up_colleague(read, task, form)
             if lookup.searched:
                 form.initial["reason"] = form.typed_reason
@@ -59,12 +59,15 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
                 if form.colleague and lookup.chosen is None:
                     log.warning("access_denied", endpoint=request.endpoint, code="no_colleague", task_id=task_id)
                 return _render_page(task, lookup, form), 422
-            if read.tasks.refusal("assign", task, current_user.actor, assignee=lookup.chosen.code) is not None:
-                error_message = _("%(name)s may not do this task. Choose another colleague.", name=lookup.chosen.label)
-                return _render_page(task, replace(lookup, chosen=None, wrong=error_message), form), 422
-        with unit_of_work() as uow:
-            uow.tasks.assign(task_id, lookup.chosen.code, reason=form.reason)
         name = lookup.chosen.label
+        with unit_of_work() as uow:
+            reassign_task(uow, task_id, lookup.chosen.code, form.reason)
+    except CannotDoTask:
+        message = _("%(name)s may not do this task. Choose another colleague.", name=name)
+        with reading() as read:
+            return _render_page(
+                task, replace(_look_up_colleague(read, task, form), chosen=None, wrong=message), form
+            ), 422
     except NotAuthorized:
         # A repeated submission is refused, because the task now belongs to the colleague. That is not an error.
         if not form.validate() or not was_just_done_by_user(
@@ -77,12 +80,9 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
     return redirect(url_for("tasks.inbox"), code=303)
 
 
-def _ensure_reassignable(task: Task) -> None:
-    """Raise an error unless the current user may reassign a task, which needs the permission to release it."""
-    if task.completed_by is not None:
-        raise TaskNotActive
-    with composition().engine.reading(current_user.actor) as read:
-        read.tasks.check("release", task)
+def _ensure_reassignable(read: Reading, task: Task) -> None:
+    if refusal := why_not_reassign(read, task, current_user.actor):
+        raise refusal
 
 
 def _look_up_colleague(read: Reading, task: Task, form: ReassignForm) -> Lookup:

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from flask import request
 from werkzeug.datastructures import FileStorage
 
 from web.core.forms.confirm_questions import GO_BACK
 from web.core.inputs import Action, Button, Code, Parameter, Query
-from web.processes.tasks.form_drafts.store import sent_version
 from workflows.plans.handover.omitted_files import OMISSION_REASON
+
+_MAX_VERSION_DIGITS: Final = 9
 
 
 class TaskSubmission(Action):
@@ -29,7 +32,8 @@ class TaskSubmission(Action):
     @property
     def draft_version(self) -> int:
         """The version of the draft that the page last saw."""
-        return sent_version(self.sent_values())
+        text = self.sent_values().get("draft_version", "")
+        return int(text) if text.isdecimal() and len(text) <= _MAX_VERSION_DIGITS else 0
 
     @property
     def files(self) -> dict[str, FileStorage]:

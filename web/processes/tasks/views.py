@@ -6,6 +6,7 @@ other offices.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from urllib.parse import urlencode
 
 from flask import Blueprint, Response, flash, make_response, redirect, render_template, request, url_for
@@ -17,6 +18,7 @@ from werkzeug.wrappers import Response as AnyResponse
 from engine import (
     PART_LIMIT,
     StateConflict,
+    Task,
     TaskList,
     TaskNotFound,
 )
@@ -48,8 +50,10 @@ from web.processes.tasks.page import (
     build_page,
 )
 from web.processes.tasks.return_url import ListQuery, redirect_to_task
+from web.processes.tasks.withdrawal_offer import WithdrawalOffer, find_withdrawal_offer
 from workflows.organization.authority import administers
 from workflows.plans.queries import any_cycle
+from workflows.processes.tasks.assignment import release_task
 
 blueprint = Blueprint("tasks", __name__)
 set_access_heading(blueprint, "tasks")
@@ -97,6 +101,8 @@ def inbox() -> str:
     """Show one list, and beside it the opened task."""
     query = InboxQuery()
     criteria = InboxCriteria.from_query({**query.list_parameters(), "after": query.after})
+    pane_task = _find_pane_task(query.task) if query.task else None
+    withdrawal = find_withdrawal_offer(pane_task) if pane_task else None
     with reading() as read:
         count_days = directory().day_counter(read.session, read.now)
         listing = read_inbox(
@@ -125,7 +131,7 @@ def inbox() -> str:
             0 if listing.searched else len(proposals) + len(repairs) + len(change_requests) + len(confirmations)
         )
         open_id = query.task
-        page = _build_task_pane(read, open_id, listing.criteria) if open_id else None
+        page = _build_task_pane(read, pane_task, listing.criteria, withdrawal) if pane_task else None
         return render_template(
             "tasks/inbox.html",
             inbox=add_to_tab_counts(
@@ -165,7 +171,7 @@ def inbox() -> str:
 @describe_route(_l("View a task"), expect.TASK_VIEWERS)
 def show(task_id: str) -> str:
     """Show one task, as a page or as the right side of the inbox. `detail` opens one of its details, or all."""
-    with reading() as read:
+    with reading(hand_on=True) as read:
         try:
             task = readable_task(read, present_user(), task_id)
         except TaskNotFound:
@@ -174,14 +180,18 @@ def show(task_id: str) -> str:
             if position is None or request.headers.get("HX-Request"):
                 raise
             return render_template("tasks/other_position.html", task=task, position=position)
-        query = TaskQuery()
-        detail = query.detail
-        if detail in DETAILS and request.headers.get("HX-Target") == f"detail-{detail}":
+    query = TaskQuery()
+    detail = query.detail
+    if detail in DETAILS and request.headers.get("HX-Target") == f"detail-{detail}":
+        with reading() as read:
             page = build_detail(read, present_user(), task, detail, back=query.list_parameters())
             return render_template("tasks/_detail.html", page=page, task=task, name=detail)
-        chosen = {"edition": query.edition} if query.edition else {}
-        opened = [name for name in DETAILS if detail in {name, "all"}]
+    withdrawal = find_withdrawal_offer(task)
+    chosen = {"edition": query.edition} if query.edition else {}
+    opened = [name for name in DETAILS if detail in {name, "all"}]
+    with reading() as read:
         page = build_page(read, present_user(), task, back=query.list_parameters(), chosen=chosen, opened=opened)
+        page.withdrawal = withdrawal
         return _render_task(read, page)
 
 
@@ -206,7 +216,7 @@ def release(task_id: str) -> AnyResponse:
         instance_id = visible_task(read, current_user, task_id).instance_id
     try:
         with unit_of_work() as uow:
-            uow.tasks.release(task_id)
+            release_task(uow, task_id)
     except StateConflict:
         if not was_just_done_by_user(instance_id, "task_released", task=task_id):
             raise
@@ -226,12 +236,18 @@ def diagram(task_id: str) -> Response:
     return response
 
 
-def _build_task_pane(read: Reading, task_id: str, criteria: InboxCriteria) -> TaskPageView | None:
-    try:
-        task = readable_task(read, current_user, task_id)
-    except TaskNotFound:
-        return None
-    return build_page(read, current_user, task, back={"pane": "1", **criteria.query()})
+def _find_pane_task(task_id: str) -> Task | None:
+    with reading(hand_on=True) as read, suppress(TaskNotFound):
+        return readable_task(read, current_user, task_id)
+    return None
+
+
+def _build_task_pane(
+    read: Reading, task: Task, criteria: InboxCriteria, withdrawal: WithdrawalOffer | None
+) -> TaskPageView:
+    page = build_page(read, current_user, task, back={"pane": "1", **criteria.query()})
+    page.withdrawal = withdrawal
+    return page
 
 
 def _render_task(read: Reading, page: TaskPageView) -> str:

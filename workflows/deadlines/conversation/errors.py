@@ -21,6 +21,14 @@ class NoteRefused(DomainError):
     user_message = N_("Write a note of at most 2,000 characters.")
 
 
+class CauseNotDescribed(NoteRefused):
+    """Expected a description of a cause that is not in the list."""
+
+    code = "cause_not_described"
+    fields = ("text",)
+    user_message = N_("Describe the other cause.")
+
+
 class TooManyNotes(DomainError):
     """Expected room for another note, but the conversation is full."""
 

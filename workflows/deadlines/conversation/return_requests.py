@@ -1,25 +1,54 @@
 """Lets a person ask for work back that somebody else has started on, and lets that person give it back.
 
-The holder keeps their draft, but must first remove any agenda item, pinned remark or waiting paper record.
+An approval in an office's own process gives the request back by the diagram's return path, so every approver is asked
+again. Any other task does so by reopening the asker's task, once its agenda item, pinned remarks and waiting paper
+record are removed. The holder keeps their draft.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from typing import Final
 
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor, NotAuthorized, Task, UnitOfWork
+from engine import SYSTEM, Actor, EngineError, NotAuthorized, Task, UnitOfWork
+from workflows.core.errors import DomainError
 from workflows.deadlines.conversation.commands import checked_text, lock_conversation, save_note, settle_note
-from workflows.deadlines.conversation.errors import NoteNotFound
+from workflows.deadlines.conversation.errors import ConversationClosed, NoteNotFound
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
-from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASK_SIDE, TASKS, office_of
+from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASK_SIDE, TASKS, Participant, office_of
 from workflows.deadlines.conversation.queries import task_notes
+from workflows.notifications.approvers import notify_approvers
+from workflows.notifications.kinds import RequestChange
 from workflows.organization.positions.capacities import Directory
+from workflows.plans.process.completion import Submission, complete_task, why_not_complete
+from workflows.plans.process.correction_notes.errors import OriginalNotFound
+from workflows.plans.process.correction_notes.originals import correctable_original
+from workflows.plans.process.take_back import take_back_task, try_take_back, why_not_take_back
+from workflows.plans.rules.correction_notes import OriginalKind
+from workflows.processes.tasks.approvals import RETURN, is_approval, open_approvals_of, return_answers
 
 # "The recipient gave the work back on request". The request's text stays out of the audit log, so it can be erased.
 GIVEN_BACK_REASON: Final = "ผู้รับงานส่งเรื่องคืนตามคำขอ"
+
+
+def why_not_ask_approvers(read: UnitOfWork, request: Task, actor: Actor) -> DomainError | None:
+    """Return why a person cannot ask the approvers of a completed request to give it back, or None if they can."""
+    try:
+        correctable_original(read, actor, OriginalKind.TASK, request.id)
+    except OriginalNotFound as refusal:
+        return refusal
+    return None if open_approvals_of(read, request) else ConversationClosed()
+
+
+def ask_approvers_for_return(uow: UnitOfWork, request_task_id: str, text: str) -> list[CaseNote]:
+    """Ask every open approval for a request back, or raise what `why_not_ask_approvers` returns."""
+    uow.instances.hold(uow.tasks.get(request_task_id).instance_id)
+    request = uow.tasks.get(request_task_id)
+    if refusal := why_not_ask_approvers(uow, request, uow.actor):
+        raise refusal
+    approvals = open_approvals_of(uow, request)
+    return [_save_request(uow, *lock_conversation(uow, approval.id), text) for approval in approvals]
 
 
 def request_return(uow: UnitOfWork, task_id: str, text: str) -> CaseNote:
@@ -31,18 +60,23 @@ def request_return(uow: UnitOfWork, task_id: str, text: str) -> CaseNote:
     task, writer = lock_conversation(uow, task_id)
     if not writer.sides or not _sent_task_id(uow, task, writer.person):
         raise NotAuthorized(act="request_return", task_id=task_id)
-    note = CaseNote(
-        kind=NoteKind.RETURN_REQUEST,
-        text=checked_text(text),
-        side=writer.sides[0],
-        shared_with="" if writer.is_on_task_side else TASK_SIDE,
-        awaits_answer=True,
-    )
-    saved = save_note(uow, task, note)
-    for earlier in task_notes(uow.session, task.id):
-        if earlier.kind == NoteKind.RETURN_REQUEST and earlier.awaits_answer and earlier.id != saved.id:
-            settle_note(uow, task, earlier)
-    return saved
+    return _save_request(uow, task, writer, text)
+
+
+def find_holding_tasks(trial: UnitOfWork, task_id: str) -> tuple[list[Task], EngineError | DomainError | None]:
+    """Return the following tasks that prevent a withdrawal, and the refusal that would remain if they were released.
+
+    The transaction must be one that is rolled back.
+    """
+    if lasting := trial.reopenings.refusal(task_id, ignore_claims=True):
+        return [], lasting
+    following = map(trial.tasks.get, trial.reopenings.hold(task_id).following_task_ids)
+    others = [later for later in following if later.ended_at is None and later.assignee != trial.actor.id]
+    assigned = [later for later in others if later.assignee]
+    with trial.as_system():
+        for later in assigned:
+            trial.tasks.release(later.id)
+    return assigned or others, try_take_back(trial, task_id)
 
 
 def find_unreturnable_task(read: UnitOfWork, task: Task, request: CaseNote) -> str:
@@ -50,20 +84,36 @@ def find_unreturnable_task(read: UnitOfWork, task: Task, request: CaseNote) -> s
 
     A parallel step counts too, because restoring the case's earlier state would undo that step.
     """
+    if is_approval(read, task) and (task.ended_at is None or not request.awaits_answer):
+        return ""
     sent_id = _sent_task_id(read, task, request.author)
     refusal = read.reopenings.refusal(sent_id, SYSTEM, ignore_claims=True) if sent_id else None
     return sent_id if refusal and refusal.facts.get("kind") != "instance_suspended" else ""
 
 
-def give_back(uow: UnitOfWork, task_id: str, request_id: int, reopen: Callable[[str, UnitOfWork, str], None]) -> None:
-    """Release the actor's task, reopen the asker's task and tell the asker.
+def why_not_give_back(
+    read: UnitOfWork, task: Task, request: CaseNote, holder: Actor
+) -> EngineError | DomainError | None:
+    """Return why the holder of a task cannot give the work back as requested, or None if they can.
 
-    `reopen` runs with the asker's present permissions, so it does only what they could do after the release.
+    Reopening needs the asker's present permissions, so it does only what they could do after a release.
+    """
+    if is_approval(read, task):
+        return why_not_complete(read, task, holder)
+    asker = _asker(read, request)
+    sent_id = _sent_task_id(read, task, asker.id)
+    sent = read.tasks.get(sent_id) if sent_id and asker.groups else None
+    if sent is None or task.id not in read.reopenings.kept(sent).following_task_ids:
+        return NotAuthorized(act="reopen", task_id=task.id)
+    return why_not_take_back(read, sent, asker, ignore_claims=True)
+
+
+def give_back(uow: UnitOfWork, task_id: str, request_id: int) -> None:
+    """Give the work of the actor's task back and tell the asker, or raise what `why_not_give_back` returns.
 
     Raises:
         NoteNotFound: The task has no such request, or it was withdrawn.
-        NotAuthorized: The actor does not have the task, or the asker may no longer reopen theirs.
-        TaskFollowed: Something else prevents reopening.
+        NotAuthorized: The actor does not have the task.
     """
     task, holder = lock_conversation(uow, task_id)
     if not holder.is_holder:
@@ -74,18 +124,51 @@ def give_back(uow: UnitOfWork, task_id: str, request_id: int, reopen: Callable[[
     uow.session.refresh(request)  # A withdrawal may have held the lock.
     if request.is_withdrawn:
         raise NoteNotFound
-    sent_id = _sent_task_id(uow, task, request.author)
-    positions = Directory().groups_of(uow.session, Actor(request.author, request.capacity), uow.now)
-    if not sent_id or not positions or task.id not in uow.reopenings.hold(sent_id).following_task_ids:
-        raise NotAuthorized(act="reopen", task_id=task_id)
+    if refusal := why_not_give_back(uow, task, request, uow.actor):
+        raise refusal
+    asker = _asker(uow, request)
+    sent_id = _sent_task_id(uow, task, asker.id)
     settle_note(uow, task, request)
+    if is_approval(uow, task):
+        values, labels = return_answers(uow, task, GIVEN_BACK_REASON)
+        complete_task(uow, task, Submission(values=values, outcome=RETURN, comment=GIVEN_BACK_REASON, labels=labels))
+    else:
+        _reopen_for_asker(uow, task, sent_id, asker)
+    side = office_of(min(asker.groups)) if asker.groups else request.side
+    note = CaseNote(kind=NoteKind.RETURN, text="", side=side, addressee=asker.id)
+    save_note(uow, uow.tasks.get(sent_id or task.id), note)
+
+
+def _save_request(uow: UnitOfWork, task: Task, writer: Participant, text: str) -> CaseNote:
+    """Store a request, which replaces the task's earlier one, and tell those who have already agreed."""
+    note = CaseNote(
+        kind=NoteKind.RETURN_REQUEST,
+        text=checked_text(text),
+        side=writer.sides[0] if writer.sides else office_of(min(writer.positions)),
+        shared_with="" if writer.is_on_task_side else TASK_SIDE,
+        awaits_answer=True,
+    )
+    saved = save_note(uow, task, note)
+    for earlier in task_notes(uow.session, task.id):
+        if earlier.kind == NoteKind.RETURN_REQUEST and earlier.awaits_answer and earlier.id != saved.id:
+            settle_note(uow, task, earlier)
+    if saved is note and is_approval(uow, task):
+        notify_approvers(uow, task, RequestChange.ASKED_BACK)
+    return saved
+
+
+def _reopen_for_asker(uow: UnitOfWork, task: Task, sent_id: str, asker: Actor) -> None:
     if task.assignee:
         with uow.acting_as(uow.actor if task.candidate_groups else SYSTEM):
             uow.tasks.release(task.id)
-    with uow.acting_as(Actor(request.author, request.capacity, positions)):
-        reopen(sent_id, uow, GIVEN_BACK_REASON)
-    note = CaseNote(kind=NoteKind.RETURN, text="", side=office_of(min(positions)), addressee=request.author)
-    save_note(uow, uow.tasks.get(sent_id), note)
+    with uow.acting_as(asker):
+        take_back_task(uow, sent_id, GIVEN_BACK_REASON)
+
+
+def _asker(read: UnitOfWork, request: CaseNote) -> Actor:
+    """Return the author of a request, with the positions that they have now."""
+    positions = Directory().groups_of(read.session, Actor(request.author, request.capacity), read.now)
+    return Actor(request.author, request.capacity, positions)
 
 
 def _sent_task_id(uow: UnitOfWork, task: Task, person: str) -> str:

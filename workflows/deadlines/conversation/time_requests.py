@@ -12,6 +12,7 @@ from engine import NotAuthorized, Task
 from workflows.core.calendar import day_of
 from workflows.deadlines.conversation.commands import checked_text, lock_conversation, save_note, settle_note
 from workflows.deadlines.conversation.errors import (
+    CauseNotDescribed,
     DeadlineIsFixed,
     NewDueDateRefused,
     NoteAlreadyAnswered,
@@ -56,7 +57,7 @@ def request_time(uow: UnitOfWork, task_id: str, until: dt.date | None, cause: Ca
     if not writer.is_holder:
         raise NotAuthorized(act="request_time", task_id=task_id)
     deadline = _running_deadline(uow, task)
-    text = checked_text(text, required=cause == Cause.OTHER)
+    text = _checked_explanation(cause, text)
     note = CaseNote(kind=NoteKind.REQUEST, text=text, side=TASK_SIDE, cause=Cause(cause), until=until)
     if until is not None:
         rule = time_rule_for(uow, task, deadline)
@@ -85,7 +86,7 @@ def explain_delay(
     """Record why a step of the actor's office is late. The text stays on the task's side, and a request stays open."""
     task, _writer = lock_conversation(uow, work_item.task_id)
     record_cause(uow, extent, work_item.clock_id, cause, days_off_of=days_off_of)
-    text = checked_text(text, required=cause == Cause.OTHER)
+    text = _checked_explanation(cause, text)
     note = CaseNote(kind=NoteKind.REQUEST, text=text, side=TASK_SIDE, cause=cause)
     return save_note(uow, task, note)
 
@@ -145,6 +146,12 @@ def extend_by_order(uow: UnitOfWork, task_id: str, order: Order, until: dt.date)
         uow.session.refresh(request)  # The task is locked now, and somebody may have answered before that.
         if request.awaits_answer:
             _save_answer(uow, uow.tasks.get(task_id), request, until, "")
+
+
+def _checked_explanation(cause: str, text: str) -> str:
+    if cause == Cause.OTHER and not text.strip():
+        raise CauseNotDescribed
+    return checked_text(text, required=False)
 
 
 def _running_deadline(uow: UnitOfWork, task: Task) -> DeadlineView:

@@ -17,7 +17,6 @@ from workflows.plans.editions.generated_minutes import CommitteeMeeting
 from workflows.plans.handover.shown_content import parse_shown_editions
 from workflows.plans.models import PlanStep
 from workflows.plans.rules.meeting_numbers import meeting_number
-from workflows.processes.final_steps import Dependent, built_on
 
 
 def undecided_item_of_task(session: Session, task_id: str) -> AgendaItem | None:
@@ -71,13 +70,11 @@ def guard_resolutions(session: Session, event: object, now: dt.datetime) -> None
         raise NotResolvedThere(field="meeting_no")
 
 
-def guard_agendas(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
-    """Refuse to take a task back while the task after it is on a meeting's agenda (an engine listener)."""
-    if isinstance(event, engine.events.TaskReopened) and event.following_task_ids:
-        sources = [TASK_ITEM_PREFIX + task_id for task_id in event.following_task_ids]
-        items = select(AgendaItem.id).join(Meeting).where(AgendaItem.source.in_(sources))
-        if session.scalar(items.where(Meeting.stage.in_(OPEN_STAGES)).limit(1)):
-            raise built_on(Dependent.AGENDA)
+def is_on_agenda(session: Session, task_ids: Collection[str]) -> bool:
+    """Return whether one of these tasks is on the agenda of a meeting that has not ended."""
+    sources = [TASK_ITEM_PREFIX + task_id for task_id in task_ids]
+    items = select(AgendaItem.id).join(Meeting).where(AgendaItem.source.in_(sources), Meeting.stage.in_(OPEN_STAGES))
+    return session.scalar(items.limit(1)) is not None
 
 
 def meetings_on_plans(session: Session, document_ids: Collection[int]) -> list[CommitteeMeeting]:

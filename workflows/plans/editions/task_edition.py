@@ -26,7 +26,8 @@ _MAX_PLANS: Final = 200  # per meeting; more than all provinces and clusters tog
 
 def editions_for_task(session: Session, task: Task) -> dict[str, int]:
     """Return the edition that a task decides or decided on, by plan key. The planners' own tasks have none."""
-    document = find_document(session, task.business_key) if task.business_key else None
+    business_key = task.business_key or ""
+    document = find_document(session, business_key) if "/" in business_key else None  # Only a plan's key has a slash.
     if document is not None and planner_group_of(document) in task.candidate_groups:
         return {}
     if document is not None and document.is_action_plan and task.element_id == "propose":

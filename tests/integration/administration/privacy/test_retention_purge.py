@@ -19,13 +19,13 @@ from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.worker import EVERY, DailyPurge
 from web.core.config.settings import Settings
 from web.organization.accounts.models import Account, WebSession
-from web.processes.tasks.models import TaskDraft
 from workflows.core.files.store import DirectoryStore
 from workflows.notifications.models import Notification
 from workflows.plans.editions.files import add_file
 from workflows.plans.handover.file_copies import get_or_start_draft
 from workflows.plans.models import Document, FileRead
 from workflows.plans.states import FileRole
+from workflows.processes.tasks.models import TaskDraft
 
 PERSON = "demo-th52-planner"
 LONG_AGO = 10_000  # days

@@ -42,5 +42,6 @@ def test_an_opinion_is_replaced_until_it_is_grouped(database_url, tmp_path):
             reply(product, task, corrected)
 
         group_opinions(product, "น้ำ", [stored_opinions(product)["ขอคลอง"]], "declined", "ไม่มีงบประมาณ")
+        assert "/take-back" not in office.get(f"/tasks/{task.id}").text
         assert office.post(f"/tasks/{task.id}/take-back").status_code == 409
         assert set(stored_opinions(product)) == {"ขอคลอง", "ขอถนน"}

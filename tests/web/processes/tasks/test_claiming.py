@@ -9,7 +9,7 @@ import pytest
 
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.web import PLANNERS, Office
-from web.processes.tasks.form_drafts.store import find_draft
+from workflows.processes.tasks.drafts import find_draft
 
 NAMES = {"first": "หนึ่ง ทดสอบ", "second": "สอง ทดสอบ"}
 WAYS = {"autosave": ("draft", {}), "refused submit": ("complete", {"v:budget": "many"})}

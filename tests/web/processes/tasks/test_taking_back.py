@@ -11,7 +11,6 @@ from engine import SYSTEM
 from tests.support.budget.action_plans import add_project
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.web import PLANNERS, Office
-from web.processes.tasks.form_drafts.store import find_draft, save_draft
 from workflows.budget.action_plans.process.opening import open_action_plans
 from workflows.install import units_for_cycle
 from workflows.notifications.kinds import MessageKind
@@ -20,6 +19,7 @@ from workflows.organization.positions.appointments import appoint
 from workflows.organization.roles import CYCLE_MANAGER
 from workflows.participation.committees.agenda import add_pending_items
 from workflows.plans.process.cancellation import cancel_plan
+from workflows.processes.tasks.drafts import find_draft, save_draft
 from workflows.simulation.replay.participation.committees import plan_today
 
 PLANNER, SECRETARY = "province_strategy@TH-52", "province_committee@TH-52"
@@ -81,13 +81,16 @@ def test_a_list_on_an_agenda_is_asked_back_in_the_thread(product, sent_list):
     with product.engine.unit_of_work(SYSTEM) as uow:
         add_pending_items(uow, plan_today(uow, "TH-52").id, [f"task:{following.id}"])
 
+    page = planner.get(f"/tasks/{sent_list.id}").text
+    assert ("/take-back" in page, "ระเบียบวาระ" in page, "/return-request" in page) == (False, True, True)
     refused = take_back(planner, sent_list)
     assert (refused.status_code, "ระเบียบวาระ" in refused.text) == (409, True)
     (link,) = html.fromstring(refused.text).xpath("//a[@data-instead]/@href")
     assert planner.post(link, {"text": "โปรดส่งเรื่องนี้คืน"}).status_code == 303
 
     secretary = signed_in(product, SECRETARY)
-    assert "โปรดส่งเรื่องนี้คืน" in secretary.get(f"/conversations/{following.id}").text
+    thread = secretary.get(f"/conversations/{following.id}").text
+    assert ("โปรดส่งเรื่องนี้คืน" in thread, "data-return-refused" in thread, '/return"' in thread) == (True, True, False)
     secretary.post(f"/conversations/{following.id}/return")
     assert product.open(sent_list.business_key) == ["committee_resolution"]
     assert "group-asked" in secretary.get("/tasks").text

@@ -6,84 +6,80 @@ the transaction is rolled back. The confirmation carries a hash (`mark`) of the 
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from flask import render_template
+from flask.typing import ResponseReturnValue
 
 from engine import Task, TaskNotActive, UnitOfWork
-from web.core.composition import Reading, transact
+from web.core.composition import Reading, present_user, reading, transact
 from web.core.forms.confirm_effects import ConfirmationNeeded, confirmed_mark, sent_again, told_effects
 from web.core.forms.confirm_questions import Questions
 from web.core.task_forms.checks import SURE
-from web.processes.tasks.form_drafts.store import DraftAnswers
+from web.processes.tasks.completion.draft_actions import (
+    rebuild_page,
+    save_input,
+)
+from web.processes.tasks.completion.submitted_form import SubmittedForm
 from web.processes.tasks.page import TaskPageView
 from web.processes.tasks.page_sections.answers import describe_form_answers
 from web.processes.tasks.submission import TaskSubmission
 from workflows.plans.process.action_preview import Effects, SideEffectKind, collect_side_effects
+from workflows.plans.process.completion import Completion, complete_task
 from workflows.plans.process.irreversible_steps import is_irreversible, opens_work_for_others
 from workflows.processes.claiming import claim_for_work
 
 
-@dataclass(frozen=True, slots=True)
-class Completion:
-    """The result of completing a task."""
-
-    task: Task
-    is_new: bool  # False if the same submission had arrived before
-    effects: Effects
-
-
-def complete_if_confirmed(
-    task: Task,
-    outcome: str | None,
-    questions: Questions,
-    complete_task: Callable[[UnitOfWork], Task],
-    key: str | None,
-    *,
-    typed: DraftAnswers,
-) -> Completion:
-    """Claim and complete a task in one transaction, which is rolled back if the user has to confirm first.
-
-    Args:
-        task: The task as it was read.
-        outcome: The chosen outcome.
-        questions: The questions about the answers.
-        complete_task: Completes the task.
-        key: The idempotency key.
-        typed: The form's inputs, with which the task starts if it is reopened.
+def complete_if_confirmed(submitted: SubmittedForm) -> tuple[Completion, Effects]:
+    """Claim and complete a task in one transaction, and return the result with its effects on other people's work.
 
     Raises:
-        ConfirmationNeeded: The user has not confirmed, or the consequences have changed since the confirmation page.
+        ConfirmationNeeded: The user has not confirmed, or the effects have changed since. Nothing was saved.
     """
-    confirmed = confirmed_mark()
-    from_page = TaskSubmission().is_from_page
-    must_ask = confirmed is not None or (from_page and is_irreversible(task, outcome))
+    task = submitted.task
+    sent = TaskSubmission()
+    submission = submitted.to_submission()
 
-    def attempt(uow: UnitOfWork) -> Completion:
+    def attempt(uow: UnitOfWork) -> tuple[Completion, Effects]:
         uow.prepare_reads()
-        if task.assignee != uow.actor.id and from_page:
-            with suppress(TaskNotActive):  # Completing the task distinguishes a repeat from a late submission.
+        if task.assignee != uow.actor.id and sent.is_from_page:
+            with suppress(TaskNotActive):  # Completing the task tells a repeated submission from a late one.
                 claim_for_work(uow, task.id)
-        first_entry_index = len(uow.happened)
-        with uow.reopenings.keeping(task.id, memo=typed) as journal:
-            completed_task = complete_task(uow)
-        # No audit entry was written, so this submission repeats an earlier one.
-        if not uow.happened:
-            return Completion(completed_task, is_new=False, effects=Effects())
-        effects = collect_side_effects(uow, first_event_index=first_entry_index)
-        effects = replace(effects, can_be_taken_back=journal.is_reversible)
-        is_far_reaching = not effects.can_be_taken_back or SideEffectKind.LATER in effects.counts
-        needs_confirmation = must_ask or (effects.found and (is_far_reaching or opens_work_for_others(uow)))
-        if questions.are_open or (needs_confirmation and effects.mark != confirmed):
+        first_event_index = len(uow.happened)
+        completion = complete_task(uow, task, submission)
+        if not completion.is_new:
+            return completion, Effects()
+        effects = collect_side_effects(uow, first_event_index=first_event_index)
+        effects = replace(effects, can_be_taken_back=completion.is_reversible)
+        is_unconfirmed = (
+            _needs_confirmation(uow, task, submission.outcome, effects) and effects.mark != confirmed_mark()
+        )
+        if is_unconfirmed or submitted.questions.are_open:
             raise ConfirmationNeeded(effects)
-        return Completion(completed_task, is_new=True, effects=effects)
+        return completion, effects
 
+    # The key makes a submission take effect once, however often it arrives.
+    key = f"complete:{task.id}:{present_user().person_id}:{sent.once}" if sent.once else None
     return transact(attempt, idempotency_key=key)
 
 
-def confirmation_page(read: Reading, page: TaskPageView, effects: Effects, questions: Questions) -> str:
+def ask_for_confirmation(submitted: SubmittedForm, effects: Effects) -> ResponseReturnValue:
+    """Save the form as the draft, and show the page on which the user checks it."""
+    version = save_input(submitted)
+    with reading() as read:
+        page = rebuild_page(read, submitted.task.id, submitted.bound, version)
+        return _render(read, page, effects, submitted.questions), 422 if submitted.questions.are_open else 200
+
+
+def _needs_confirmation(uow: UnitOfWork, task: Task, outcome: str | None, effects: Effects) -> bool:
+    if confirmed_mark() is not None or (TaskSubmission().is_from_page and is_irreversible(task, outcome)):
+        return True
+    is_far_reaching = not effects.can_be_taken_back or SideEffectKind.LATER in effects.counts
+    return bool(effects.found) and (is_far_reaching or opens_work_for_others(uow))
+
+
+def _render(read: Reading, page: TaskPageView, effects: Effects, questions: Questions) -> str:
     """Render the page. It carries the submission unchanged, including the mark of the edition that was shown."""
     form = page.form
     outcome = str(form.outcome.value) if form and form.outcome else None

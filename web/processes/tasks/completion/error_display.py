@@ -22,7 +22,7 @@ from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
 from web.processes.tasks.completion.remedies import describe_blocked_step
-from web.processes.tasks.page_sections.newer_drafts import NewerDraftNotShown
+from web.processes.tasks.page_sections.newer_drafts import describe_draft_not_shown
 from web.processes.tasks.page_sections.required_files import (
     describe_duplicate_files,
     describe_missing_files,
@@ -35,6 +35,7 @@ from workflows.plans.content.storage import sealing
 from workflows.plans.editions.duplicate_files import NamedTwice
 from workflows.plans.editions.required_files import Demand, EnclosuresMissing
 from workflows.plans.errors import EditionCannotAnswer, PlanNotFound, ReasonRequired
+from workflows.plans.handover.newer_drafts import NewerDraftNotShown
 from workflows.plans.handover.shown_content import EditionDifference, ShownChanged
 
 
@@ -45,10 +46,7 @@ def attach_error_to_form(error: DomainError | EngineError, form: BoundForm | Non
             return [_("The answers are too long in total. Shorten the longest and submit again.")]
         return [specific_error_message(error)]
     if isinstance(error, NewerDraftNotShown):
-        advice = _(
-            "It was started after this page was opened. Decide again: on this edition as it is, or send it back."
-        )
-        return [error.draft.warning_text if error.draft.is_chosen else f"{error.draft.warning_text} {advice}"]
+        return [describe_draft_not_shown(error)]
     messages = _describe_error(error, form)
     control = _control_for_error(error, form) if form is not None and not isinstance(error, ShownChanged) else None
     if form is None or control is None or control.error:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from functools import partial
 from typing import Final
 
@@ -20,16 +21,14 @@ from web.core.permissions.visibility import visible_task
 from web.core.text.translated_names import translated
 from web.core.withdrawals import views as withdrawals
 from web.core.withdrawals.kinds import Entry, Withdrawable
-from web.processes.tasks.completion.reopen_refusals import explain_refusal, later_open_tasks
-from web.processes.tasks.form_drafts import store
-from web.processes.tasks.form_drafts.unsent_answers import submitted_variables
+from web.processes.tasks.form_drafts.others_drafts import save_form_draft
 from web.processes.tasks.form_loading import read_form
 from web.processes.tasks.views import blueprint
-from workflows.participation.opinions.process.handlers import discard_written_opinions
-from workflows.plans.data_requests.reply_corrections import ask_again, find_first_reply
+from web.processes.tasks.withdrawal_offer import explain_refusal
 from workflows.plans.editions.required_files import GIVE_OPINION_STEP, HOLD_MEETING_STEP
-from workflows.plans.process.take_back import take_back_task
-from workflows.processes.final_steps import Dependent, built_on
+from workflows.plans.process.take_back import is_asked_again, take_back_task
+from workflows.processes.tasks.answers import submitted_variables
+from workflows.processes.tasks.drafts import draft_authors
 
 
 @blueprint.get("/tasks/<task_id>/take-back")
@@ -55,35 +54,7 @@ def _visible_id(task_id: str) -> int:
 
 def _load(read: Reading, task_id: int) -> Entry:
     task = visible_task(read, current_user, str(task_id))
-    consequences = [_("The form returns with its answers and its due date.")]
-    if find_first_reply(read, task) and read.reopenings.refusal(task.id, current_user.actor):
-        if (task.process_id, task.element_id) == GIVE_OPINION_STEP:
-            consequences.append(_("Your opinions count again only if you send them before the meeting is recorded."))
-        else:
-            consequences.append(_("The data that you sent counts until you send other values."))
-        return Entry(
-            action=_("Withdraw the completed task"),
-            name=translated(task.name),
-            url=url_for("tasks.show", task_id=task.id),
-            done=_(
-                "The completed task is withdrawn. “%(name)s” is open again with your input.", name=translated(task.name)
-            ),
-            done_url=url_for("tasks.inbox"),
-            withdraw=partial(_correct_reply, task),
-            consequences=consequences,
-            explain=partial(explain_refusal, task.id),
-        )
-    if current_user.person_id in store.draft_authors(
-        read.session, [later.id for later in later_open_tasks(read, task)]
-    ):
-        consequences.append(_("You have unsent answers in the next task, which ends."))
-    if (task.process_id, task.element_id) == HOLD_MEETING_STEP:
-        consequences.append(
-            _(
-                "Once the minutes are recorded again, whoever has typed answers to opinions gets them back in the rows "
-                "that are unchanged. A row that you correct must be answered again."
-            )
-        )
+    is_reply = is_asked_again(read, task, current_user.actor)
     return Entry(
         action=_("Withdraw the completed task"),
         name=translated(task.name),
@@ -91,35 +62,38 @@ def _load(read: Reading, task_id: int) -> Entry:
         done=_(
             "The completed task is withdrawn. “%(name)s” is open again with your input.", name=translated(task.name)
         ),
-        withdraw=partial(reopen_with_answers, task.id),
-        consequences=consequences,
+        done_url=url_for("tasks.inbox") if is_reply else "",
+        withdraw=partial(_withdraw, task),
+        consequences=[
+            _("The form returns with its answers and its due date."),
+            *([_describe_earlier_reply(task)] if is_reply else _describe_later_drafts(read, task)),
+        ],
         explain=partial(explain_refusal, task.id),
     )
 
 
-def _correct_reply(task: Task, uow: UnitOfWork, reason: str) -> None:
-    """Ask an office for its data or opinion again, with its reply as the draft."""
-    repeated = uow.tasks.get(ask_again(uow, task, reason).id)
-    answers = submitted_variables(uow, task)
+def _withdraw(task: Task, uow: UnitOfWork, reason: str) -> None:
+    """Withdraw the task. If a new task asks for the reply again, fill its form with the earlier answers."""
+    open_task = take_back_task(uow, task.id, reason)
+    if open_task.id != task.id and (form := read_form(uow, open_task)):
+        inputs = form.inputs_of({**open_task.variables, **(submitted_variables(uow, task) or {})})
+        save_form_draft(uow, open_task, form, inputs, 0, force=True)
+
+
+def _describe_earlier_reply(task: Task) -> str:
     if (task.process_id, task.element_id) == GIVE_OPINION_STEP:
-        if answers is None:  # Without the answers, the stored opinions cannot be identified.
-            raise built_on(Dependent.RECORD)
-        discard_written_opinions(uow.session, repeated.variables, answers)
-    if form := read_form(uow, repeated):
-        inputs = form.inputs_of({**repeated.variables, **(answers or {})})
-        store.save_draft(uow.session, repeated.id, inputs, person_id=uow.actor.id, version=0, force=True, now=uow.now)
+        return str(_("Your opinions count again only if you send them before the meeting is recorded."))
+    return str(_("The data that you sent counts until you send other values."))
 
 
-def reopen_with_answers(task_id: str, uow: UnitOfWork, reason: str) -> None:
-    """Take a task back for the actor, and put the submitted answers into its form."""
-    following = map(uow.tasks.get, uow.reopenings.hold(task_id).following_task_ids)
-    assigned_ids = [later.id for later in following if later.assignee]
-    kept = take_back_task(uow, task_id, reason)
-    # A task that its diagram assigns to a person is never claimed, so only its draft shows that work has begun.
-    if store.draft_authors(uow.session, assigned_ids) - {uow.actor.id}:
-        raise built_on(Dependent.NEXT_TASK)
-    if kept.memo:
-        store.save_draft(uow.session, task_id, kept.memo, person_id=uow.actor.id, version=0, force=True, now=uow.now)
+def _describe_later_drafts(read: Reading, task: Task) -> Iterator[str]:
+    if current_user.person_id in draft_authors(read.session, read.reopenings.kept(task).following_task_ids):
+        yield _("You have unsent answers in the next task, which ends.")
+    if (task.process_id, task.element_id) == HOLD_MEETING_STEP:
+        yield _(
+            "Once the minutes are recorded again, whoever has typed answers to opinions gets them back in the rows "
+            "that are unchanged. A row that you correct must be answered again."
+        )
 
 
 COMPLETED_TASK: Final = Withdrawable("task", _load)

@@ -1,1 +1,1 @@
-"""Stores and merges the answers that people have typed into a task form but not yet submitted."""
+"""Merges and describes the answers that people have typed into a task form but not yet submitted."""

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from web.core.task_forms import BoundForm
-from web.processes.tasks.form_drafts.store import DraftAnswers
+from workflows.processes.tasks.drafts import DraftAnswers
 
 _HASH_LENGTH: Final = 8
 _ROW_FIELD_NAME_PARTS: Final = 4  # A field in a row is named "v:list:row:key".

@@ -8,14 +8,14 @@ from __future__ import annotations
 import datetime as dt
 from dataclasses import dataclass
 
-from engine import Task
+from engine import Task, UnitOfWork
 from web.core.composition import Reading, composition, directory
 from web.core.task_forms import TaskForm
 from web.core.task_forms.descriptions import describe_with_row_numbers
 from web.core.task_forms.schema import CHOSEN
 from web.processes.tasks.form_drafts.renamed_answers import draft_in_current_version
-from web.processes.tasks.form_drafts.store import Draft, DraftAnswers, find_draft
-from workflows.plans.handover.shown_content import editions_shown_by_task
+from workflows.plans.process.completion import is_others_decision
+from workflows.processes.tasks.drafts import Draft, DraftAnswers, find_draft, save_draft
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,13 +30,26 @@ class OthersDraft:
 def is_others_decision_draft(
     read: Reading, task: Task, form: TaskForm | None, draft: Draft | None, person_id: str
 ) -> bool:
-    """Return whether a draft is another person's and belongs to a decision task.
+    """Return whether a draft is another person's decision, which the form must not start with."""
+    return form is not None and is_others_decision(read, task, draft, person_id, has_outcome=bool(form.schema.outcome))
 
-    For other tasks, a user simply continues the colleague's draft.
-    """
-    if form is None or draft is None or draft.person_id == person_id:
-        return False
-    return form.schema.outcome is not None or bool(editions_shown_by_task(read.session, task))
+
+def save_form_draft(
+    uow: UnitOfWork,
+    task: Task,
+    form: TaskForm | None,
+    answers: DraftAnswers,
+    version: int,
+    *,
+    rows: DraftAnswers | None = None,
+    force: bool = False,
+) -> Draft:
+    """Save the actor's answers. Another person's draft of a decision is replaced, and never merged."""
+    person_id = uow.actor.id
+    force = force or is_others_decision_draft(uow, task, form, find_draft(uow.session, task.id), person_id)
+    return save_draft(
+        uow.session, task.id, answers, person_id=person_id, version=version, force=force, now=uow.now, rows=rows
+    )
 
 
 def describe_others_draft(read: Reading, task: Task, form: TaskForm, draft: Draft) -> OthersDraft | None:

@@ -9,7 +9,7 @@ from urllib.parse import quote, unquote
 from engine import NotFound, Task, rename_answers, renamed_fields
 from web.core.composition import Reading
 from web.core.task_forms import FormSchemaError, parse_form
-from web.processes.tasks.form_drafts.store import Draft
+from workflows.processes.tasks.drafts import Draft
 
 
 def answers_in_version(read: Reading, task: Task, answers: object, definition_id: int) -> Mapping[str, object]:

@@ -16,7 +16,7 @@ from engine import Task, TaskFilter, TaskState
 from web.core.composition import Reading
 from web.core.task_forms import BoundForm, Control
 from web.core.task_forms.descriptions import describe_answer, describe_row
-from web.processes.tasks.form_drafts.store import Draft, DraftAnswers, find_draft
+from workflows.processes.tasks.drafts import Draft, DraftAnswers, find_draft
 
 _MAX_WITHDRAWN_TASKS: Final = 5  # Per step.
 

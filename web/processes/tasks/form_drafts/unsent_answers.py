@@ -2,59 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from itertools import compress
-from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import Task, TaskState, UnitOfWork
+from engine import Task
 from web.core.composition import Reading, directory
 from web.core.task_forms import BoundForm, TaskForm, told
 from web.core.task_forms.descriptions import describe_with_row_numbers
 from web.processes.tasks.form_drafts.rows import restore_row_names
-from web.processes.tasks.form_drafts.store import Draft, DraftAnswers, find_draft, save_draft
 from workflows.core.thai import canonical
 from workflows.plans.access.masked_variables import masked_history
+from workflows.processes.tasks.answers import submitted_variables
+from workflows.processes.tasks.drafts import Draft, DraftAnswers
 
-MAX_COMPLETIONS_READ: Final = 1_000  # The completed steps of an instance that are searched for a task's answers.
-UNSENT: Final[DraftAnswers] = {"unsent": ["1"]}
-"""Marks a draft saved after its task ended. An unmarked draft of a completed task was submitted."""
 LabelledTexts = list[tuple[str, str]]
-
-
-def submitted_variables(read: Reading, task: Task) -> Mapping[str, object] | None:
-    """Return the values that a task was completed with. Later steps may have changed them since."""
-    if task.state is not TaskState.COMPLETED:
-        return None
-    finished = read.history.latest(task.instance_id, limit=MAX_COMPLETIONS_READ, kinds=("task_completed",))
-    submitted = next(
-        (entry.details.get("variables") for entry in finished if entry.details.get("task") == task.id), None
-    )
-    return submitted if isinstance(submitted, Mapping) else None
-
-
-def is_unsent(task: Task, draft: Draft) -> bool:
-    """Return whether a task ended without this draft being submitted."""
-    return task.state is TaskState.CANCELLED or (task.ended_at is not None and UNSENT.keys() <= draft.typed.keys())
-
-
-def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers, version: int) -> bool:
-    """Save input that the task did not accept, unless that would replace a colleague's draft.
-
-    Return whether the input was saved.
-    """
-    person_id = uow.actor.id
-    if task.ended_at is None:
-        if task.assignee not in {None, person_id}:
-            return False
-    else:
-        stored_draft = find_draft(uow.session, task.id)
-        if stored_draft is not None and person_id != stored_draft.person_id == task.completed_by:
-            return False  # the colleague gets this draft back on reopening the task
-        inputs = {**inputs, **UNSENT}
-    save_draft(uow.session, task.id, inputs, person_id=person_id, version=version, force=True, now=uow.now)
-    return True
 
 
 def unrecorded_answers(read: Reading, task: Task, form: TaskForm, draft: Draft) -> LabelledTexts:

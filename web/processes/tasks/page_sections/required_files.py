@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
+from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading
@@ -18,7 +19,7 @@ from web.core.task_forms.bound_form import Control
 from web.core.task_panels.briefing import Concern, Severity
 from web.core.text import labels
 from web.processes.tasks.page_sections.missing_minutes import minutes_advice
-from web.processes.tasks.page_sections.newer_drafts import find_newer_draft
+from web.processes.tasks.page_sections.newer_drafts import describe_newer_draft
 from web.processes.tasks.page_sections.substance_question import SUBSTANCE
 from workflows.core.errors import DomainError
 from workflows.organization.bodies import DecisionOutcome
@@ -39,6 +40,7 @@ from workflows.plans.editions.required_files import (
 )
 from workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
 from workflows.plans.editions.task_edition import editions_for_task
+from workflows.plans.handover.newer_drafts import find_newer_draft
 from workflows.plans.handover.omitted_files import previous_omission_reason
 from workflows.plans.handover.seal_on_send import reason_required_error, stays_in_consultation
 from workflows.plans.models import Document, Edition
@@ -262,8 +264,8 @@ def _describe_files_needed_later(step: SendingStep, roles: Sequence[FileRole], l
 
 
 def _newer_draft_warning(read: Reading, document: Document, edition: Edition) -> str:
-    newer = find_newer_draft(read, document, edition)
-    return newer.warning_text if newer is not None else ""
+    newer = find_newer_draft(read.session, document.plan_key, edition.number, current_user.actor.capacity)
+    return describe_newer_draft(newer) if newer is not None else ""
 
 
 def _duplicate_files_concern(read: Reading, edition: Edition) -> Concern:

@@ -8,19 +8,29 @@ from typing import Final
 
 from typing_extensions import override
 
-from engine import UnitOfWork, find_task_by
+from engine import Task, UnitOfWork, find_task_by
 from workflows.core.database.entry_notes.commands import add_note
 from workflows.core.database.entry_notes.models import NoteAction
+from workflows.core.process_ids import SHIPPED
+from workflows.notifications.approvers import notify_approvers
+from workflows.notifications.kinds import RequestChange
 from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, require_valid
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import get_request
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from workflows.plans.process.correction_notes.errors import ApprovalIsOpen
 from workflows.plans.process.correction_notes.originals import PAPER_CORRECTION, Original, correctable_original
 from workflows.plans.rules.correction_notes import CORRECTION_ADDED, OriginalKind, corrections_for
 from workflows.plans.tracking.decision_notifications import notify_correction_note
+from workflows.processes.tasks.approvals import open_approvals_of
 
 MAX_CORRECTION_LENGTH: Final = 500
 MAX_NUMBER_LENGTH: Final = 100
+
+
+def why_not_correct(read: UnitOfWork, original: Original) -> ApprovalIsOpen | None:
+    """Return why a record that the actor made cannot get a note now, or None if it can."""
+    return ApprovalIsOpen() if isinstance(original.record, Task) and open_approvals_of(read, original.record) else None
 
 
 def add_correction(uow: UnitOfWork, kind: str, key: str, text: str, *, letter_number: str = "") -> None:
@@ -29,6 +39,7 @@ def add_correction(uow: UnitOfWork, kind: str, key: str, text: str, *, letter_nu
     Raises:
         OriginalNotFound: The actor's position has made no such record.
         SecondPersonNeeded: The original is a paper record, which needs `CorrectPaperRecord`.
+        ApprovalIsOpen: The record is a request that is being approved, so it must be asked back instead.
         InvalidChange: The text or the number is not valid.
     """
     original = correctable_original(uow, uow.actor, kind, key)
@@ -84,6 +95,8 @@ def _store(uow: UnitOfWork, original: Original, text: str, letter_number: str, *
         uow.instances.hold(instance_id)
         # The task may have been taken back while this transaction waited for the lock.
         correctable_original(uow, uow.actor, original.kind, original.key)
+    if refusal := why_not_correct(uow, original):
+        raise refusal
     earlier = corrections_for(uow.session, original.kind, original.key)
     if earlier and (earlier[-1].reason, earlier[-1].value) == (text.strip(), letter_number):
         return
@@ -91,4 +104,7 @@ def _store(uow: UnitOfWork, original: Original, text: str, letter_number: str, *
     notify_correction_note(uow.session, note)
     if instance_id:
         details = {"original": f"{original.kind}:{original.key}", "comment": note.reason, "number": letter_number}
+        if isinstance(original.record, Task) and original.record.process_id not in SHIPPED:
+            notify_approvers(uow, original.record, RequestChange.CORRECTED, reason=note.reason)
+            details["of_task"] = original.key  # The entry then does not keep an approver from withdrawing an agreement.
         uow.history.attest(instance_id, CORRECTION_ADDED, {**details, **confirmation}, element_id=None)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from http import HTTPStatus
 
-from workflows.core.errors import DomainError
+from workflows.core.errors import N_, DomainError
 
 
 class OriginalNotFound(DomainError):
@@ -15,3 +15,11 @@ class OriginalNotFound(DomainError):
 
     code = "original_not_found"
     status = HTTPStatus.NOT_FOUND
+
+
+class ApprovalIsOpen(DomainError):
+    """Expected a record that nobody is approving, but an approval of this request is open."""
+
+    code = "approval_is_open"
+    status = HTTPStatus.CONFLICT
+    user_message = N_("This request is being approved. To change it, ask to have it back.")

@@ -1,4 +1,7 @@
-"""Stores drafts, the autosaved answers of task forms. Version numbers prevent overwriting a draft unseen."""
+"""Stores drafts, the autosaved answers of task forms. Version numbers prevent overwriting a draft unseen.
+
+A draft that its task did not accept is kept as "unsent", so that its author can still read it.
+"""
 
 from __future__ import annotations
 
@@ -12,9 +15,9 @@ from sqlalchemy import bindparam, delete, select
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from engine import Prepared
-from web.processes.tasks.models import TaskDraft
+from engine import NotAuthorized, Prepared, Task, TaskState, UnitOfWork
 from workflows.core.database.read_cache import once_per_reading
+from workflows.processes.tasks.models import TaskDraft
 
 _DELETE_DRAFT: Final = Prepared(delete(TaskDraft).where(TaskDraft.task_id == bindparam("task")))
 
@@ -25,6 +28,8 @@ _INSERT_BY_DIALECT = {
 }
 MAX_DRAFT_LENGTH = 6_000_000  # characters of one draft
 _ROW_KEY_PREFIX: Final = "row of "  # Marks the keys under which a draft identifies its rows.
+
+_UNSENT: Final[DraftAnswers] = {"unsent": ["1"]}  # An unmarked draft of a completed task was submitted.
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,6 +119,44 @@ def save_draft(
     return _draft_from_row(row)
 
 
+def is_unsent(task: Task, draft: Draft) -> bool:
+    """Return whether a task ended without this draft being submitted."""
+    return task.state is TaskState.CANCELLED or (task.ended_at is not None and _UNSENT.keys() <= draft.typed.keys())
+
+
+def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers, version: int) -> bool:
+    """Save input that the task did not accept, unless that would replace a colleague's draft. Return if it was saved.
+
+    Raises:
+        NotAuthorized: The actor can only view the task, and it has another person's draft.
+    """
+    person_id = uow.actor.id
+    stored = find_draft(uow.session, task.id)
+    other_author = stored.person_id if stored and stored.person_id != person_id else None
+    if other_author and not task.is_offered_to(person_id, uow.actor.groups):
+        raise NotAuthorized(act="save_draft", task_id=task.id)
+    if task.ended_at is None:
+        is_reserved = task.assignee not in {None, person_id}
+    else:
+        is_reserved = other_author is not None and other_author == task.completed_by
+    if is_reserved or not inputs:
+        return False
+    answers = {**inputs, **_UNSENT} if task.ended_at else inputs
+    save_draft(uow.session, task.id, answers, person_id=person_id, version=version, force=True, now=uow.now)
+    return True
+
+
+def mark_draft_unsent(uow: UnitOfWork, task_id: str) -> Draft | None:
+    """Keep the draft of a task that was completed without its form, and return it."""
+    draft = find_draft(uow.session, task_id)
+    if draft is None:
+        return None
+    answers = {**draft.typed, **_UNSENT}
+    return save_draft(
+        uow.session, task_id, answers, person_id=draft.person_id, version=draft.version, force=True, now=uow.now
+    )
+
+
 def drop_draft(session: Session, task_id: str) -> None:
     """Delete the draft of a completed task."""
     _DELETE_DRAFT.put(session.connection(), {"task": task_id})
@@ -131,9 +174,3 @@ def _draft_from_row(row: TaskDraft) -> Draft:
 
 def _parse_inputs(content: str) -> dict[str, list[str]]:
     return {name: texts for name, texts in json.loads(content).items() if not name.startswith(_ROW_KEY_PREFIX)}
-
-
-def sent_version(submission: Mapping[str, str]) -> int:
-    """Return the draft version that a submitted form was based on, or 0 if it names none."""
-    text = submission.get("draft_version", "0")
-    return int(text) if text.isdecimal() and len(text) < 10 else 0  # noqa: PLR2004  # far more saves than anyone makes

@@ -1,10 +1,11 @@
-"""Explains why a completed task cannot be reopened, and finds the people who can be asked to return the work."""
+"""Finds out whether the user can withdraw a completed task, and otherwise explains why not and what to do instead."""
 
 from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping
 from contextlib import suppress
+from dataclasses import dataclass
 from typing import Final
 
 from flask import url_for
@@ -12,28 +13,41 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
-from engine import EngineError, InstanceState, NotAuthorized, Task, TaskFilter, TaskFollowed, TaskState
-from web.core.composition import Reading, composition, current_access, directory, reading, trying
+from engine import (
+    EngineError,
+    InstanceNotActive,
+    InstanceState,
+    NotAuthorized,
+    Task,
+    TaskFilter,
+    TaskFollowed,
+    TaskState,
+)
+from web.core.composition import Reading, composition, current_access, directory, present_user, reading, trying
 from web.core.display.instance_labels import AUDIT_ENTRY_LABELS
+from web.core.error_pages.field_errors import describe_form_refusal
+from web.core.permissions.visibility import is_own_task
 from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.text.translated_names import translated
 from web.core.withdrawals.kinds import Refusal, take_back_url
 from web.processes.tasks.assignees import describe_task_holders
 from web.processes.tasks.page_sections.recorded_decisions import decisions_recorded_by
+from workflows.core.errors import DomainError
 from workflows.data.permissions import DataAccess
+from workflows.deadlines.conversation.return_requests import find_holding_tasks, why_not_ask_approvers
 from workflows.plans.content.ownership.assigned_parts import PROPOSE
 from workflows.plans.data_requests.queries import request_of_task
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.process.correction_notes.errors import OriginalNotFound
 from workflows.plans.process.correction_notes.originals import correctable_original
-from workflows.plans.process.take_back import take_back_task
+from workflows.plans.process.take_back import try_take_back, why_not_take_back
 from workflows.plans.rules.correction_notes import OriginalKind
 from workflows.plans.rules.paper_source import is_from_paper
 from workflows.processes.final_steps import Dependent, FinalReason
+from workflows.processes.tasks.approvals import open_approvals_of
 
 _MAX_LINKS: Final = 5
-_MAX_TASKS_READ: Final = 100
 # The obstacles that the holder of the next task can remove.
 _REMOVABLE: Final = ("task_claimed", Dependent.NEXT_TASK, Dependent.AGENDA, Dependent.PREPARED)
 REASONS: Final[Mapping[str, object]] = {
@@ -52,61 +66,82 @@ REASONS: Final[Mapping[str, object]] = {
 }
 
 
+@dataclass(frozen=True, slots=True)
+class WithdrawalOffer:
+    """What the page of a completed task offers: its withdrawal, or else the reason why that is not possible."""
+
+    refusal: Refusal | None
+    is_being_approved: bool  # The task is a request that must be asked back, and takes no correction.
+
+
+def find_withdrawal_offer(task: Task) -> WithdrawalOffer | None:
+    """Return the offer for a task that the user's position has completed. It may try the withdrawal and roll it back.
+
+    Call this while no transaction is open.
+    """
+    if task.state is not TaskState.COMPLETED or not is_own_task(present_user(), task):
+        return None
+    with reading(hand_on=True) as read:
+        error: EngineError | DomainError | None = why_not_take_back(read, task, current_user.actor)
+        is_being_approved = bool(open_approvals_of(read, task))
+    if error is None:
+        with trying() as trial:
+            error = try_take_back(trial, task.id)
+    return WithdrawalOffer(_describe_refusal(task, error) if error else None, is_being_approved)
+
+
 def explain_refusal(task_id: str, error: EngineError) -> Refusal:
-    """Return the reason for the page, with links to what the user can do instead."""
+    """Return the reason for the withdrawal page. If the work cannot be asked back, link to its correction."""
+    with reading(hand_on=True) as read:
+        task = read.tasks.get(task_id)
+    refusal = _describe_refusal(task, error)
+    if refusal.links or task.state is not TaskState.COMPLETED:
+        return refusal
+    with reading() as read:
+        return Refusal(refusal.reason, _correction_links(read, task))
+
+
+def _describe_refusal(task: Task, error: EngineError | DomainError) -> Refusal:
+    """Return the reason, with the links that can still get the work back."""
+    if task.state is TaskState.CANCELLED:
+        return Refusal(_("This task has ended without anybody finishing it."))
+    if task.state is not TaskState.COMPLETED:
+        return Refusal(_("This task is still open. You can continue on its page."))
+    with reading(hand_on=True) as read:
+        if refusal := _describe_special_case(read, task, error):
+            return refusal
     holding_tasks: list[Task] = []
     if _is_removable(error):
-        holding_tasks, remaining_error = _try_after_release(task_id)
+        with trying() as trial:
+            holding_tasks, remaining_error = find_holding_tasks(trial, task.id)
         error = remaining_error or error
-    with reading() as read:
-        task = read.tasks.get(task_id)
-        if task.state is TaskState.CANCELLED:
-            return Refusal(_("This task has ended without anybody finishing it."))
-        if task.state is not TaskState.COMPLETED:
-            return Refusal(_("This task is still open. You can continue on its page."))
-        if read.instances.get(task.instance_id).state is InstanceState.CANCELLED:
-            return Refusal(str(REASONS["instance_ended"]), _correction_links(read, task))
-        if not isinstance(error, TaskFollowed):
-            links = _correction_links(read, task) if is_from_paper(read.session, task.id) else []
-            return Refusal(_describe_missing_permission(read, task), links)
-        if url := _submission_url(read, task):
-            advice = _(
-                "To change these proposals, withdraw the submission. Once the collection has closed, ask a planner."
-            )
-            return Refusal(advice, [(_("Withdraw the submission"), url)])
-        links = _ask_back_links(read, task, holding_tasks) if _is_removable(error) else _correction_links(read, task)
+    with reading(hand_on=True) as read:
+        links = _ask_back_links(read, task, holding_tasks) if _is_removable(error) else []
         return Refusal(describe_obstacle(read, task, error), links)
 
 
-def later_open_tasks(read: Reading, task: Task) -> list[Task]:
-    """Return the open tasks of a task's case that were created when it ended, or afterwards."""
-    if task.business_key:
-        tasks = read.tasks.open_for(task.business_key, limit=_MAX_TASKS_READ)
-    else:
-        tasks = read.tasks.open_in(task.instance_id, limit=_MAX_TASKS_READ)
-    return [other for other in tasks if task.ended_at and other.created_at >= task.ended_at]
+def _describe_special_case(read: Reading, task: Task, error: EngineError | DomainError) -> Refusal | None:
+    """Return the refusal if the case has stopped, or if the task has its own way back."""
+    state = read.instances.get_many([task.instance_id])[task.instance_id].state
+    if state is InstanceState.CANCELLED:
+        return Refusal(str(REASONS["instance_ended"]))
+    if isinstance(error, NotAuthorized):
+        return Refusal(_describe_missing_permission(read, task))
+    if open_approvals_of(read, task) and why_not_ask_approvers(read, task, current_user.actor) is None:
+        reason = _("The approvers have started on this request, so only they can give it back.")
+        url = url_for("corrections.add", original_kind=OriginalKind.TASK, original_key=task.id)
+        return Refusal(
+            str(REASONS["instance_suspended"]) if state is InstanceState.SUSPENDED else reason,
+            [(_("Ask to have it back"), url)],
+        )
+    if url := _submission_url(read, task):
+        advice = _("To change these proposals, withdraw the submission. Once the collection has closed, ask a planner.")
+        return Refusal(advice, [(_("Withdraw the submission"), url)])
+    return None
 
 
-def _is_removable(error: EngineError) -> bool:
+def _is_removable(error: EngineError | DomainError) -> bool:
     return isinstance(error, TaskFollowed) and error.facts.get("kind") in _REMOVABLE
-
-
-def _try_after_release(task_id: str) -> tuple[list[Task], EngineError | None]:
-    """Return the following tasks that are in the way, and the refusal that would remain if they were released."""
-    with trying() as uow:
-        if lasting := uow.reopenings.refusal(task_id, ignore_claims=True):
-            return [], lasting
-        following = map(uow.tasks.get, uow.reopenings.hold(task_id).following_task_ids)
-        others = [later for later in following if later.ended_at is None and later.assignee != uow.actor.id]
-        assigned = [later for later in others if later.assignee]
-        with uow.as_system():
-            for later in assigned:
-                uow.tasks.release(later.id)
-        try:
-            take_back_task(uow, task_id, "")
-        except (NotAuthorized, TaskFollowed) as error:
-            return assigned or others, error
-        return assigned, None
 
 
 def _ask_back_links(read: Reading, task: Task, holding_tasks: list[Task]) -> list[tuple[str, str]]:
@@ -159,10 +194,12 @@ def _describe_missing_permission(read: Reading, task: Task) -> str:
     return str(_("Only the position that completed a task can withdraw it."))
 
 
-def describe_obstacle(read: Reading, task: Task, followed: TaskFollowed) -> str:
+def describe_obstacle(read: Reading, task: Task, error: EngineError | DomainError) -> str:
     """Say what prevents reopening. `task` supplies the diagram that names the steps."""
-    facts = followed.facts
-    kind = str(facts.get("kind") or "")
+    if isinstance(error, DomainError):
+        return describe_form_refusal(error, error.status)
+    facts = error.facts
+    kind = "instance_suspended" if isinstance(error, InstanceNotActive) else str(facts.get("kind") or "")
     if kind == FinalReason.RECORDED and request_of_task(read.session, task.id):
         return str(
             _(

@@ -1,0 +1,117 @@
+"""Shows a task's page again after its completion was refused. The user's input is always kept."""
+
+from __future__ import annotations
+
+import structlog
+from flask import redirect, request
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from engine import (
+    DecidedByOthers,
+    EngineError,
+    NotAuthorized,
+    StateConflict,
+    TaskNotFound,
+    TaskState,
+)
+from web.core.composition import Reading, composition, reading, unit_of_work
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.permissions.visibility import visible_task
+from web.core.task_forms.descriptions import describe_with_row_numbers
+from web.processes.tasks.completion.draft_actions import (
+    rebuild_page,
+    render_task_page,
+    save_input,
+)
+from web.processes.tasks.completion.error_display import attach_error_to_form
+from web.processes.tasks.completion.remedies import remedy_links
+from web.processes.tasks.completion.submitted_form import SubmittedForm
+from web.processes.tasks.form_drafts.unsent_answers import describe_task_end
+from web.processes.tasks.form_loading import read_form
+from web.processes.tasks.page import TaskPageView, build_page
+from web.processes.tasks.page_sections.required_files import read_entered_reason
+from web.processes.tasks.submission import TaskSubmission
+from workflows.core.errors import DomainError
+from workflows.plans.handover.newer_drafts import NewerDraftNotShown
+from workflows.plans.handover.shown_content import (
+    ShownChanged,
+)
+from workflows.plans.process.completion import predict_refusals
+from workflows.processes.claiming import can_work_on
+from workflows.processes.tasks.drafts import save_unsent_answers
+
+log = structlog.get_logger("web.tasks")
+
+
+def show_refusal(submitted: SubmittedForm, refusal: DomainError | EngineError) -> ResponseReturnValue:
+    """Show an error that the user can fix in the form, or else say what has happened to the task."""
+    task_id = submitted.task.id
+    if isinstance(refusal, NotAuthorized):
+        log.warning("access_denied", endpoint=request.endpoint, code=refusal.code, task_id=task_id)
+    if isinstance(refusal, DecidedByOthers):  # The user has the task, but may not make its decision.
+        return show_errors(submitted, refusal)
+    if isinstance(refusal, StateConflict | TaskNotFound | NotAuthorized):
+        log.info("complete_lost", task_id=task_id, code=refusal.code)
+        return show_lost_race(task_id)
+    log.info("complete_refused", task_id=task_id, code=refusal.code)
+    return show_errors(submitted, refusal)
+
+
+def show_errors(submitted: SubmittedForm, raised: DomainError | EngineError | None = None) -> ResponseReturnValue:
+    """Save the form, and show it with the error that was raised and all other errors that can be predicted."""
+    errors: list[DomainError | EngineError] = [] if raised is None else [raised]
+    errors += [error for error in _predict_errors(submitted) if type(error) is not type(raised)]
+    messages = [message for error in errors for message in attach_error_to_form(error, submitted.bound)]
+    version = save_input(submitted)
+    with reading() as read:
+        page = rebuild_page(read, submitted.task.id, submitted.bound, version)
+        page.blocking_messages = messages
+        page.remedy_links = remedy_links(errors)
+        if any(isinstance(error, ShownChanged | NewerDraftNotShown) for error in errors):
+            page.slots.opened.add("documents")
+            page.submitted_editions_token = ""  # The user now sees the current editions.
+        return render_task_page(read, page), http_status_for_error(raised) if raised else 422
+
+
+def show_lost_race(task_id: str) -> ResponseReturnValue:
+    """Report who claimed or completed the task first, and keep the user's input."""
+    sent = TaskSubmission()
+    with unit_of_work() as uow:
+        task = visible_task(uow, current_user, task_id)
+        # A feature may accept the late submission at another URL. Status 307 posts the form there again.
+        if sent.draft_keep is None and (url := composition().panels.fallback(uow, task)):
+            return redirect(url, 307)
+        if task.state is TaskState.CREATED and not can_work_on(uow, task, current_user.actor):
+            raise NotAuthorized  # There was no race. This user may not do the task.
+        form = read_form(uow, task)
+        answers = form.keep_declared(sent.answers) if form else {}
+        is_saved = save_unsent_answers(uow, task, answers, sent.draft_version)
+    with reading() as read:
+        page = build_page(read, current_user, task, back={})
+        page.conflict = _describe_conflict(read, page)
+        if form and (task.ended_at is None or (answers and not is_saved)):
+            bound = form.open(composition().panels.variables(read, task), answers)
+            page.unrecorded_answers = describe_with_row_numbers(bound)
+        return render_task_page(read, page), 409
+
+
+def _describe_conflict(read: Reading, page: TaskPageView) -> str:
+    task = page.task
+    if task.ended_at is not None:
+        return describe_task_end(read, task, current_user.person_id)
+    if task.assignee and task.assignee != current_user.person_id:
+        return str(_("%(name)s has this task now.", name=page.holder))
+    return page.refusal_text or str(_("This task has changed in the meantime."))
+
+
+def _predict_errors(submitted: SubmittedForm) -> list[DomainError]:
+    bound = submitted.bound
+    if bound is None or any(error.searched or error.filled for error in bound.errors):
+        return []  # The user searched or pasted rows, and did not mean to submit.
+    with reading() as read:
+        task = visible_task(read, current_user, submitted.task.id)
+        if not can_work_on(read, task, current_user.actor):
+            return []
+        return predict_refusals(read, task, current_user.actor, submitted.to_submission(), read_entered_reason(bound))

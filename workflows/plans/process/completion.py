@@ -1,0 +1,178 @@
+"""Completes a task for the task page, the API and other commands, and says in advance why that would be refused.
+
+The answers themselves are checked while the engine completes the task, by the listener in `task_validation.py`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+
+from engine import Actor, EngineError, Task, TaskNotActive, UnitOfWork
+from workflows.core.database.read_cache import is_reading
+from workflows.core.errors import DomainError
+from workflows.notifications.approvers import notify_approvers
+from workflows.notifications.kinds import MessageKind, RequestChange, TaskRemoval
+from workflows.notifications.messages import Notice, notify
+from workflows.organization.bodies import DecisionOutcome
+from workflows.plans.editions.integrity import ensure_screened_edition_intact
+from workflows.plans.editions.lifecycle import find_document, find_edition
+from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP, SendingStep
+from workflows.plans.editions.task_edition import editions_for_task
+from workflows.plans.handover.newer_drafts import NewerDraftNotShown, why_not_choose, why_not_decide_on
+from workflows.plans.handover.seal_on_send import stays_in_consultation, submission_errors
+from workflows.plans.handover.shown_content import (
+    editions_shown_by_task,
+    find_changes_since_shown,
+    parse_shown_editions,
+)
+from workflows.processes.tasks.assignment import why_not_work_on
+from workflows.processes.tasks.drafts import Draft, DraftAnswers, drop_draft, mark_draft_unsent
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Submission:
+    """What a person or a program sends to complete a task.
+
+    Attributes:
+        values: The variables for the process.
+        outcome: The chosen outcome, such as "approve".
+        comment: The reason for the history.
+        labels: The labels of the chosen outcomes, by code.
+        inputs: The raw input of the task page, which returns if the task is withdrawn. It is None for other senders.
+        shown: The token that identifies the editions of a plan that the page showed.
+        chosen_edition: The number of the edition that the form submits.
+    """
+
+    values: Mapping[str, object] = field(default_factory=dict)
+    outcome: str | None = None
+    comment: str | None = None
+    labels: Mapping[str, str] | None = None
+    inputs: DraftAnswers | None = None
+    shown: str = ""
+    chosen_edition: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Completion:
+    """The result of completing a task."""
+
+    task: Task
+    is_new: bool  # False if the same submission had arrived before.
+    is_reversible: bool
+
+
+def why_not_complete(
+    read: UnitOfWork, task: Task, actor: Actor, submission: Submission | None = None
+) -> EngineError | DomainError | None:
+    """Return why a person cannot complete a task now, or None. A submission must also have seen the right editions."""
+    if refusal := why_not_work_on(read, task, actor):
+        return refusal
+    return next(_unseen_changes(read, task, actor, submission), None) if submission else None
+
+
+def complete_task(uow: UnitOfWork, task: Task, submission: Submission) -> Completion:
+    """Complete a task and run its process on, or raise what `why_not_complete` returns.
+
+    Only a submission from the task page can be withdrawn, and only it includes the draft. Any other leaves the draft
+    for its author to read.
+    """
+    # Without editions, only the state and the permission count, and the engine checks those under its own lock.
+    if submission.chosen_edition is not None or editions_for_task(uow.session, task):
+        with suppress(TaskNotActive):  # The engine tells a repeated submission from a late one.
+            if refusal := why_not_complete(uow, uow.tasks.hold(task.id), uow.actor, submission):
+                raise refusal
+            ensure_screened_edition_intact(uow.session, task, submission.outcome)
+    if submission.inputs is None:
+        completed = _complete_in_engine(uow, task, submission)
+        _leave_draft_to_author(uow, task)
+        return Completion(completed, is_new=not uow.replayed, is_reversible=False)
+    with uow.reopenings.keeping(task.id, memo=submission.inputs) as journal:
+        completed = _complete_in_engine(uow, task, submission)
+        drop_draft(uow.session, task.id)
+    return Completion(completed, is_new=not uow.replayed, is_reversible=journal.is_reversible)
+
+
+def predict_refusals(
+    read: UnitOfWork, task: Task, actor: Actor, submission: Submission, reason: str
+) -> list[DomainError]:
+    """Return all errors about a submission's editions, so that the user sees them at once and not one by one.
+
+    `reason` is the explanation that the user has given for missing files.
+    """
+    changes = list(_unseen_changes(read, task, actor, submission)) if submission.shown else []
+    if any(isinstance(change, NewerDraftNotShown) and change.is_choice for change in changes):
+        return changes  # The user must choose the edition again, so errors about the old one do not matter.
+    return [*changes, *_unmet_requirements(read, task, submission, reason)]
+
+
+def is_others_decision(read: UnitOfWork, task: Task, draft: Draft | None, person_id: str, *, has_outcome: bool) -> bool:
+    """Return whether a draft is another person's decision, which nobody may submit without adopting it explicitly.
+
+    A task decides if its form has an outcome or it concerns an edition. In other tasks, colleagues share the draft.
+    """
+    if draft is None or draft.person_id == person_id:
+        return False
+    return has_outcome or bool(editions_shown_by_task(read.session, task))
+
+
+def _complete_in_engine(uow: UnitOfWork, task: Task, submission: Submission) -> Task:
+    completed = uow.tasks.complete(
+        task.id, submission.values, outcome=submission.outcome, comment=submission.comment, words=submission.labels
+    )
+    if submission.outcome == DecisionOutcome.RETURN and not uow.replayed:
+        notify_approvers(uow, task, RequestChange.RETURNED)
+    return completed
+
+
+def _leave_draft_to_author(uow: UnitOfWork, task: Task) -> None:
+    draft = mark_draft_unsent(uow, task.id)
+    if draft is None or draft.person_id == uow.actor.id:
+        return
+    facts = {
+        "task_id": task.id,
+        "name": task.name,
+        "process_id": task.process_id,
+        "business_key": task.business_key,
+        "group": next(iter(task.candidate_groups), ""),
+        "how": TaskRemoval.WITHDRAWN,
+    }
+    notice = Notice(person_id=draft.person_id, kind=MessageKind.TAKEN_BACK, key=f"unsent:{task.id}", facts=facts)
+    notify(uow.session, [notice], now=uow.now)
+
+
+def _unseen_changes(read: UnitOfWork, task: Task, actor: Actor, submission: Submission) -> Iterator[DomainError]:
+    """Yield the errors about changed editions and newer drafts that the sender's page did not show."""
+    session = read.session
+    chosen = submission.chosen_edition
+    decided = editions_shown_by_task(session, task)
+    if not decided and chosen is None:
+        return
+    seen = parse_shown_editions(submission.shown)
+    changed = find_changes_since_shown(
+        session, task, seen, chosen_edition=chosen, capacity=actor.capacity, lock=not is_reading(session)
+    )
+    if changed:
+        yield changed
+    if decided:
+        newer = why_not_decide_on(session, task, decided, submission.shown, actor.capacity)
+    else:
+        newer = why_not_choose(session, task.business_key or "", chosen or 0, submission.shown, actor.capacity)
+    if newer:
+        yield newer
+
+
+def _unmet_requirements(read: UnitOfWork, task: Task, submission: Submission, reason: str) -> Iterator[DomainError]:
+    """Yield the errors that prevent an edition from being signed or submitted."""
+    session = read.session
+    is_signing = task.element_id == SIGN_SUBMISSION_STEP and submission.outcome not in {None, DecisionOutcome.RETURN}
+    signed = editions_shown_by_task(session, task) if is_signing else ()
+    number = signed[0].edition if signed else submission.chosen_edition
+    document = find_document(session, task.business_key or "")
+    if document is None or number is None:
+        return
+    edition = find_edition(session, document, number)
+    step = SendingStep(task.process_id, task.element_id)
+    if edition is not None and not stays_in_consultation(session, step, document, edition):
+        yield from submission_errors(session, step, document, edition, reason=reason)
