@@ -181,6 +181,8 @@ class Task:
     completed_by: str | None
     variables: Mapping[str, object] = field(default_factory=dict)
     """The variables in the task's scope. List methods leave this empty."""
+    is_suspended: bool = field(default=False, compare=False)
+    """Whether the task's instance is suspended. Only `get` and `hold` fill this in."""
 
     def is_offered_to(self, person: str, groups: Collection[str]) -> bool:
         """Return whether the person is a candidate. Without candidates, its assignee or whoever completed it counts."""

@@ -43,6 +43,7 @@ def task_view(row: Columns, definition: ProcessDefinition, variables: Mapping[st
         ended_at=row["ended_at"],
         completed_by=row["completed_by"],
         variables=variables or {},
+        is_suspended=row.get("instance_state") == InstanceState.SUSPENDED,
     )
 
 

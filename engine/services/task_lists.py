@@ -34,11 +34,14 @@ _INSTANCE: Final = InstanceRow.__table__.c
 _STATE_PART: Final = StatePartRow.__table__.c
 _FIND: Final = Prepared(select(TaskRow.__table__).where(_TASK.id == bindparam("key")))
 # Selects a task and, if it is open, the main part of its instance's state, which is needed next.
-TASK_WITH_STATE: Final = Prepared(
+_WITH_STATE: Final = (
     select(TaskRow.__table__, _STATE_PART.data.label("head"))
     .outerjoin(StatePartRow.__table__, and_(_STATE_PART.instance_id == _TASK.instance_id, _STATE_PART.part == "", OPEN))
     .where(_TASK.id == bindparam("key"))
 )
+TASK_WITH_STATE: Final = Prepared(_WITH_STATE)
+_INSTANCE_STATE: Final = select(_INSTANCE.state).where(_INSTANCE.id == _TASK.instance_id).scalar_subquery()
+_TASK_IN_FULL: Final = Prepared(_WITH_STATE.add_columns(_INSTANCE_STATE.label("instance_state")))
 _OPEN_BY_INSTANCE: Final = Prepared(
     select(TaskRow.__table__)
     .where(_TASK.instance_id == bindparam("instance"), OPEN)
@@ -109,10 +112,10 @@ class TaskLists:
         # `locks_rows` is true on PostgreSQL.
         if self._tx.read_only and self._tx.locks_rows:
             with suppress(TaskNotFound):
-                TASK_WITH_STATE.ahead(self._tx.connection, {"key": parse_id(task_id, TaskNotFound)})
+                _TASK_IN_FULL.ahead(self._tx.connection, {"key": parse_id(task_id, TaskNotFound)})
 
     def _load_row(self, task_id: str) -> dict[str, Any]:
-        row = TASK_WITH_STATE.row(self._tx.connection, {"key": parse_id(task_id, TaskNotFound)})
+        row = _TASK_IN_FULL.row(self._tx.connection, {"key": parse_id(task_id, TaskNotFound)})
         if row is None:
             raise TaskNotFound(task_id=task_id)
         return row

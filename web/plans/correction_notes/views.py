@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from flask import Blueprint, flash, redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
@@ -74,6 +76,8 @@ def add(original_kind: str, original_key: str) -> ResponseReturnValue:
         original = correctable_original(read, current_user.actor, original_kind, original_key)
         name, url = _name_and_url(read, original)
         is_being_approved = why_not_correct(read, original) is not None
+        if is_being_approved:
+            original = replace(original, takes_letter_number=False)
         form = CorrectionNoteForm(original, earlier_command(read, CorrectPaperRecord))
     back = safe_local_url(CorrectionQuery().next, url)
     if is_being_approved:
@@ -92,7 +96,6 @@ def add(original_kind: str, original_key: str) -> ResponseReturnValue:
 
 def _ask_back(form: CorrectionNoteForm, original: Original, name: str, back: str) -> ResponseReturnValue:
     """Send the correction to the approvers as a request to give the work back, since a note would not bind them."""
-    form.omit("letter_number")
     if form.submit(lambda uow: ask_approvers_for_return(uow, original.key, form.correction)):
         flash(_("You have asked to have the work back."), "done")
         return redirect(back, code=303)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine import Actor, EngineError, InstanceNotActive, InstanceState, Task, TaskNotActive, UnitOfWork
+from engine import Actor, EngineError, InstanceNotActive, Task, TaskNotActive, UnitOfWork
 from workflows.core.errors import N_, DomainError
 
 
@@ -26,7 +26,7 @@ def why_not_work_on(read: UnitOfWork, task: Task, actor: Actor) -> EngineError |
     if task.ended_at is not None:
         return TaskNotActive(task_id=task.id)
     action = "complete" if task.assignee == actor.id else "claim"
-    return read.tasks.refusal(action, task, actor) or _why_paused(read, task)
+    return read.tasks.refusal(action, task, actor) or _why_paused(task)
 
 
 def why_not_release(read: UnitOfWork, task: Task, actor: Actor) -> EngineError | DomainError | None:
@@ -47,7 +47,7 @@ def why_not_reassign(read: UnitOfWork, task: Task, actor: Actor) -> EngineError 
     """Return why a person cannot give their task to a colleague, or None if they can."""
     if task.ended_at is not None:
         return TaskNotActive(task_id=task.id)
-    return read.tasks.refusal("release", task, actor) or _why_paused(read, task)
+    return read.tasks.refusal("release", task, actor) or _why_paused(task)
 
 
 def reassign_task(uow: UnitOfWork, task_id: str, assignee: str, reason: str) -> None:
@@ -65,6 +65,5 @@ def reassign_task(uow: UnitOfWork, task_id: str, assignee: str, reason: str) -> 
         uow.tasks.assign(task_id, assignee, reason=reason)
 
 
-def _why_paused(read: UnitOfWork, task: Task) -> InstanceNotActive | None:
-    instance = read.instances.get_many([task.instance_id])[task.instance_id]
-    return InstanceNotActive(instance_id=instance.id) if instance.state is InstanceState.SUSPENDED else None
+def _why_paused(task: Task) -> InstanceNotActive | None:
+    return InstanceNotActive(instance_id=task.instance_id) if task.is_suspended else None
