@@ -240,6 +240,16 @@ def test_approvers_are_told_of_a_later_correction_and_the_last_can_withdraw(prod
     assert browser(product, HEAD).post(f"/tasks/{task.id}/take-back").status_code == 303
 
 
+def test_an_approver_is_told_when_a_return_voids_the_agreement_and_when_it_is_withdrawn(product):
+    first, second = request(product, "restored", PLANNER, [HEAD, GOVERNOR])
+    answer(product, first)
+    answer(product, second, "return")
+
+    browser(product, GOVERNOR).post(f"/tasks/{second.id}/take-back")
+
+    assert changes_told(product, HEAD, first) == ["restored", "returned"]
+
+
 def test_a_paused_case_offers_no_work_and_says_why(product):
     (task,) = request(product, "paused", PLANNER, [HEAD])
     with product.engine.unit_of_work(SYSTEM) as uow:

@@ -32,6 +32,7 @@ _REMOVAL_TEXTS: Final[Mapping[str, LazyString]] = {
     RequestChange.RETURNED: _l(
         "You agreed at %(task)s, but the request has gone back for changes, so your agreement no longer counts."
     ),
+    RequestChange.RESTORED: _l("The return of the request was withdrawn, so your agreement at %(task)s counts again."),
     RequestChange.CORRECTED: _l("You agreed at %(task)s, and the request has since received a correction."),
 }
 _OFFER_TEXTS: Final[Mapping[str, LazyString]] = {

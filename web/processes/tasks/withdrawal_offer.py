@@ -128,7 +128,7 @@ def _describe_special_case(read: Reading, task: Task, error: EngineError | Domai
     if isinstance(error, NotAuthorized):
         return Refusal(_describe_missing_permission(read, task))
     if open_approvals_of(read, task) and why_not_ask_approvers(read, task, current_user.actor) is None:
-        reason = _("The approvers have started on this request, so only they can give it back.")
+        reason = _("This request is with its approvers, and only they can give it back now.")
         url = url_for("corrections.add", original_kind=OriginalKind.TASK, original_key=task.id)
         return Refusal(
             str(REASONS["instance_suspended"]) if state is InstanceState.SUSPENDED else reason,

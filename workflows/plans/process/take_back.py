@@ -14,7 +14,10 @@ from engine import Actor, EngineError, NotAuthorized, StateConflict, Task, TaskF
 from workflows.core.errors import DomainError
 from workflows.core.form_values import text
 from workflows.core.hooks import Hook
+from workflows.notifications.approvers import notify_approvers
+from workflows.notifications.kinds import RequestChange
 from workflows.organization.approvals.queries import waiting_request_about
+from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.positions.capacities import split_capacity
 from workflows.plans.data_requests.reply_corrections import ask_again, find_first_reply
 from workflows.plans.editions.required_files import GIVE_OPINION_STEP
@@ -69,6 +72,8 @@ def take_back_task(uow: UnitOfWork, task_id: str, reason: str) -> Task:
         with uow.as_system():
             uow.tasks.release(task_id)
         uow.tasks.claim(task_id)
+    if kept.outcome == DecisionOutcome.RETURN:
+        notify_approvers(uow, task, RequestChange.RESTORED)
     if kept.memo:
         save_draft(uow.session, task_id, kept.memo, person_id=uow.actor.id, version=0, force=True, now=uow.now)
     return uow.tasks.get(task_id)

@@ -59,6 +59,7 @@ def reassign_task(uow: UnitOfWork, task_id: str, assignee: str, reason: str) -> 
     """
     task = uow.tasks.hold(task_id)
     if refusal := uow.tasks.refusal("assign", task, uow.actor, assignee=assignee):
+        # The policy names either the person whom it rejects, or the present assignee who is in the actor's way.
         is_about_assignee = refusal.facts.get("assignee") == assignee != task.assignee
         raise CannotDoTask if is_about_assignee else refusal
     if task.assignee != assignee:
