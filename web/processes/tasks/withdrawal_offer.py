@@ -211,7 +211,7 @@ def describe_obstacle(read: Reading, task: Task, error: EngineError | DomainErro
         return str(REASONS[kind])
     acted_at = facts.get("at")
     if not isinstance(acted_at, dt.datetime):
-        return str(_("Only the latest step of a case can be withdrawn, and only if it was completed on its task page."))
+        return str(_("The case has moved on, so this task can no longer be withdrawn."))
     actor_id = str(facts.get("by") or "")
     element = read.deployments.process(task.definition_id).elements.get(str(facts.get("element_id") or ""))
     step = translated(element.name) if element is not None else ""

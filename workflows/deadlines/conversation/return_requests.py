@@ -130,7 +130,7 @@ def give_back(uow: UnitOfWork, task_id: str, request_id: int) -> None:
     sent_id = _sent_task_id(uow, task, asker.id)
     settle_note(uow, task, request)
     if is_approval(uow, task):
-        values, labels = return_answers(uow, task, GIVEN_BACK_REASON)
+        values, labels = return_answers(uow, task)
         complete_task(uow, task, Submission(values=values, outcome=RETURN, comment=GIVEN_BACK_REASON, labels=labels))
     else:
         _reopen_for_asker(uow, task, sent_id, asker)

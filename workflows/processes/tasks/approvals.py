@@ -37,11 +37,11 @@ def is_approval(read: UnitOfWork, task: Task) -> bool:
     )
 
 
-def return_answers(read: UnitOfWork, approval: Task, reason: str) -> tuple[dict[str, object], dict[str, str]]:
-    """Return the values with which an approval's form returns the work, and the label of that outcome by its code."""
+def return_answers(read: UnitOfWork, approval: Task) -> tuple[dict[str, object], dict[str, str]]:
+    """Return the values with which an approval's form returns the work without a remark, and that outcome's label."""
     field = _returning_field(read, approval)
     reason_key = text(mapping(field.get("saanphaen")), "reason") or "comment"
-    return {text(field, "key"): RETURN, reason_key: reason}, {RETURN: _labels_by_outcome(field)[RETURN]}
+    return {text(field, "key"): RETURN, reason_key: None}, {RETURN: _labels_by_outcome(field)[RETURN]}
 
 
 def _can_be_reached_again(process: Process, element_id: str) -> bool:
