@@ -321,7 +321,7 @@ def test_a_sent_draft_stays_sent_and_after_a_return_the_same_bytes_are_no_correc
     assert "งานนี้ยังไม่ได้ส่ง" in story.page(draft, "/take-back").text
     to_the_signature(story)
     for page in (story.page(draft, "/take-back"), story.post(draft, "/take-back", {})):
-        assert "ถอนได้เฉพาะขั้นตอนล่าสุดของเรื่อง" in page.text
+        assert "เรื่องดำเนินการต่อไปแล้ว" in page.text
         assert f"/corrections/completed_task/{draft.id}" in page.text
 
     # The plan's page names the next stage, also after a return.
