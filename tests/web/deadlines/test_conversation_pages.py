@@ -81,12 +81,12 @@ def test_a_superior_gives_time_with_one_button_and_a_second_answer_is_refused(pr
     assert "At the flood" not in above
     assert product.holder(AGENCY).name in governor.get("/notifications", follow_redirects=True).text
 
-    give, decline = html.fromstring(follow_notification(product, GOVERNOR).text).xpath("//*[@data-time-request]//form")
+    (give,) = html.fromstring(follow_notification(product, GOVERNOR).text).xpath("//*[@data-time-request]//form")
     page = governor.post(give.action, dict(give.form_values()), follow_redirects=True)
 
     assert 'data-note="grant"' in page.text
-    for form in (give, decline):
-        assert browser_of(product, HEAD).post(form.action, dict(form.form_values())).status_code == 409
+    for action in (give.action, f"/conversations/{task.id}/decline"):
+        assert browser_of(product, HEAD).post(action, dict(give.form_values())).status_code == 409
     assert "task_note" not in browser_of(product, NESDC).get(f"/clocks/{task.id}").text
 
 
