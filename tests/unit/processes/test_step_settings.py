@@ -278,7 +278,6 @@ def test_random_steps_are_accepted_in_a_plan(errors, number):
     ("process", "step", "side", "offered", "refused"),
     [
         ("provincial-plan", "sign_submission", "before", "draft", "committee_resolution"),
-        ("provincial-plan", "consult", "before", "survey", "draft"),
         ("cluster-plan", "amend", "after", "amend", "draft"),
         ("consultation", "publish_answers", "before", "answer", "plan_meeting"),
     ],
@@ -304,6 +303,13 @@ def test_the_dialog_offers_and_accepts_only_lawful_returns(errors, *, process, s
     with pytest.raises(StepReturnRefused):
         change_step(edit.files, file, edit.step, replace(new, return_to=refused))
     assert returns_for_existing_approval(SelectedStep(drawn, file, edit.step))[0] == refused
+
+
+def test_an_unlawful_return_is_not_recommended():
+    selected = SelectedStep(bundle("provincial-plan"), "provincial-plan.bpmn", "consult")
+
+    assert selected.return_targets(before=True)[0] == "draft"
+    assert next(returns_for_new_approval(selected, before=True)) == CORRECTION
 
 
 @pytest.mark.parametrize("condition", HOLDS)

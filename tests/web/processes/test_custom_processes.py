@@ -293,7 +293,8 @@ def test_a_matter_that_goes_round_twice_has_one_number_and_shows_what_holds_now(
 
     assert all(f"เรื่องที่ {run}<" in page for page in pages)
     assert re.search("data-earlier.*750,000.*ส่งกลับแก้ไข.*data-past.*900,000", pages[-1], re.DOTALL)
-    assert "900,000" not in pages[-1].partition("data-past")[0]
+    assert "900,000 → <strong>750,000" in pages[-1]
+    assert pages[-1].partition("data-past")[0].count("900,000") == 1
     assert re.search(
         "data-matter-standing.*พิจารณา: เห็นชอบ.*data-done-again.*900,000", author.get(first).text, re.DOTALL
     )

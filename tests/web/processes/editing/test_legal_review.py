@@ -50,7 +50,7 @@ def test_a_legal_officer_returns_a_plan_and_then_approves_it(product, tmp_path):
         uow.proposals.propose(draft, revision=uow.drafts.get(draft).revision, note="เพิ่ม")
     proposal = product.browser(SECOND, ADMIN).get(f"/processes/drafts/{draft}").text
     assert f"{VACANT} 76 แห่ง" in proposal
-    assert f"“ลงนามแจ้งไม่ทบทวนแผน” จะไม่ผ่าน “{REVIEW}”" in proposal
+    assert f"จะไม่ผ่าน “{REVIEW}”" not in proposal  # An unchanged plan ends apart, and so bypasses nothing.
     approve(product.engine, draft)
 
     today, person = product.day(), product.holder("province_strategy@TH-50").actor.id
