@@ -248,7 +248,7 @@ def _changed_answers(
         previous = next((entry for entry in earlier if entry.seq < last_seen), earlier[0])
         for value in known_values.results_of_step(step):
             old, new = (mapping(entry.details["variables"]).get(value.name) for entry in (previous, latest))
-            before, now = (", ".join(format_known_value(answer, value)) or "–" for answer in (old, new))
+            before, now = (", ".join(format_known_value(answer, value)) for answer in (old, new))
             if is_file_answer(old) and is_file_answer(new) and old != new:
                 yield ChangedAnswer(value.label, before, _("another file"))
             elif before != now:

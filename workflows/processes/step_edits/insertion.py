@@ -103,7 +103,6 @@ def _add_refusal(writer: StepWriter, approval: str, key: str) -> None:
     end = writer.diagram.insert(templates.REFUSAL_END_FRAGMENT, gateway)
     flow = next(way.id for way in writer.find(gateway).ways if way.target == end)
     writer.diagram.decide(flow, templates.objection_condition(key, templates.REFUSAL_OUTCOME, everyone=False))
-    writer.diagram.rename(flow, templates.REFUSE)
 
 
 def _depends_on_selected_step(selected: SelectedStep, group: str) -> bool:
