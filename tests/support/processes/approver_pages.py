@@ -13,6 +13,9 @@ from web.organization.accounts import service
 from workflows.processes.decision_tasks import SHIPPED_DECISIONS
 from workflows.processes.deploy_rules.outcomes import fields_of
 
+# One position has a task for each member province, so an earlier answer might be about another province.
+_SAME_POSITION_FOR_EACH_ITEM = ("cluster-plan", "record_member_input")
+
 
 class ApproverPages:
     """Writes a text into each long field of the edited task, and looks for it in the approval and after its return."""
@@ -25,7 +28,7 @@ class ApproverPages:
         self._complete = engine.complete
         engine.complete = self._complete_with_texts
         self._texts = {}
-        self._is_decision = (edit.process_id, edit.step) in SHIPPED_DECISIONS
+        self._starts_empty = (edit.process_id, edit.step) in {*SHIPPED_DECISIONS, _SAME_POSITION_FOR_EACH_ITEM}
         self._is_returned = False
         self.approvals_seen = 0
 
@@ -39,7 +42,7 @@ class ApproverPages:
         elif self._is_returned and self._is_edited(task):
             page = self._page(task, person, position)
             typed = {key: "".join(page.xpath("//textarea[@name=$name]/text()", name=f"v:{key}")) for key in self._texts}
-            expected = dict.fromkeys(self._texts, "") if self._is_decision else self._texts
+            expected = dict.fromkeys(self._texts, "") if self._starts_empty else self._texts
             assert {key: text.strip() for key, text in typed.items()} == expected
             self._is_returned = False
 
@@ -51,7 +54,7 @@ class ApproverPages:
         if self._is_edited(task) and not self.approvals_seen:
             with self._engine.reading() as read:
                 fields = list(fields_of(json.loads(read.deployments.form(task.definition_id, task.form_id))))
-            self._is_decision |= any(field["key"] == "outcome" for field in fields)
+            self._starts_empty |= any(field["key"] == "outcome" for field in fields)
             keys = (field["key"] for field in fields if field["type"] == "textarea" and not _is_display_only(field))
             self._texts = {key: f"ข้อความในช่อง {key}" for key in keys}
             answers = {**answers, **self._texts}
