@@ -28,12 +28,12 @@ from workflows.processes.final_steps import Dependent, FinalReason, built_on
 from workflows.processes.tasks.answers import completion_details, submitted_variables
 from workflows.processes.tasks.drafts import draft_authors, save_draft
 
+Variables = Mapping[str, object]
+
 IS_ON_AGENDA: Final[Hook[Callable[[Session, Collection[str]], bool]]] = Hook("is on agenda")
 """Returns whether one of these tasks is on the agenda of a meeting that has not ended."""
 
-DISCARD_OPINIONS: Final[Hook[Callable[[Session, Mapping[str, object], Mapping[str, object]], None]]] = Hook(
-    "discard opinions"
-)
+DISCARD_OPINIONS: Final[Hook[Callable[[Session, Variables, Variables], None]]] = Hook("discard opinions")
 """Deletes an office's written opinions, given the variables and the answers of its task."""
 
 
