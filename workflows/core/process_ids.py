@@ -59,3 +59,6 @@ SHIPPED: Final = (
     *(key for keys in PROCESSES_BY_AREA.values() for key in keys if key not in PLANNING_CYCLE_PROCESSES),
 )
 """Every shipped process, in the order in which they are deployed."""
+
+CLOSE_INTAKE_STEP: Final = ("national-review", "close_intake")
+"""The task that closes a batch of plans for national review, by process and element."""

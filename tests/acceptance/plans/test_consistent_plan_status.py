@@ -125,7 +125,7 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Revi
     shown = [path, listed, *(part(story, address, r"<main.*?</main>", PLANNERS) for address in pages)]
     assert [one for one in shown if words not in one] == []
     assert "2 วัน พ้นกำหนดก่อนงานมาถึง 1 งาน" in part(story, "/deadlines", r"<main.*?</main>")
-    assert "ไม่มีหน่วยใดเกินกำหนด มี 1 งานที่พ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines", r"<main.*?</main>")
+    assert "มี 1 งานที่พ้นกำหนดก่อนงานมาถึง ซึ่งไม่นับว่า" in part(story, "/deadlines", r"<main.*?</main>")
     (cycle,) = set(re.findall(r'href="(/cycles/FY[\w-]+)"', story.browser(NESDC).get("/plans").text))
     counts = part(story, cycle, r'<p class="cluster board-counts.*?</p>')
     assert "เกินกำหนด 2" in counts  # Chiang Mai and the cluster, by their own committees

@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from functools import cached_property
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from lxml import etree
 from sqlalchemy import select
 
 from engine import Element, ElementKind, EventKind, Process, SequenceFlow, link_targets, walk_from
+from workflows.core.process_ids import CLOSE_INTAKE_STEP
 from workflows.deadlines.analytics.sources import DEFINITIONS
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_ONCE_PER_BATCH: Final = ("national-review", "close_intake")
 """A step whose loop is not rework. Each pass concerns different plans, which the diagram cannot show."""
 
 
@@ -45,7 +45,7 @@ class AnalyticsDiagram:
     def _looping_elements(self) -> frozenset[str]:
         graph = self._successors_with_boundaries
         looping = (key for key, after in graph.items() if key in _reachable(graph, after, set()))
-        return frozenset(key for key in looping if (self.process.id, key) != _ONCE_PER_BATCH)
+        return frozenset(key for key in looping if (self.process.id, key) != CLOSE_INTAKE_STEP)
 
     @cached_property
     def waits(self) -> frozenset[str]:

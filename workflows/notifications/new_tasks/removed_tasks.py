@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import SYSTEM, HistoryEntry, HistoryFilter, TaskState
+from workflows.core.process_ids import CLOSE_INTAKE_STEP
 from workflows.notifications.kinds import MessageKind, TaskRemoval
 from workflows.notifications.messages import Notice
 from workflows.notifications.models import Delivery, Notification
@@ -34,7 +35,6 @@ _NOTIFICATION: Final = Notification.__table__.c
 _DELIVERY: Final = Delivery.__table__.c
 _RESULT_KINDS: Final = (str(MessageKind.PLAN_RESULT), str(MessageKind.LEFT_OUT), str(MessageKind.PLAN_PART))
 # The task that closes the intake of plans for national review, and the event that ends it once all plans are in.
-_INTAKE: Final = ("national-review", "close_intake")
 _ALL_HERE: Final = "all_here"
 _MAX_ENTRIES_PER_ACTION: Final = 1_000
 
@@ -141,7 +141,7 @@ def _notified_of_results(
 
 def _intake_closed_automatically(uow: UnitOfWork, task: Task) -> bool:
     """Return whether the task closes the national intake and ended because no plan was missing."""
-    if (task.process_id, task.element_id) != _INTAKE or task.ended_at is None:
+    if (task.process_id, task.element_id) != CLOSE_INTAKE_STEP or task.ended_at is None:
         return False
     until = task.ended_at + dt.timedelta(microseconds=1)
     criteria = HistoryFilter(kinds=("message_received",), since=task.ended_at, until=until)

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
+from workflows.core.process_ids import CLOSE_INTAKE_STEP
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.notifications.new_tasks.unsignable import notify_unsignable_tasks
@@ -34,7 +35,7 @@ _MAX_TASKS_CHECKED: Final = 50
 
 def is_before_any_plan(task: Task) -> bool:
     """Return whether this is the national task that is open from a cycle's first day, even without staff."""
-    return (task.process_id, task.element_id) == ("national-review", "close_intake")
+    return (task.process_id, task.element_id) == CLOSE_INTAKE_STEP
 
 
 def may_be_answered_on_paper(session: Session, task: Task) -> bool:

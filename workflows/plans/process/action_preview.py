@@ -23,6 +23,7 @@ from sqlalchemy import select
 import engine
 from engine import TaskFilter
 from workflows.core.calendar import end_of
+from workflows.core.process_ids import CLOSE_INTAKE_STEP
 from workflows.organization.models import Position, PositionAppointment
 from workflows.organization.roles import unit_of
 from workflows.organization.units import get_unit
@@ -39,7 +40,7 @@ from workflows.plans.models import (
     Observation,
     PlanStep,
 )
-from workflows.plans.rules.steps import ANSWER_REJECTION_STEP, CLOSE_INTAKE_STEP, COLLECTION_CLOSING_STEPS
+from workflows.plans.rules.steps import ANSWER_REJECTION_STEP, COLLECTION_CLOSING_STEPS
 from workflows.plans.schedule.cycles import find_cycle, find_cycle_due, get_cycle
 from workflows.plans.schedule.imposed_dates import last_return, resubmission_deadline
 from workflows.plans.states import CarriedBy, DocumentState, PlanLevel, ReviewStage, StepState

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from workflows.core.calendar import DaysOff
+from workflows.core.process_ids import CLOSE_INTAKE_STEP
 from workflows.plans.states import CycleKind, PlanLevel
 from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR, CALENDAR_NAMES, CalendarStep
 
@@ -62,8 +63,6 @@ STAGES: Final[Mapping[PlanLevel, tuple[PlanStage, ...]]] = {
 }
 BOARD_STAGES: Final = (*_PROVINCE_STAGES[:6], _CLUSTER_STAGES[2], *_PROVINCE_STAGES[6:])
 """The columns of the board: every stage once, in the order of the path."""
-CLOSE_INTAKE_STEP: Final = ("national-review", "close_intake")
-"""The task that closes a batch of plans for national review, by process and element."""
 COLLECTION_CLOSING_STEPS: Final = frozenset(
     {
         ("provincial-plan", "close_collection"),

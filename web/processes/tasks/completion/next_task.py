@@ -18,8 +18,8 @@ from web.core.composition import Reading, present_user
 from web.core.http.url_cache import cached_url_for
 from web.core.permissions.visibility import task_filter
 from web.processes.tasks.return_url import list_from_form
+from workflows.core.process_ids import CLOSE_INTAKE_STEP
 from workflows.plans.commands import CYCLE_PROCESS
-from workflows.plans.rules.steps import CLOSE_INTAKE_STEP
 from workflows.plans.tracking.main_line import is_side_task
 from workflows.processes.claiming import can_work_on
 
