@@ -30,10 +30,10 @@ from workflows.processes.tasks.drafts import draft_authors, save_draft
 
 Variables = Mapping[str, object]
 
-IS_ON_AGENDA: Final[Hook[Callable[[Session, Collection[str]], bool]]] = Hook("is on agenda")
+IS_ON_AGENDA: Final = Hook[Callable[[Session, Collection[str]], bool]]("is on agenda")
 """Returns whether one of these tasks is on the agenda of a meeting that has not ended."""
 
-DISCARD_OPINIONS: Final[Hook[Callable[[Session, Variables, Variables], None]]] = Hook("discard opinions")
+DISCARD_OPINIONS: Final = Hook[Callable[[Session, Variables, Variables], None]]("discard opinions")
 """Deletes an office's written opinions, given the variables and the answers of its task."""
 
 
