@@ -16,6 +16,7 @@ from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, readable_year
 from workflows.budget.ledger.spans import LinkedYear, Spans
 from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
+from workflows.budget.monitoring.year_end.leftover import LeftoverRules
 from workflows.budget.project_changes.queries import readable_changes
 from workflows.core.calendar import day_of
 
@@ -70,6 +71,7 @@ class YearFrame:
     access: BudgetAccess
     project_ledgers: list[YearPosition] = field(default_factory=list, init=False)  # Set by `load_project_years`.
     _ledger: YearPosition | None = field(default=None, init=False)
+    _leftover_rules: LeftoverRules | None = field(default=None, init=False)
     _progress: dict[int, ReportedStatus] | None = field(default=None, init=False)
 
     @property
@@ -138,6 +140,12 @@ class YearFrame:
         if self._ledger is None:
             self._ledger = load_year_position(read.session, self.year.id)
         return self._ledger
+
+    def leftover_rules(self, read: Reading) -> LeftoverRules:
+        """Return what the user can do with the projects' leftover money."""
+        if self._leftover_rules is None:
+            self._leftover_rules = LeftoverRules(read.session, self.access, self.year, self.ledger(read))
+        return self._leftover_rules
 
     def progress(self, read: Reading) -> dict[int, ReportedStatus]:
         """Return each project's reported status, loading the statuses on first use."""

@@ -7,17 +7,20 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple
 
+from engine import NotAuthorized
 from web.budget.layout import YearFrame
 from web.core.composition import Reading
 from web.core.withdrawals.notes import ShownNote
 from workflows.budget.ledger.models import YearProject
+from workflows.core.errors import DomainError
 
 
 class ProjectLink(NamedTuple):
-    """An action in a menu or a row."""
+    """An action in a menu or a row, with the domain's refusal if it is not possible now."""
 
     label: str
     url: str
+    refusal: DomainError | NotAuthorized | None = None
     is_dangerous: bool = False
 
 

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+import datetime as dt
+from collections import Counter
+from dataclasses import dataclass
+
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import NotAuthorized, UnitOfWork
 from workflows.budget.evaluation.models import Evaluation
+from workflows.budget.ledger import follow_up
 from workflows.budget.ledger.command_support import checked_text, log_year_event
 from workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearEnd, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
@@ -14,7 +19,7 @@ from workflows.budget.ledger.spans import load_spans
 from workflows.budget.ledger.states import LedgerAction
 from workflows.budget.monitoring.releases.notifications import notify_of_outdated_release
 from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.recording import append_withdrawals, may_report
+from workflows.budget.monitoring.reports.recording import append_withdrawals
 from workflows.budget.monitoring.reports.status import reports_in_force
 from workflows.budget.monitoring.reports.tasks import lock_report_tasks, update_report_tasks
 from workflows.budget.monitoring.signals.models import Signal, SignalDecision
@@ -33,10 +38,31 @@ class ReportInUse(DomainError):
     )
 
 
-def may_withdraw_report(access: BudgetAccess, year: BudgetYear, project: YearProject, report: ProgressReport) -> bool:
-    """Return whether a user is a planner, or holds the author's position in the office that still owns the project."""
-    is_author = split_capacity(report.capacity)[0] in access.groups
-    return access.may_write(year.unit) or (is_author and may_report(access, year, project))
+class ReportWithdrawals:
+    """Says which reports of a unit one user can withdraw. The number of its queries does not grow with the reports."""
+
+    def __init__(self, session: Session, access: BudgetAccess, unit: str) -> None:
+        self._session = session
+        self._access = access
+        self._unit = unit
+        self._later_work: dict[int, _LaterWork] = {}
+
+    def why_not(self, report: ProgressReport) -> DomainError | NotAuthorized | None:
+        """Return why the user cannot withdraw a report that is in force. Planners always can.
+
+        Anybody else must hold the author's position in the office that still owns the project.
+        """
+        access = self._access
+        if access.may_write(self._unit):
+            return None
+        is_author = split_capacity(report.capacity)[0] in access.groups
+        project = self._session.get_one(YearProject, report.project_id) if is_author else None
+        if project is None or project.owner not in access.offices:
+            message = "Only a report's author and the planning office may withdraw it."
+            return NotAuthorized(message, act="keep_budget", unit=self._unit)
+        if project.id not in self._later_work:
+            self._later_work[project.id] = _load_later_work(self._session, access, project)
+        return ReportInUse() if self._later_work[project.id].builds_on(report) else None
 
 
 def withdraw_report(uow: UnitOfWork, report_id: int, reason: str) -> None:
@@ -47,20 +73,17 @@ def withdraw_report(uow: UnitOfWork, report_id: int, reason: str) -> None:
     """
     session = uow.session
     report = session.get_one(ProgressReport, report_id)
+    follow_up.lock_year_process(uow, report.year_id)
     year = lock_report_tasks(uow, report.year_id)
     project = session.get_one(YearProject, report.project_id, populate_existing=True)
-    access = budget_access_of(uow)
-    if not may_withdraw_report(access, year, project, report):
-        message = "Only a report's author and the planning office may withdraw it."
-        raise NotAuthorized(message, act="keep_budget", unit=year.unit)
-    if not is_report_in_force(session, report):
+    refusal = ReportWithdrawals(session, budget_access_of(uow), year.unit).why_not(report)
+    if not isinstance(refusal, NotAuthorized) and not is_report_in_force(session, report):
         return
-    if not access.may_write(year.unit) and (
-        _is_built_on(session, report, access) or _is_assessed(session, year, report)
-    ):
-        raise ReportInUse
+    if refusal:
+        raise refusal
     reason = checked_text(reason, "reason")
-    append_withdrawals(uow, year.id, [report_id], reason)
+    with follow_up.asking_again(uow, year):
+        append_withdrawals(uow, year.id, [report_id], reason)
     notify_of_outdated_release(uow, year.id, [report_id])
     log_year_event(uow, year.id, LedgerAction.REPORT_WITHDRAWN, " · ".join(filter(None, [project.name, reason])))
     with uow.as_system():
@@ -73,39 +96,49 @@ def is_report_in_force(session: Session, report: ProgressReport) -> bool:
     return session.scalar(query) is not None
 
 
-def _is_built_on(session: Session, report: ProgressReport, access: BudgetAccess) -> bool:
-    span = load_spans(session, [report.year_id]).work.get(report.project_id)
-    year_ids = {year.id: year.year_id for year in span.years} if span else {report.project_id: report.year_id}
-    later_authors = select(ProgressReport.capacity).where(ProgressReport.project_id.in_(year_ids))
-    later_authors = later_authors.where(reports_in_force(set(year_ids.values())), ProgressReport.id > report.id)
-    if any(split_capacity(capacity)[0] not in access.groups for capacity in session.scalars(later_authors)):
-        return True
-    year_end = session.scalar(select(YearEnd).filter_by(year_id=report.year_id).order_by(YearEnd.id.desc()).limit(1))
-    if year_end and not year_end.is_reversal and year_end.recorded_at >= report.recorded_at:
-        return True
-    # A movement that has been reversed adds up to zero.
-    moved = select(func.sum(Movement.amount)).group_by(Movement.source_id, Movement.kind)
-    moved = moved.where(
-        Movement.source_id.in_(select(YearActivity.id).filter_by(project_id=report.project_id)),
-        Movement.recorded_at >= report.recorded_at,
+@dataclass(frozen=True, slots=True)
+class _LaterWork:
+    """The work on a project that builds on all reports before it."""
+
+    last_foreign_report_id: int
+    assessed_at: list[dt.datetime]
+    movements: list[Movement]
+
+    def builds_on(self, report: ProgressReport) -> bool:
+        moved: Counter[tuple[int | None, str]] = Counter()  # A movement that has been reversed adds up to zero.
+        for movement in self.movements:
+            if movement.recorded_at >= report.recorded_at:
+                moved[movement.source_id, movement.kind] += movement.amount
+        is_assessed = any(moment >= report.recorded_at for moment in self.assessed_at)
+        return self.last_foreign_report_id > report.id or is_assessed or any(moved.values())
+
+
+def _load_later_work(session: Session, access: BudgetAccess, project: YearProject) -> _LaterWork:
+    span = load_spans(session, [project.year_id]).work.get(project.id)
+    year_ids = {year.id: year.year_id for year in span.years} if span else {project.id: project.year_id}
+    reports = select(ProgressReport.id, ProgressReport.capacity)
+    reports = reports.where(ProgressReport.project_id.in_(year_ids), reports_in_force(set(year_ids.values())))
+    foreign_ids = [row.id for row in session.execute(reports) if split_capacity(row.capacity)[0] not in access.groups]
+    movements = select(Movement).where(Movement.source_id.in_(select(YearActivity.id).filter_by(project_id=project.id)))
+    return _LaterWork(
+        max(foreign_ids, default=0), _assessment_times(session, project), list(session.scalars(movements))
     )
-    return any(session.scalars(moved))
 
 
-def _is_assessed(session: Session, year: BudgetYear, report: ProgressReport) -> bool:
-    """Return whether an evaluation, a check after completion or a warning's assignment has followed a report."""
-    evaluations = select(Evaluation.id).where(
+def _assessment_times(session: Session, project: YearProject) -> list[dt.datetime]:
+    """Return when the year end, evaluations, checks after completion and assignments of warnings were recorded."""
+    year = session.get_one(BudgetYear, project.year_id)
+    last_decision_id = select(func.max(YearEnd.id)).filter_by(year_id=year.id).correlate(None).scalar_subquery()
+    year_end = select(YearEnd.recorded_at).where(YearEnd.id == last_decision_id, ~YearEnd.is_reversal)
+    evaluations = select(Evaluation.recorded_at).where(
         Evaluation.unit == year.unit,
         Evaluation.first_year <= year.fiscal_year,
         Evaluation.last_year >= year.fiscal_year,
         Evaluation.concluded_on.is_not(None),
-        Evaluation.recorded_at >= report.recorded_at,
     )
-    checks = select(Visit.id).filter_by(project_id=report.project_id, withdrawn=False)
-    checks = checks.where(Visit.check_years.is_not(None), Visit.recorded_at >= report.recorded_at)
-    assigned = select(SignalDecision.item_keys).filter_by(cancelled=False).join(Signal)
-    assigned = assigned.where(
-        Signal.year_id == year.id, SignalDecision.position != "", SignalDecision.recorded_at >= report.recorded_at
-    )
-    is_assigned = any(str(report.project_id) in keys for keys in session.scalars(assigned))
-    return is_assigned or bool(session.scalar(select(evaluations.exists() | checks.exists())))
+    checks = select(Visit.recorded_at).filter_by(project_id=project.id, withdrawn=False)
+    checks = checks.where(Visit.check_years.is_not(None))
+    assignments = select(SignalDecision.recorded_at, SignalDecision.item_keys).filter_by(cancelled=False).join(Signal)
+    assignments = assignments.where(Signal.year_id == year.id, SignalDecision.position != "")
+    assigned_at = [moment for moment, keys in session.execute(assignments) if str(project.id) in keys]
+    return [*assigned_at, *session.scalars(year_end.union_all(evaluations, checks))]

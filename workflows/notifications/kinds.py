@@ -64,8 +64,8 @@ class MessageKind(StrEnum):
     `plan_comment` has `business_key`, `group`, `name` and `about` (the name and UID of the commented object), and
     `note` (the comment). Once it is resolved, `result` is `settled`, or `answered` with the answer in `note`.
 
-    `task_note` has `note_id`, `how` (the kind of note), `by`, `group` and any wanted or granted `day`. Unless it is a
-    question, it adds the task's `name` and `business_key`. It never has the note's text.
+    `task_note` has `note_id`, `how` (the kind of note, or `withdrawn`), `by`, `group` and any wanted or granted `day`.
+    Unless it is a question or withdrawn, it adds the task's `name` and `business_key`. It never has the note's text.
 
     `data_subscription` has `group`, the `subscription`, the `name` of its dataset, and whether the refresh `failed`.
 
@@ -152,6 +152,7 @@ class TaskRemoval(StrEnum):
     WITHDRAWN = "withdrawn"  # nobody has to do it any more
     HANDED_ON = "handed_on"  # reassigned to someone else
     RELEASED = "released"  # released to its candidates
+    CASE_WITHDRAWN = "case_withdrawn"  # the person had completed it, and its case was then withdrawn or cancelled
 
 
 class AccountChangeKind(StrEnum):

@@ -7,7 +7,7 @@ import json
 from collections.abc import Collection
 from typing import Final
 
-from sqlalchemy import ColumnElement, Select, select, update
+from sqlalchemy import ColumnElement, Select, exists, select, update
 from sqlalchemy.orm import Session
 
 from workflows.notifications.models import Delivery, Notification
@@ -20,6 +20,12 @@ WITHDRAWN: Final = "withdrawn"
 _DELIVERY: Final = Delivery.__table__.c
 _NOTIFICATION: Final = Notification.__table__.c
 _IS_UNPACKED: Final = (_DELIVERY.state == str(DeliveryState.WAITING), _DELIVERY.parcel.is_(None))
+HAS_REACHED_RECIPIENT: Final = _NOTIFICATION.read_at.is_not(None) | exists().where(
+    _DELIVERY.person_id == _NOTIFICATION.person_id,
+    _DELIVERY.notification_id == _NOTIFICATION.id,
+    _DELIVERY.state == DeliveryState.SENT,
+)
+"""The SQL condition that a notification was read or sent. Any other can be withdrawn without a word."""
 
 
 def cancel_muted_deliveries(session: Session, person: str, business_key: str, *, now: dt.datetime) -> int:

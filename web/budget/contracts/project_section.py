@@ -11,11 +11,13 @@ from web.budget.layout import YearFrame
 from web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection
 from web.core.composition import Reading
 from web.core.withdrawals.kinds import take_back_url
-from workflows.budget.ledger.balances import BudgetPosition
+from workflows.budget.contracts.commands import (
+    why_not_change_contract,
+    why_not_record_contract,
+    why_not_withdraw_version,
+)
 from workflows.budget.ledger.contracts.values import Contract, Version
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.monitoring.reports.recording import may_report
-from workflows.budget.monitoring.reports.status import accepts_reports
 from workflows.core.money import format_baht
 
 
@@ -24,16 +26,14 @@ def load_project_section(read: Reading, frame: YearFrame, project: YearProject) 
     ledger = frame.ledger(read)
     contracts = ledger.contracts.by_project.get(project.id, [])
     live = [contract for contract in ledger.contracts.in_force(project.id) if not contract.cancelled_on]
-    actions = []
-    position = ledger.projects.get(project.id, BudgetPosition())
-    if accepts_reports(project, position) and may_report(frame.access, frame.year, project):
-        url = url_for("contracts.record", year_id=frame.year.id, project_id=project.id)
-        actions.append(ProjectLink(_("Record a contract"), url))
+    url = url_for("contracts.record", year_id=frame.year.id, project_id=project.id)
+    refusal = why_not_record_contract(frame.access, frame.year.unit, project, ledger)
     linked = (year.contracts for year in frame.project_ledgers)
     return ProjectSection(
         history=[entry for contract in contracts for entry in _history(frame, contract)],
-        actions=actions,
+        actions=[ProjectLink(_("Record a contract"), url, refusal)],
         facts={
+            "record_url": "" if refusal else url,
             "live": [(contract, _live_actions(frame, project, contract)) for contract in live],
             "due_later": ledger.contracts.due_later(project.id, frame.year.fiscal_year, linked),
             "uncovered": [share for share in ledger.contracts.uncovered if share.contract in contracts],
@@ -41,14 +41,7 @@ def load_project_section(read: Reading, frame: YearFrame, project: YearProject) 
     )
 
 
-def _may_edit(frame: YearFrame, contract: Contract) -> bool:
-    return frame.may_write or contract.owner in frame.access.offices
-
-
 def _live_actions(frame: YearFrame, project: YearProject, contract: Contract) -> list[ProjectLink]:
-    if not _may_edit(frame, contract):
-        return []
-
     def form_url(endpoint: str) -> str:
         came_from = project.id if project.id != contract.project_id else None
         return url_for(
@@ -59,32 +52,33 @@ def _live_actions(frame: YearFrame, project: YearProject, contract: Contract) ->
             came_from=came_from,
         )
 
+    refusal = why_not_change_contract(frame.access, frame.year.unit, contract)
     return [
-        ProjectLink(_("Amend the contract"), form_url("contracts.amend")),
-        ProjectLink(_("Cancel the contract"), form_url("contracts.cancel")),
-        _withdrawal(contract),
+        ProjectLink(_("Amend the contract"), form_url("contracts.amend"), refusal),
+        ProjectLink(_("Cancel the contract"), form_url("contracts.cancel"), refusal),
+        _withdrawal(frame, contract, contract.id, _("Withdraw this contract")),
     ]
 
 
-def _withdrawal(contract: Contract) -> ProjectLink:
-    return ProjectLink(_("Withdraw this contract"), take_back_url("contract", contract.id), is_dangerous=True)
+def _withdrawal(frame: YearFrame, contract: Contract, version_id: int, label: str) -> ProjectLink:
+    refusal = why_not_withdraw_version(frame.access, frame.year.unit, contract, version_id)
+    return ProjectLink(label, take_back_url("contract", version_id), refusal, is_dangerous=True)
 
 
 def _history(frame: YearFrame, contract: Contract) -> Iterator[HistoryEntry]:
     for version in () if contract.is_withdrawn else contract.versions:
-        actions = _version_actions(contract, version) if _may_edit(frame, contract) else []
-        yield _entry(contract, version, version.reason, actions)
+        yield _entry(contract, version, version.reason, list(_withdrawals(frame, contract, version)))
     for version_id, reason in contract.withdrawals.items():
         yield _entry(contract, contract.entries[version_id], reason, [], is_withdrawn=True)
 
 
-def _version_actions(contract: Contract, version: Version) -> list[ProjectLink]:
-    """Return the withdrawals of an entry. Of a contract's changes, only the last can be withdrawn."""
-    actions = []
-    if version.id == contract.versions[-1].id != contract.id:
+def _withdrawals(frame: YearFrame, contract: Contract, version: Version) -> Iterator[ProjectLink]:
+    """Yield the withdrawals of a history entry. A corrected signature is both an amendment and the contract itself."""
+    if version.id != contract.id:
         label = _("Withdraw the cancellation") if version.is_cancelled else _("Withdraw the amendment")
-        actions.append(ProjectLink(label, take_back_url("contract", version.id), is_dangerous=True))
-    return actions if version.changed_on else [*actions, _withdrawal(contract)]
+        yield _withdrawal(frame, contract, version.id, label)
+    if not version.changed_on:
+        yield _withdrawal(frame, contract, contract.id, _("Withdraw this contract"))
 
 
 def _entry(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from flask import Blueprint, abort, flash, redirect, request, url_for
+from flask import Blueprint, flash, redirect, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -16,7 +16,8 @@ from web.budget.contracts.forms import AmendContractForm, CancelContractForm, Ne
 from web.budget.contracts.project_section import load_project_section
 from web.budget.layout import load_readable_year
 from web.budget.project_sections import add_project_section
-from web.core.composition import Reading, reading
+from web.core.composition import Reading, current_access, reading
+from web.core.error_pages.refusals import redirect_if_refused
 from web.core.http.downloads import download_sheet
 from web.core.inputs import Query, RecordId, SearchText
 from web.core.permissions import expect
@@ -25,12 +26,9 @@ from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from workflows.budget.contracts import commands
 from workflows.budget.contracts.shares import ProjectContracts
-from workflows.budget.ledger.balances import BudgetPosition
 from workflows.budget.ledger.contracts.values import Contract
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.permissions import readable_project
-from workflows.budget.monitoring.reports.recording import may_report
-from workflows.budget.monitoring.reports.status import accepts_reports
+from workflows.budget.ledger.permissions import BudgetAccess, readable_project
 from workflows.core.money import to_baht
 from workflows.core.spreadsheets import ExportSheet, Value
 from workflows.core.typed_values.numbers import parse_baht
@@ -58,8 +56,11 @@ def record(year_id: int, project_id: int) -> ResponseReturnValue:
     """Record a contract of a funded project."""
     with reading() as read:
         current = _writable_contracts(read, year_id, project_id)
-        if not accepts_reports(current.project, current.ledger.projects.get(project_id, BudgetPosition())):
-            abort(404)
+        refusal = commands.why_not_record_contract(
+            current_access(BudgetAccess), current.unit, current.project, current.ledger
+        )
+        if response := redirect_if_refused(refusal, _project_url(year_id, project_id), keeps_input=False):
+            return response
         form = NewContractForm(current, parse_baht(NewContractQuery().value))
 
     def save(uow: UnitOfWork) -> None:
@@ -133,9 +134,13 @@ def _cells(contract: Contract, years: list[int]) -> list[Value]:
 def _writable_contracts(read: Reading, year_id: int, project_id: int) -> ProjectContracts:
     frame = load_readable_year(read, year_id, require_full_access=False)
     project = readable_project(read.session, frame.year, project_id, frame.access)
-    if not may_report(frame.access, frame.year, project):
-        abort(403)
+    if refusal := frame.access.why_not_report(frame.year.unit, project.owner):
+        raise refusal
     return ProjectContracts(read.session, frame.year, project)
+
+
+def _project_url(year_id: int, project_id: int) -> str:
+    return url_for("budget.project", year_id=year_id, project_id=project_id, _anchor="contracts")
 
 
 def _submit_or_render(
@@ -147,10 +152,15 @@ def _submit_or_render(
 ) -> ResponseReturnValue:
     project = current.project
     action = request.script_root + request.path
-    back = url_for("budget.project", year_id=project.year_id, project_id=project.id, _anchor="contracts")
+    back = _project_url(project.year_id, project.id)
     if (came_from := ReturnQuery().came_from) and came_from in current.year_ids:
         action = f"{action}?came_from={came_from}"
-        back = url_for("budget.project", year_id=current.year_ids[came_from], project_id=came_from, _anchor="contracts")
+        back = _project_url(current.year_ids[came_from], came_from)
+    refusal = (
+        commands.why_not_change_contract(current_access(BudgetAccess), current.unit, contract) if contract else None
+    )
+    if response := redirect_if_refused(refusal, back):
+        return response
     if form.submit(save):
         flash(_("The record is saved."), "done")
         return redirect(back, 303)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, cast
 
 from flask import request
 from flask_babel import gettext as _
@@ -25,17 +25,15 @@ from web.core.task_forms.bound_form import FormError
 from web.core.text.formatting import long_date
 from web.core.text.value_messages import INVALID_AMOUNT
 from web.core.text.years import format_year
-from workflows.budget.ledger.command_support import MAX_TEXT, lock_year
-from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.ledger.follow_up import DOCUMENTS, lock_year_process
+from workflows.budget.ledger.command_support import MAX_TEXT
+from workflows.budget.ledger.errors import BudgetChanged, TotalMismatch
+from workflows.budget.ledger.follow_up import DOCUMENTS
 from workflows.budget.ledger.funds import last_transfer_id
-from workflows.budget.ledger.lines import current_statements
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.ledger.statements import NewLine, NewStatement
 from workflows.budget.ledger.states import StatementKind
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
-from workflows.core.letter_numbers import letter_number_key
 from workflows.core.money import format_baht
 from workflows.core.typed_values.numbers import parse_baht
 from workflows.imports.readers.values.amounts import is_blank_cell
@@ -85,9 +83,7 @@ class EntryForm(Form):
     includes_transfers = Checkbox(INCLUDES_TRANSFERS)
     lines = PastedLines(_l("Further lines"), FurtherLine, required=False)
 
-    # `check` sets the statement as it was typed, and the one to record, which includes any earlier letters.
-    _entered: NewStatement
-    _totals: NewStatement
+    _entered: NewStatement  # Set by `check`.
 
     def __init__(self, read: Reading, year: BudgetYear) -> None:
         from workflows.budget.ledger.typed.manual_entry import entry_rows
@@ -127,55 +123,47 @@ class EntryForm(Form):
 
     @override
     def check(self, read: Reading, /) -> None:
+        from workflows.budget.ledger.typed.manual_entry import statement_to_record, typing_mistakes
+
         lines = [row.with_amount(amount) for row in self.rows if (amount := self._amount(row)) is not None]
-        lines += [NewLine(line.text, line.amount) for line in self.lines]
-        total = sum(line.amount for line in lines)
-        if self.is_letter and not letter_number_key(self.reference):
-            self.add_error("reference", _("Enter the letter's number with its digits."))
-        if self.as_of > day_of(read.now):
-            self.add_error("as_of", _("The document's date cannot be in the future."))
-        if self.in_full and any(row.recorded and row.expected is None for row in self.rows):
-            self.add_error(
-                "in_full", _("Some recorded lines have no full amount. Clear this box and type the amounts.")
-            )
-        elif not lines:
-            self.add_error("in_full", _("Enter an amount for at least one line."))
-        elif self.stated_total not in {None, total}:
-            self.add_error("stated_total", _("The lines add up to %(baht)s baht. Check them.", baht=format_baht(total)))
-        if self.errors:
-            return
-        try:
-            self._build_statement(read, lines)
-        except DomainError as error:
-            self._refuse(error)
-
-    def _build_statement(self, read: Reading, lines: list[NewLine]) -> None:
-        from workflows.budget.ledger.typed.manual_entry import ensure_counted_once, totals_after_letter
-
-        if not self.is_letter and self.revision != self.previous_id:
-            raise BudgetChanged
-        self._entered = self._totals = NewStatement(
+        self._entered = NewStatement(
             self.kind,
             self.as_of,
-            lines,
+            [*lines, *(NewLine(line.text, line.amount) for line in self.lines)],
             reference=self.reference,
             stated_total=self.stated_total,
             supersedes_id=self.corrected.id if self.corrected else None,
             last_movement=self._last_movement(read),
         )
-        if self.corrected:
-            ensure_counted_once(read.session, self.corrected, self._entered)
-        if self.is_letter:
-            self._totals = totals_after_letter(read.session, self.previous, self.rows, self._entered)
+        if self.in_full and any(row.recorded and row.expected is None for row in self.rows):
+            self.add_error(
+                "in_full", _("Some recorded lines have no full amount. Clear this box and type the amounts.")
+            )
+        for mistake in typing_mistakes(self._entered, day_of(read.now)):
+            self.show_refusal(mistake)
+        if self.errors:
+            return
+        if not self.is_letter and self.revision != self.previous_id:
+            self._refuse(BudgetChanged())
+            return
+        try:  # A repeated letter is refused before the form asks to confirm its amounts.
+            statement_to_record(read.session, self.previous, self.rows, self._entered)
+        except DomainError as error:
+            self._refuse(error)
+
+    @override
+    def show_refusal(self, error: DomainError) -> None:
+        if isinstance(error, TotalMismatch):
+            total = format_baht(cast("int", error.facts["total"]))
+            self.add_error("stated_total", _("The lines add up to %(baht)s baht. Check them.", baht=total))
+        else:
+            super().show_refusal(error)
 
     def save(self, uow: UnitOfWork) -> tuple[int, bool]:
         """Record the statement, and return its id and whether it is new."""
-        lock_year_process(uow, self._year_id)
-        lock_year(uow, self._year_id)
-        current = current_statements(uow.session, [self._year_id])[self._year_id].get(self.kind)
-        if (current.id if current else 0) != self.previous_id:
-            raise BudgetChanged
-        recorded, created = record_statement(uow, self._year_id, self._totals)
+        from workflows.budget.ledger.typed.manual_entry import record_typed_statement
+
+        recorded, created = record_typed_statement(uow, self._year_id, self._entered, seen_id=self.previous_id)
         return recorded.id, created
 
     @override

@@ -10,12 +10,10 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from web.budget.layout import YearFrame
-from workflows.budget.ledger.balances import YearPosition
-from workflows.budget.monitoring.project_rows import ProjectSummary
-from workflows.budget.monitoring.reports.recording import may_report
-from workflows.budget.monitoring.reports.status import accepts_reports
+from web.core.composition import Reading
+from workflows.budget.contracts.commands import why_not_record_contract
+from workflows.budget.ledger.models import YearProject
 from workflows.budget.monitoring.visits.commands import Site
-from workflows.budget.monitoring.year_end.commands import has_leftover, may_release_leftover
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,23 +23,23 @@ class ProjectAction:
     endpoint: str
     title: LazyString
     keywords: str
-    applies: Callable[[YearFrame, YearPosition, ProjectSummary], bool]
+    applies: Callable[[Reading, YearFrame, YearProject], bool]
 
 
-def _can_release(frame: YearFrame, ledger: YearPosition, row: ProjectSummary) -> bool:
-    return may_release_leftover(frame.access, frame.year, row.project) and has_leftover(ledger, row.project.id)
+def _can_release(read: Reading, frame: YearFrame, project: YearProject) -> bool:
+    return not frame.leftover_rules(read).why_not_release(project)
 
 
-def _can_visit(frame: YearFrame, _ledger: YearPosition, row: ProjectSummary) -> bool:
-    return Site(frame.year, row.project, frame.access).may_edit()
+def _can_visit(_read: Reading, frame: YearFrame, project: YearProject) -> bool:
+    return Site(frame.year, project, frame.access).may_edit()
 
 
-def _can_contract(frame: YearFrame, _ledger: YearPosition, row: ProjectSummary) -> bool:
-    return may_report(frame.access, frame.year, row.project) and accepts_reports(row.project, row.position)
+def _can_contract(read: Reading, frame: YearFrame, project: YearProject) -> bool:
+    return not why_not_record_contract(frame.access, frame.year.unit, project, frame.ledger(read))
 
 
-def _can_schedule(frame: YearFrame, _ledger: YearPosition, _row: ProjectSummary) -> bool:
-    return frame.access.may_write(frame.year.unit)
+def _can_schedule(_read: Reading, frame: YearFrame, _project: YearProject) -> bool:
+    return frame.may_write
 
 
 PROJECT_ACTIONS: Final = {

@@ -23,7 +23,6 @@ from workflows.budget.ledger.origins import ProjectOrigin
 from workflows.budget.ledger.states import MovementKind, StatementKind
 from workflows.budget.monitoring.project_rows import ProjectSummary
 from workflows.budget.monitoring.public_commitments import Promise
-from workflows.budget.monitoring.year_end.commands import has_leftover, may_release_leftover
 from workflows.core.calendar import day_of
 from workflows.core.money import format_baht
 from workflows.plans.access.visibility import sees_document
@@ -128,13 +127,11 @@ def _movement_entries(read: Reading, frame: YearFrame, project: YearProject) -> 
         if satang and kind == MovementKind.TRANSFER:
             yield _money_entry(day, _("Budget reduced") if satang > 0 else _("Budget increased"), abs(satang))
         elif satang:
-            actions = _release_links(frame, ledger, project) if kind == MovementKind.RELEASE else []
+            actions = [_release_withdrawal(read, frame, project)] if kind == MovementKind.RELEASE else []
             yield _money_entry(day, ACTIONS[kind], satang, actions)
 
 
-def _release_links(frame: YearFrame, ledger: YearPosition, project: YearProject) -> list[ProjectLink]:
-    may_correct = may_release_leftover(frame.access, frame.year, project) and has_leftover(ledger, project.id)
-    if not (may_correct and ledger.projects[project.id].released):
-        return []
+def _release_withdrawal(read: Reading, frame: YearFrame, project: YearProject) -> ProjectLink:
+    refusal = frame.leftover_rules(read).why_not_withdraw(project)
     url = take_back_url("leftover", project.id)
-    return [ProjectLink(_("Withdraw the release of leftover money"), url, is_dangerous=True)]
+    return ProjectLink(_("Withdraw the release of leftover money"), url, refusal, is_dangerous=True)

@@ -35,7 +35,7 @@ from workflows.budget.monitoring.overview import (
 )
 from workflows.budget.monitoring.project_rows import ProjectSummary
 from workflows.budget.monitoring.signals.queries import open_signals, project_warnings
-from workflows.budget.project_changes.proposals import requesting_position
+from workflows.budget.project_changes.proposals import why_not_request_change
 from workflows.core.calendar import day_of
 from workflows.core.money import to_baht
 from workflows.core.spreadsheets import ExportSheet, Value
@@ -61,7 +61,7 @@ def projects(year_id: int) -> str:
         frame = load_readable_year(read, year_id, require_full_access=False)
         table = ProjectTable(read, frame)
         if action_key := ProjectFilters().action_key:
-            return _render_choice(frame, table, action_key)
+            return _render_choice(read, frame, table, action_key)
         page = offset_page("page", len(table.rows))
         signals = open_signals(read.session, [year_id], with_decisions=True)[year_id] if frame.reads_all else []
         warnings = project_warnings(signals, day_of(read.now))
@@ -74,7 +74,7 @@ def projects(year_id: int) -> str:
             budget_warnings=[signal for signal in signals if not signal.count and not signal.is_opportunity],
             target=_national_target(read, frame, table.ledger, own) if own else None,
             differing_control=_differing_control(read, frame, own) if own else None,
-            may_use_leftover=bool(table.ledger.pool.available and requesting_position(frame.year, frame.access)),
+            may_use_leftover=bool(table.ledger.pool.available) and not why_not_request_change(frame.access, frame.year),
             page=page,
         )
 
@@ -111,10 +111,10 @@ def _differing_control(read: Reading, frame: YearFrame, own: UnitMoney) -> UnitM
     return control if overview.comparable_differences else None
 
 
-def _render_choice(frame: YearFrame, table: ProjectTable, action_key: str) -> str:
+def _render_choice(read: Reading, frame: YearFrame, table: ProjectTable, action_key: str) -> str:
     """List the projects to which an action applies, each with a link to its form."""
     action = PROJECT_ACTIONS[action_key]
-    rows = [row for row in table.rows if action.applies(frame, table.ledger, row)]
+    rows = [row for row in table.rows if action.applies(read, frame, row.project)]
     page = offset_page("page", len(rows))
     return render_template(
         "budget/choose_project.html",

@@ -23,7 +23,7 @@ from web.core.withdrawals.views import take_back
 from workflows.budget.ledger.follow_up import DOCUMENTS
 from workflows.budget.ledger.lines import load_statement_lines
 from workflows.budget.ledger.models import Withdrawal
-from workflows.budget.ledger.statements import get_ledger_statement
+from workflows.budget.ledger.statements import get_ledger_statement, why_not_withdraw_statement
 from workflows.budget.ledger.years import activities_of
 
 
@@ -65,6 +65,9 @@ def statement(year_id: int, statement_id: int) -> str:
             activities={activity.id: activity for activity in activities_of(session, year_id).values()},
             current=frame.ledger(read).counted_statements,
             withdrawal=session.scalar(select(Withdrawal).filter_by(statement_id=statement_id)),
+            withdrawal_refusal=why_not_withdraw_statement(
+                session, frame.access, frame.year, frame.ledger(read), statement_id
+            ),
             author=directory().names_of(session, {stored_statement.recorded_by}).get(stored_statement.recorded_by),
             is_document=stored_statement.kind in DOCUMENTS,
         )

@@ -29,7 +29,7 @@ from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.states import ProjectState
 from workflows.budget.ledger.years import activities_of
-from workflows.budget.monitoring.year_end.commands import missing_money
+from workflows.budget.monitoring.year_end.leftover import missing_money
 from workflows.budget.project_changes.compensation import lapsed_contracts
 from workflows.budget.project_changes.projects import BRIEF_TEXT_FIELDS, take_project_snapshot
 from workflows.budget.project_changes.proposals import (

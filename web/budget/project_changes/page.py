@@ -21,7 +21,7 @@ from web.processes.tasks.waiting_block import WaitingBlock, waiting_block
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from workflows.budget.project_changes.approval_routes import position_for_change_step
-from workflows.budget.project_changes.commands import may_manage_change
+from workflows.budget.project_changes.commands import why_not_send_again, why_not_withdraw_change
 from workflows.budget.project_changes.contract import REVISE
 from workflows.budget.project_changes.decisions import CHANGE, change_step_of_task
 from workflows.budget.project_changes.fund_sources import readable_sources
@@ -29,7 +29,7 @@ from workflows.budget.project_changes.models import ProjectChange
 from workflows.budget.project_changes.notifications import SUBJECT
 from workflows.budget.project_changes.projects import find_project
 from workflows.budget.project_changes.queries import change_decisions_by_step, readable_projects
-from workflows.budget.project_changes.values import BODIES, ChangeState, ProjectChangeStep
+from workflows.budget.project_changes.values import BODIES, ProjectChangeStep
 from workflows.organization.approvals.queries import may_read, waiting_request_about
 from workflows.organization.custom_cases import parse_case_key
 from workflows.plans.paper_records.recording import task_request_subject
@@ -55,7 +55,7 @@ class ChangePage:
         # The projects whose leftover money the change uses, each with its amount.
         self.sources = readable_sources(change.proposal, year, access)
         self.decisions = change_decisions_by_step(read.session, change.id)
-        self.may_manage = may_manage_change(change, year, access)
+        self.withdrawal_refusal = why_not_withdraw_change(access, year, change)
         self.reads_scans = may_read(access.groups, year.unit)
         people = {change.recorded_by, *(decision.recorded_by for decision in self.decisions.values())}
         self.names = directory().names_of(read.session, people)
@@ -63,7 +63,7 @@ class ChangePage:
     @property
     def resubmit_url(self) -> str:
         """The form that corrects an unsuccessful request, if the person may use it."""
-        if not self.may_manage or self.change.state in {ChangeState.PENDING, ChangeState.APPLIED}:
+        if why_not_send_again(self.access, self.year, self.change):
             return ""
         project = find_project(self._read.session, self.year.id, self.change.proposal.projects[0].after.uid)
         return url_for(

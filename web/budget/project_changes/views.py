@@ -6,7 +6,7 @@ A change is a request to edit, cancel or fund projects. Its route is the list of
 
 from __future__ import annotations
 
-from flask import Blueprint, abort, flash, redirect, render_template, url_for
+from flask import Blueprint, flash, redirect, render_template, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -19,6 +19,7 @@ from web.budget.project_changes.page import ChangePage
 from web.budget.project_changes.reports import print_changes, print_request
 from web.budget.project_sections import HistoryEntry, ProjectLink, ProjectSection, add_project_section
 from web.core.composition import Reading, reading, transact
+from web.core.error_pages.refusals import redirect_if_refused
 from web.core.forms.confirm_effects import sent_again
 from web.core.http.request_limits import takes_files, takes_long_form
 from web.core.inputs import Code, Parameter, Query, QueryOrAction
@@ -36,7 +37,10 @@ from workflows.budget.project_changes.decisions import change_step_of_task
 from workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
 from workflows.budget.project_changes.fund_sources import readable_sources
 from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.proposals import build_change_proposal, requesting_position
+from workflows.budget.project_changes.proposals import (
+    build_change_proposal,
+    why_not_request_change,
+)
 from workflows.budget.project_changes.values import BODIES, ChangeState, digest
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
@@ -85,7 +89,7 @@ def index(year_id: int) -> str:
             pending_only=pending_only,
             page=page,
             free_funds=load_year_position(read.session, year_id).pool.available,
-            may_request=bool(requesting_position(frame.year, frame.access)),
+            may_request=not why_not_request_change(frame.access, frame.year),
         )
 
 
@@ -99,16 +103,18 @@ def new(year_id: int) -> ResponseReturnValue:
 
     with reading() as read:
         frame = load_readable_year(read, year_id, require_full_access=False)
-        if not requesting_position(frame.year, frame.access):
-            abort(403)
         project_id = int_cursor("project")
         # "again" names an unsuccessful request that this one corrects.
         earlier_id = int_cursor("again")
         project = readable_project(read.session, frame.year, project_id, frame.access) if project_id else None
-        earlier = _load_change_page(read, earlier_id) if earlier_id else None
-        if earlier and not earlier.may_manage:
-            abort(403)
-        form = ChangeForm(read, frame.year, frame.access, project, earlier.change.proposal if earlier else None)
+        earlier = queries.readable_change(read.session, earlier_id, frame.access)[0] if earlier_id else None
+        pending_id = queries.pending_changes(read.session, year_id).get(project.uid) if project else None
+        refusal = why_not_request_change(frame.access, frame.year, pending_id)
+        if earlier:
+            refusal = commands.why_not_send_again(frame.access, frame.year, earlier) or refusal
+        if response := redirect_if_refused(refusal, url_for(".index", year_id=year_id)):
+            return response
+        form = ChangeForm(read, frame.year, frame.access, project, earlier.proposal if earlier else None)
     project_digest = form.seen if form.project_digest is None else form.project_digest
     if form.validate():
         try:
@@ -188,12 +194,11 @@ def _load_change_page(read: Reading, change_id: int) -> ChangePage:
 def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> ProjectSection:
     changes = read.session.scalars(queries.readable_changes(frame.year, frame.access, project.uid)).all()
     history = [_history_entry(change, frame.year.fiscal_year) for change in reversed(changes)]
-    is_pending = any(change.state == ChangeState.PENDING for change in changes)
-    if is_pending or not requesting_position(frame.year, frame.access):
-        return ProjectSection(history)
+    pending_id = next((change.id for change in changes if change.state == ChangeState.PENDING), None)
+    refusal = why_not_request_change(frame.access, frame.year, pending_id)
     url = url_for("project_changes.new", year_id=project.year_id, project=project.id)
-    cover_url = url_for("project_changes.new", year_id=project.year_id, project=project.id, cover=1)
-    return ProjectSection(history, [ProjectLink(_("Request a project change"), url)], {"cover_url": cover_url})
+    cover_url = "" if refusal else url_for("project_changes.new", year_id=project.year_id, project=project.id, cover=1)
+    return ProjectSection(history, [ProjectLink(_("Request a project change"), url, refusal)], {"cover_url": cover_url})
 
 
 def _history_entry(change: ProjectChange, fiscal_year: int) -> HistoryEntry:

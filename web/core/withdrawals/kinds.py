@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import EngineError, UnitOfWork
 from web.core.composition import Reading
+from web.core.error_pages.refusals import refusal_text
 from web.core.withdrawals.notes import shown_notes
 from workflows.core.database.entry_notes.commands import MAX_REASON
 from workflows.core.errors import DomainError
@@ -79,14 +80,20 @@ class Withdrawable:
 
 
 def install_withdrawable_kinds(app: Flask, kinds: Iterable[Withdrawable]) -> None:
-    """Register the kinds of all areas, and let templates link to the page and show notes."""
+    """Register the kinds of all areas, and let templates link to the page and show notes and refusals."""
     app.extensions[_EXTENSION] = {kind.name: kind for kind in kinds}
-    app.jinja_env.globals.update(take_back_url=take_back_url, shown_notes=shown_notes)
+    app.jinja_env.globals.update(take_back_url=take_back_url, shown_notes=shown_notes, refusal_text=refusal_text)
+
+
+def withdrawable_kinds(app: Flask) -> Mapping[str, Withdrawable]:
+    """Return the registered kinds by their names."""
+    kinds: Mapping[str, Withdrawable] = app.extensions[_EXTENSION]
+    return kinds
 
 
 def load_entry(read: Reading, kind: str, entry_id: int) -> Entry:
     """Return an entry that the user may read, or respond with 404."""
-    kinds: Mapping[str, Withdrawable] = current_app.extensions[_EXTENSION]
+    kinds = withdrawable_kinds(current_app)
     if kind not in kinds:
         abort(404)
     return kinds[kind].load(read, entry_id)

@@ -28,6 +28,7 @@ _REMOVAL_TEXTS: Final[Mapping[str, LazyString]] = {
     TaskRemoval.WITHDRAWN: _l("%(task)s was cancelled. No further action is needed."),
     TaskRemoval.HANDED_ON: _l("%(task)s was reassigned. No further action is needed."),
     TaskRemoval.RELEASED: _l("%(task)s was released to its group. Claim it again if you want to continue."),
+    TaskRemoval.CASE_WITHDRAWN: _l("The case in which you completed %(task)s was cancelled."),
 }
 _OFFER_TEXTS: Final[Mapping[str, LazyString]] = {
     OfferState.OPEN: _l("The province %(province)s offers “%(name)s”."),
@@ -219,6 +220,7 @@ def describe_task_note(facts: Mapping[str, object], _unit: str) -> str:
         "answer": _("%(who)s has answered your question about “%(task)s”.", **values),
         "return_request": _("%(who)s asks you to give back the work in “%(task)s”.", **values),
         "return": _("%(who)s has given “%(task)s” back to you.", **values),
+        "withdrawn": _("%(who)s has withdrawn a note or question that you were told of.", **values),
         "refusal": _("%(who)s has declined more time for “%(task)s”.", **values),
     }
     if day:

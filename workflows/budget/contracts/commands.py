@@ -8,32 +8,62 @@ from dataclasses import replace
 
 from sqlalchemy import select
 
-from engine import UnitOfWork
+from engine import NotAuthorized, UnitOfWork
 from workflows.budget.contracts.errors import (
     ContractCancelled,
     DatesOutOfOrder,
     DuplicateContract,
     OwedOutOfRange,
+    ProjectNotFunded,
     SharesMismatch,
 )
 from workflows.budget.contracts.shares import ProjectContracts
+from workflows.budget.ledger import follow_up
+from workflows.budget.ledger.balances import BudgetPosition, YearPosition
 from workflows.budget.ledger.command_support import audit_columns, check_amount, checked_text, lock_year, log_year_event
 from workflows.budget.ledger.contracts.values import Contract, Terms
 from workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, ContractShare, ContractVersion, YearProject
 from workflows.budget.ledger.notifications import announcing_late_figures
+from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from workflows.budget.ledger.states import LedgerAction
 from workflows.budget.monitoring.reports.recording import ensure_may_report, schedule_task_update
+from workflows.budget.monitoring.reports.status import accepts_reports
 from workflows.core.calendar import day_of
 from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.entry_notes.errors import NothingToWithdraw
+from workflows.core.errors import DomainError
+
+
+def why_not_record_contract(
+    access: BudgetAccess, unit: str, project: YearProject, position: YearPosition
+) -> DomainError | NotAuthorized | None:
+    """Return why a user cannot record a contract of a project."""
+    if refusal := access.why_not_report(unit, project.owner):
+        return refusal
+    return None if accepts_reports(project, position.projects.get(project.id, BudgetPosition())) else ProjectNotFunded()
+
+
+def why_not_change_contract(access: BudgetAccess, unit: str, contract: Contract) -> DomainError | NotAuthorized | None:
+    """Return why a user cannot amend or cancel a contract."""
+    return access.why_not_report(unit, contract.owner) or (ContractCancelled() if contract.cancelled_on else None)
+
+
+def why_not_withdraw_version(
+    access: BudgetAccess, unit: str, contract: Contract, version_id: int
+) -> DomainError | NotAuthorized | None:
+    """Return why a user cannot withdraw a contract, one of its amendments or its cancellation."""
+    if refusal := access.why_not_report(unit, contract.owner):
+        return refusal
+    if version_id in contract.withdrawals:
+        return NothingToWithdraw()
+    is_amendment = version_id not in (contract.id, contract.versions[-1].id)
+    return ContractCancelled() if contract.cancelled_on and is_amendment else None
 
 
 def lock_contracts(uow: UnitOfWork, project_id: int) -> ProjectContracts:
     """Lock a project's year and the unit's later ones, check the permission, and return the project's contracts."""
-    project = uow.session.get(YearProject, project_id)
-    if project is None:
-        raise BudgetNotFound(project_id=project_id)
+    project = _get_project(uow, project_id)
     # A compensation also locks the later year first.
     years = [lock_year(uow, year.id) for year in _years_from(uow, project)]
     ensure_may_report(uow, years[-1], [project_id])
@@ -43,6 +73,8 @@ def lock_contracts(uow: UnitOfWork, project_id: int) -> ProjectContracts:
 def record_contract(uow: UnitOfWork, project_id: int, terms: Terms) -> int:
     """Record a contract and return its id."""
     current = lock_contracts(uow, project_id)
+    if refusal := why_not_record_contract(budget_access_of(uow), current.unit, current.project, current.ledger):
+        raise refusal
     terms = replace(terms, shares=terms.shares or current.propose(terms.value, terms.signed_on))
     _check_terms(uow, current, terms, None)
     return _append(uow, current, None, terms, LedgerAction.CONTRACT_RECORDED)
@@ -53,7 +85,7 @@ def amend_contract(
 ) -> int:
     """Change a contract from a day on, and return the version's id. Without a day, this corrects the latest terms."""
     current = lock_contracts(uow, project_id)
-    contract = _open_contract(current, contract_id)
+    contract = _changeable_contract(uow, current, contract_id)
     changed_on = on or contract.versions[-1].changed_on
     shares = terms.shares or current.propose(terms.value, changed_on or terms.signed_on, replaces=contract)
     terms = replace(terms, shares=shares)
@@ -69,7 +101,7 @@ def amend_contract(
 def cancel_contract(uow: UnitOfWork, project_id: int, contract_id: int, owed: int, reason: str, *, on: dt.date) -> int:
     """Reduce a contract's shares to what was paid or is still owed, and return the version's id."""
     current = lock_contracts(uow, project_id)
-    contract = _open_contract(current, contract_id)
+    contract = _changeable_contract(uow, current, contract_id)
     if not (contract.versions[-1].changed_on or contract.terms.signed_on) <= on <= day_of(uow.now):
         raise DatesOutOfOrder(field="changed_on")
     check_amount(owed, "owed")
@@ -83,16 +115,26 @@ def cancel_contract(uow: UnitOfWork, project_id: int, contract_id: int, owed: in
 
 def withdraw_contract_version(uow: UnitOfWork, project_id: int, version_id: int, reason: str) -> None:
     """Mark an amendment or a cancellation as recorded in error, or the whole contract if it is the first version."""
+    year_id = _get_project(uow, project_id).year_id
+    follow_up.lock_year_process(uow, year_id)
     current = lock_contracts(uow, project_id)
-    found = next((contract for contract in current.contracts if version_id in contract.entries), None)
-    if found is None or version_id in found.withdrawals:
+    contract = next((contract for contract in current.contracts if version_id in contract.entries), None)
+    if contract is None:
         raise NothingToWithdraw
-    contract = current.contract(found.id)
-    if contract.cancelled_on and version_id not in (contract.id, contract.versions[-1].id):
-        raise ContractCancelled
+    if refusal := why_not_withdraw_version(budget_access_of(uow), current.unit, contract, version_id):
+        raise refusal
+    contract = current.contract(contract.id)
     reason = note_withdrawal(uow, "contract", version_id, reason).reason
     terms = replace(contract.terms, shares={})
-    _append(uow, current, contract, terms, LedgerAction.CONTRACT_WITHDRAWN, withdraws_id=version_id, reason=reason)
+    with follow_up.asking_again(uow, uow.session.get_one(BudgetYear, year_id)):
+        _append(uow, current, contract, terms, LedgerAction.CONTRACT_WITHDRAWN, withdraws_id=version_id, reason=reason)
+
+
+def _get_project(uow: UnitOfWork, project_id: int) -> YearProject:
+    project = uow.session.get(YearProject, project_id)
+    if project is None:
+        raise BudgetNotFound(project_id=project_id)
+    return project
 
 
 def _years_from(uow: UnitOfWork, project: YearProject) -> list[BudgetYear]:
@@ -102,10 +144,10 @@ def _years_from(uow: UnitOfWork, project: YearProject) -> list[BudgetYear]:
     return list(uow.session.scalars(query.order_by(BudgetYear.fiscal_year.desc())))
 
 
-def _open_contract(current: ProjectContracts, contract_id: int) -> Contract:
+def _changeable_contract(uow: UnitOfWork, current: ProjectContracts, contract_id: int) -> Contract:
     contract = current.contract(contract_id)
-    if contract.cancelled_on:
-        raise ContractCancelled
+    if refusal := why_not_change_contract(budget_access_of(uow), current.unit, contract):
+        raise refusal
     return contract
 
 

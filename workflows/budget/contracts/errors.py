@@ -5,6 +5,13 @@ from __future__ import annotations
 from workflows.core.errors import N_, DomainError
 
 
+class ProjectNotFunded(DomainError):
+    """The project has no budget, or it has been cancelled or dropped."""
+
+    code = "contract_project_not_funded"
+    user_message = N_("This project has no budget in this year. A planner must first record its budget or a change.")
+
+
 class SharesMismatch(DomainError):
     """The shares do not add up to the contract's value."""
 

@@ -43,6 +43,7 @@ class ProjectContracts:
     """A project's contracts, and its funded activities in this and later years."""
 
     def __init__(self, session: Session, year: BudgetYear, project: YearProject) -> None:
+        self.unit = year.unit
         self.project = project
         self.fiscal_years = range(year.fiscal_year, year.fiscal_year + MAX_YEARS)
         linked = load_spans(session, [year.id], all_links=True).linked.get(project.id, ())

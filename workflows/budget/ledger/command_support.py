@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Final
 
-from workflows.budget.ledger.balances import load_year_position
+from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.errors import BudgetNotFound, FundsInUse, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, CheckSchedule, YearActivity, YearEvent
 from workflows.budget.ledger.notifications import announce_statements
@@ -73,6 +73,15 @@ def activity_name(uow: Context, activity_id: int | None) -> str:
     return uow.session.get_one(YearActivity, activity_id).name if activity_id else ""
 
 
+def funds_in_use(before: YearPosition, after: YearPosition) -> FundsInUse | None:
+    """Return the refusal of a change that leaves less money than is reserved or moved."""
+    shortfalls = after.shortfalls or (after.skipped.get(before.basis.kind) if before.basis else None)
+    if not shortfalls:
+        return None
+    activity_id, missing = next(iter(shortfalls.items()))
+    return FundsInUse(name=after.activity_names[activity_id] if activity_id else "", missing=missing)
+
+
 @contextmanager
 def protect_funds_in_use(uow: Context, year_id: int) -> Iterator[None]:
     """Raise `FundsInUse` if the block leaves less money than is reserved or moved. The caller must then roll back.
@@ -80,13 +89,10 @@ def protect_funds_in_use(uow: Context, year_id: int) -> Iterator[None]:
     Otherwise, tell the offices what the block has changed in the act and the allotments.
     """
     before = load_year_position(uow.session, year_id)
-    basis = before.basis
     yield
     after = load_year_position(uow.session, year_id)
-    shortfalls = after.shortfalls or (after.skipped.get(basis.kind) if basis else None)
-    if shortfalls:
-        activity_id, missing = next(iter(shortfalls.items()))
-        raise FundsInUse(name=activity_name(uow, activity_id), missing=missing)
+    if refusal := funds_in_use(before, after):
+        raise refusal
     announce_statements(uow, year_id, before, after)
     if after.settled:
         reschedule_checks(uow, year_id)

@@ -21,6 +21,38 @@ class InvalidEntry(DomainError):
     user_message = N_("An entry is missing, too long or out of range. Correct it and try again.")
 
 
+class LetterNumberMissing(InvalidEntry):
+    """An allotment letter is recognised by the digits of its number, and this number has none."""
+
+    code = "budget_letter_number_missing"
+    fields = ("reference",)
+    user_message = N_("Enter the letter's number with its digits.")
+
+
+class DatedInFuture(InvalidEntry):
+    """A document or its figures are dated after today."""
+
+    code = "budget_dated_in_future"
+    fields = ("as_of",)
+    user_message = N_("The document's date cannot be in the future.")
+
+
+class DatedBeforeYear(InvalidEntry):
+    """Spending or progress is dated before its fiscal year."""
+
+    code = "budget_dated_before_year"
+    fields = ("as_of",)
+    user_message = N_("This date is before the fiscal year begins.")
+
+
+class NoLines(InvalidEntry):
+    """A typed statement has no amount."""
+
+    code = "budget_no_lines"
+    fields = ("in_full",)
+    user_message = N_("Enter an amount for at least one line.")
+
+
 class TotalMismatch(DomainError):
     """The lines do not add up to the total that the document states."""
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Executable, Select, bindparam, exists, select
+from sqlalchemy import ColumnElement, CompoundSelect, Executable, Integer, Select, bindparam, exists, select
 from sqlalchemy.orm import Session, aliased
 
 from workflows.budget.ledger.models import (
@@ -66,8 +66,11 @@ class _Confirmation(NamedTuple):
 @cache
 def statement_is_valid() -> ColumnElement[bool]:
     """Return the condition for statements that are neither withdrawn nor superseded."""
+    return _is_valid_despite(select(Withdrawal.statement_id))
+
+
+def _is_valid_despite(withdrawn: Select[int] | CompoundSelect[int]) -> ColumnElement[bool]:
     later = aliased(LedgerStatement)
-    withdrawn = select(Withdrawal.statement_id)
     superseded = exists().where(later.supersedes_id == LedgerStatement.id, later.id.not_in(withdrawn))
     return LedgerStatement.id.not_in(withdrawn) & ~superseded
 
@@ -90,20 +93,29 @@ def year_is_in_use() -> ColumnElement[bool]:
 
 
 @cache
-def _valid_statements_query() -> Select[LedgerStatement, int]:
+def _valid_statements_query(*, omits_statement: bool) -> Select[LedgerStatement, int]:
+    omitted = select(bindparam("without_statement", type_=Integer))
+    is_valid = (
+        _is_valid_despite(select(Withdrawal.statement_id).union(omitted)) if omits_statement else statement_is_valid()
+    )
     query = select(LedgerStatement, BudgetYear.fiscal_year).join(BudgetYear)
-    query = query.where(LedgerStatement.year_id.in_(bindparam("year_ids", expanding=True)), statement_is_valid())
+    query = query.where(LedgerStatement.year_id.in_(bindparam("year_ids", expanding=True)), is_valid)
     return query.order_by(LedgerStatement.as_of.desc(), LedgerStatement.id.desc())
 
 
-def statements_in_force(session: Session, year_ids: Collection[int]) -> Sequence[LedgerStatement]:
+def statements_in_force(
+    session: Session, year_ids: Collection[int], *, without_statement: int | None = None
+) -> Sequence[LedgerStatement]:
     """Return each year's latest complete statement of each kind and all its partial ones, oldest first.
 
     A spending statement that was replaced after 30 September is included, because the year end rests on it.
+    The statement with the id `without_statement` counts as withdrawn.
     """
     replaced_kinds = set()
     statements = []
-    for statement, fiscal_year in session.execute(_valid_statements_query(), {"year_ids": list(year_ids)}):
+    query = _valid_statements_query(omits_statement=without_statement is not None)
+    values = {"year_ids": list(year_ids), "without_statement": without_statement}
+    for statement, fiscal_year in session.execute(query, values):
         if statement.is_partial:
             statements.append(statement)
         elif (statement.year_id, statement.kind) not in replaced_kinds:

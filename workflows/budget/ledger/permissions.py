@@ -28,9 +28,22 @@ class BudgetAccess(PlanningOfficeAccess):
     @override
     def require_write(self, unit: str) -> None:
         """Raise `NotAuthorized` unless the user may write to a unit's ledger."""
-        if not self.may_write(unit):
-            message = f"Only the planning office of {unit} may change its budget records."
-            raise NotAuthorized(message, act="keep_budget", unit=unit)
+        if refusal := self.why_not_write(unit):
+            raise refusal
+
+    def why_not_write(self, unit: str) -> NotAuthorized | None:
+        """Return the refusal for a user who may not write to a unit's ledger."""
+        if self.may_write(unit):
+            return None
+        message = f"Only the planning office of {unit} may change its budget records."
+        return NotAuthorized(message, act="keep_budget", unit=unit)
+
+    def why_not_report(self, unit: str, owner: str | None) -> NotAuthorized | None:
+        """Return the refusal for a user who is neither a planner nor works in the office that owns a project."""
+        if self.may_write(unit) or owner in self.offices:
+            return None
+        message = "Only a project's owner and the planning office may report on it."
+        return NotAuthorized(message, act="keep_budget", unit=unit)
 
     def years(self) -> ColumnElement[bool]:
         """Return the SQL condition for the years that the user may read in whole or in part."""

@@ -17,12 +17,15 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import UnitOfWork
+from engine import NotAuthorized, UnitOfWork
 from workflows.budget.ledger import follow_up
+from workflows.budget.ledger.balances import YearPosition, load_year_position
+from workflows.budget.ledger.balances.loading import load_budgets
 from workflows.budget.ledger.command_support import (
     audit_columns,
     check_amount,
     checked_text,
+    funds_in_use,
     log_year_event,
     protect_funds_in_use,
     reschedule_checks,
@@ -30,11 +33,14 @@ from workflows.budget.ledger.command_support import (
 )
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry, TotalMismatch
 from workflows.budget.ledger.lines import statement_is_valid
-from workflows.budget.ledger.models import LedgerStatement, StatementLine, Withdrawal
+from workflows.budget.ledger.models import BudgetYear, LedgerStatement, StatementLine, Withdrawal
+from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from workflows.budget.ledger.shares import Shares, append_shares
 from workflows.budget.ledger.states import Expense, LedgerAction, StatementKind
 from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.database.entry_notes.errors import NothingToWithdraw
 from workflows.core.database.ids import is_valid_id
+from workflows.core.errors import DomainError
 
 MAX_LINES: Final = 10_000
 
@@ -159,14 +165,29 @@ def get_ledger_statement(session: Session, year_id: int, statement_id: int) -> L
     return statement
 
 
+def why_not_withdraw_statement(
+    session: Session, access: BudgetAccess, year: BudgetYear, position: YearPosition, statement_id: int
+) -> DomainError | NotAuthorized | None:
+    """Return why a user cannot withdraw a statement. `position` is the year as it is now."""
+    if refusal := access.why_not_write(year.unit):
+        return refusal
+    if session.scalar(select(Withdrawal.id).where(Withdrawal.statement_id == statement_id)):
+        return NothingToWithdraw()
+    return funds_in_use(position, load_budgets(session, [year.id], without_statement=statement_id)[year.id])
+
+
 def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason: str) -> None:
     """Mark a statement as recorded in error, so that the previous one counts again. Repeating this changes nothing."""
     follow_up.lock_year_process(uow, year_id)
     year = writable_year(uow, year_id)
     statement = get_ledger_statement(uow.session, year_id, statement_id)
     reason = checked_text(reason, "reason", required=True)
-    if uow.session.scalar(select(Withdrawal.id).where(Withdrawal.statement_id == statement_id)):
+    position = load_year_position(uow.session, year_id)
+    refusal = why_not_withdraw_statement(uow.session, budget_access_of(uow), year, position, statement_id)
+    if isinstance(refusal, NothingToWithdraw):
         return
+    if refusal:
+        raise refusal
     with follow_up.asking_again(uow, year), protect_funds_in_use(uow, year_id):
         uow.session.add(Withdrawal(**audit_columns(uow, year_id), statement_id=statement_id, reason=reason))
     log_year_event(uow, year_id, LedgerAction.STATEMENT_WITHDRAWN, statement.kind, statement.total)

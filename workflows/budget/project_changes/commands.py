@@ -6,6 +6,8 @@ command locks the process instance first, and then the year.
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from sqlalchemy import func, select
 
 from engine import NotAuthorized, UnitOfWork
@@ -24,14 +26,25 @@ from workflows.budget.project_changes.queries import readable_change
 from workflows.budget.project_changes.values import BODIES, ChangeState, digest
 from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.payloads import dump_payload
+from workflows.core.errors import DomainError
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import split_group
 from workflows.organization.structure.installation_scope import is_external, planner_of
 
 
-def may_manage_change(change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> bool:
-    """Return whether a user may withdraw a change or send it again."""
-    return access.may_write(year.unit) or change.requester in access.groups
+def why_not_withdraw_change(
+    access: BudgetAccess, year: BudgetYear, change: ProjectChange
+) -> DomainError | NotAuthorized | None:
+    """Return why a user cannot withdraw a change."""
+    return _why_not_manage(access, year, change) or (None if change.state == ChangeState.PENDING else ChangeClosed())
+
+
+def why_not_send_again(
+    access: BudgetAccess, year: BudgetYear, change: ProjectChange
+) -> DomainError | NotAuthorized | None:
+    """Return why a user cannot correct a change and send it again. Only an unsuccessful one can be."""
+    is_unsuccessful = change.state not in {ChangeState.PENDING, ChangeState.APPLIED}
+    return _why_not_manage(access, year, change) or (None if is_unsuccessful else ChangeClosed())
 
 
 def send_change(
@@ -45,8 +58,8 @@ def send_change(
     session = uow.session
     access = budget_access_of(uow)
     if replaces:
-        earlier = _lock_managed_change(uow, replaces)
-        if earlier.year_id != request.year_id or earlier.state == ChangeState.PENDING:
+        earlier = _lock_change(uow, replaces, why_not_send_again)
+        if earlier.year_id != request.year_id:
             raise BudgetNotFound(change_id=replaces)
         CHANGE.stop(uow, earlier, "แก้ไขและส่งคำขอใหม่แล้ว")
     year = lock_year(uow, request.year_id)
@@ -82,24 +95,30 @@ def send_change(
 
 def withdraw_change(uow: UnitOfWork, change_id: int, reason: str) -> None:
     """Withdraw a pending change and free its funds."""
-    change = _lock_managed_change(uow, change_id)
-    if change.state != ChangeState.PENDING:
-        raise ChangeClosed
+    change = _lock_change(uow, change_id, why_not_withdraw_change)
     reason = checked_text(reason, "reason", required=True)
     funding.close(uow, change, ChangeState.WITHDRAWN, reason)
-    CHANGE.stop(uow, change, reason)
+    CHANGE.withdraw(uow, change, reason)
     note_withdrawal(uow, "change-request", change_id, reason)
 
 
-def _lock_managed_change(uow: UnitOfWork, change_id: int) -> ProjectChange:
-    """Check that the actor may manage a change, lock its instance and its year, and return it."""
+def _why_not_manage(access: BudgetAccess, year: BudgetYear, change: ProjectChange) -> NotAuthorized | None:
+    if access.may_write(year.unit) or change.requester in access.groups:
+        return None
+    return NotAuthorized("Only the planning office or the requester may do this.", act="change_project")
+
+
+def _lock_change(
+    uow: UnitOfWork, change_id: int, why_not: Callable[[BudgetAccess, BudgetYear, ProjectChange], Exception | None]
+) -> ProjectChange:
+    """Lock a change's instance and its year, and return the change unless `why_not` refuses."""
     access = budget_access_of(uow)
     change, year = readable_change(uow.session, change_id, access)
-    if not may_manage_change(change, year, access):
-        raise NotAuthorized("Only the planning office or the requester may do this.", act="change_project")
     uow.instances.hold(change.instance_id)
     lock_year(uow, year.id)
     uow.session.refresh(change)
+    if refusal := why_not(access, year, change):
+        raise refusal
     return change
 
 

@@ -35,6 +35,7 @@ from workflows.budget.project_changes.values import (
     ProjectSnapshot,
     digest,
 )
+from workflows.core.errors import DomainError
 from workflows.organization.geography import provinces_overlapping
 from workflows.organization.roles import split_group
 from workflows.organization.structure.districts import districts_of
@@ -82,6 +83,20 @@ def requesting_position(year: BudgetYear, access: BudgetAccess) -> str:
     return min((group for group in access.groups if split_group(group)[1] in access.offices), default="")
 
 
+def why_not_request_change(
+    access: BudgetAccess, year: BudgetYear, pending_id: int | None = None
+) -> DomainError | NotAuthorized | None:
+    """Return why a user cannot request a change. `pending_id` is the pending change of the project in question.
+
+    A project has one pending change at most, so that no body decides on values that another change replaces.
+    """
+    if not requesting_position(year, access):
+        return NotAuthorized(
+            "Only the planning office or a project's owner may request a change.", act="change_project"
+        )
+    return ChangePending(change_id=pending_id) if pending_id else None
+
+
 def possible_owner_offices(session: Session, unit: str) -> dict[str, str]:
     """Return the names of the offices that can own a unit's projects, by code."""
     return {office.code: office.name_th for office in units_below(session, provinces_overlapping(unit))}
@@ -99,8 +114,8 @@ def district_codes(unit: str) -> list[str]:
 def build_change_proposal(session: Session, access: BudgetAccess, request: ChangeRequest) -> ProjectChangeProposal:
     """Return the proposal that submitting a request would store, or raise an error if it is invalid."""
     year = readable_year(session, request.year_id, access, require_full_access=False)
-    if not requesting_position(year, access):
-        raise NotAuthorized("Only the planning office or a project's owner may request a change.", act="change_project")
+    if refusal := why_not_request_change(access, year):
+        raise refusal
     builder = _ProposalBuilder(session, year, access)
     differences = tuple(
         difference for difference in map(builder.difference, request.edits) if difference.before != difference.after

@@ -18,7 +18,11 @@ from workflows.deadlines.conversation.errors import (
     TooManyNotes,
 )
 from workflows.deadlines.conversation.models import ENTRY_KIND, CaseFile, CaseNote, NoteKind
-from workflows.deadlines.conversation.notifications import dismiss_note_notifications, notify_of_note
+from workflows.deadlines.conversation.notifications import (
+    dismiss_note_notifications,
+    notify_of_note,
+    notify_of_withdrawal,
+)
 from workflows.deadlines.conversation.permissions import (
     Participant,
     are_colleagues,
@@ -121,7 +125,9 @@ def withdraw_note(uow: UnitOfWork, note_id: int, reason: str) -> None:
     uow.session.refresh(note)  # Another withdrawal may have held the lock.
     if note.is_withdrawn:
         raise NothingToWithdraw
-    settle_note(uow, uow.tasks.get(str(note.task_id)), note)
+    task = uow.tasks.get(str(note.task_id))
+    notify_of_withdrawal(uow, task, note)
+    settle_note(uow, task, note)
     note_withdrawal(uow, ENTRY_KIND, note.id, reason)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
@@ -12,7 +13,7 @@ from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASKS, pa
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.notifications.models import Notification
-from workflows.notifications.muting import dismiss_notifications
+from workflows.notifications.muting import HAS_REACHED_RECIPIENT, dismiss_notifications
 from workflows.organization.positions.capacities import Holder, capacities_of_any, holders_of_any
 
 if TYPE_CHECKING:
@@ -42,6 +43,27 @@ def notify_of_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
             urgent=True,
         )
         for person, position in positions.items()
+    ]
+    notify(uow.session, notices, now=uow.now)
+
+
+def notify_of_withdrawal(uow: UnitOfWork, task: Task, note: CaseNote) -> None:
+    """Tell the people who have read or been sent a note's notification that its author has withdrawn it."""
+    people = {holder.person for holder in _concerned_people(uow, task, note)}
+    key = _notification_key(note)
+    told = select(Notification).where(
+        Notification.person_id.in_(people), Notification.key == key, HAS_REACHED_RECIPIENT
+    )
+    facts = {"note_id": note.id, "how": "withdrawn", "by": note.author, "as": "reader"}
+    notices = [
+        Notice(
+            person_id=notification.person_id,
+            kind=MessageKind.TASK_NOTE,
+            key=f"{key}:withdrawn",
+            facts=facts | {"group": json.loads(notification.facts)["group"]},
+            urgent=True,
+        )
+        for notification in uow.session.scalars(told)
     ]
     notify(uow.session, notices, now=uow.now)
 

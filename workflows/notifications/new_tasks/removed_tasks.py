@@ -1,4 +1,7 @@
-"""Notifies assignees, and candidates who knew of a task, that it is no longer theirs."""
+"""Notifies assignees, and candidates who knew of a task, that it is no longer theirs.
+
+If somebody withdraws a case, the people who completed its earlier tasks are notified too.
+"""
 
 from __future__ import annotations
 
@@ -7,17 +10,17 @@ import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final
 
-from sqlalchemy import Row, exists, or_, select
+from sqlalchemy import Row, select
 from sqlalchemy.orm import Session
 
 import engine
-from engine import SYSTEM, HistoryEntry, HistoryFilter, TaskState
+from engine import SYSTEM, HistoryEntry, HistoryFilter, TaskFilter, TaskState
 from workflows.notifications.kinds import MessageKind, TaskRemoval
 from workflows.notifications.messages import Notice
-from workflows.notifications.models import Delivery, Notification
+from workflows.notifications.models import Notification
+from workflows.notifications.muting import HAS_REACHED_RECIPIENT
 from workflows.notifications.new_tasks.facts import new_task_key
 from workflows.notifications.new_tasks.office_requests import answers_call
-from workflows.notifications.states import DeliveryState
 from workflows.organization.instance_trees import WITHDRAWN_AUDIT_KIND
 from workflows.organization.safeguards.excluded_people import (
     excluded_people,
@@ -31,7 +34,6 @@ RemovedTask = tuple[Row[Any], "Task", Mapping[str, str]]
 """The event, its task, and the task's candidates with their candidate groups."""
 
 _NOTIFICATION: Final = Notification.__table__.c
-_DELIVERY: Final = Delivery.__table__.c
 _RESULT_KINDS: Final = (str(MessageKind.PLAN_RESULT), str(MessageKind.LEFT_OUT), str(MessageKind.PLAN_PART))
 # The task that closes the intake of plans for national review, and the event that ends it once all plans are in.
 _INTAKE: Final = ("national-review", "close_intake")
@@ -59,11 +61,46 @@ def build_removal_notices(
         event, _task, _candidates = removal
         by_action.setdefault((person, event.at, event.actor), []).append(removal)
     already_informed = {*given_new_tasks, *_notified_of_results(uow.session, by_action)}
-    return [
+    notices = [
         _notice(uow, person, group, withdrawals)
         for (person, at, _actor), group in by_action.items()
         if (person, at) not in already_informed
     ]
+    informed = already_informed | {(person, at) for person, at, _actor in by_action}
+    return [*notices, *_notices_of_earlier_work(uow, removals, withdrawals, informed)]
+
+
+def _notices_of_earlier_work(
+    uow: UnitOfWork,
+    removals: Sequence[RemovedTask],
+    withdrawals: Mapping[str, HistoryEntry],
+    informed: Collection[tuple[str, dt.datetime]],
+) -> Iterator[Notice]:
+    """Yield a notice for each person who completed a task of a withdrawn case and does not yet know of its end."""
+    entries = {task.instance_id: withdrawals[task.id] for _event, task, _people in removals if task.id in withdrawals}
+    if not entries:
+        return
+    # The cases of one planning cycle share their root, and each plan has its own business key.
+    cases = {(case.root_id, case.business_key): entries[case.id] for case in uow.instances.get_many(entries).values()}
+    for (root_id, business_key), withdrawal in cases.items():
+        criteria = TaskFilter(root_id=root_id, business_key=business_key, state=TaskState.COMPLETED)
+        tasks = {task.completed_by: task for task in uow.tasks.find(criteria, limit=_MAX_ENTRIES_PER_ACTION)}
+        for person, task in tasks.items():
+            if person and person not in {withdrawal.actor, SYSTEM.id} and (person, withdrawal.at) not in informed:
+                yield Notice(
+                    person_id=person,
+                    kind=MessageKind.TAKEN_BACK,
+                    key=f"withdrawn:{root_id}:{withdrawal.at.isoformat()}",
+                    facts={
+                        "task_id": task.id,
+                        "name": task.name,
+                        "process_id": task.process_id,
+                        "business_key": business_key,
+                        "group": next(iter(task.candidate_groups), ""),
+                        "how": TaskRemoval.CASE_WITHDRAWN,
+                        "reason": withdrawal.details["reason"],
+                    },
+                )
 
 
 def _case_withdrawals(uow: UnitOfWork, removals: Sequence[RemovedTask]) -> dict[str, HistoryEntry]:
@@ -112,15 +149,10 @@ def _affected_people(
 
 def _aware_candidates(session: Session, removals: Sequence[RemovedTask]) -> set[tuple[str, str]]:
     """Return the person and key of each notification of these tasks that was read or sent."""
-    was_sent = exists().where(
-        _DELIVERY.person_id == _NOTIFICATION.person_id,
-        _DELIVERY.notification_id == _NOTIFICATION.id,
-        _DELIVERY.state == DeliveryState.SENT,
-    )
     query = select(_NOTIFICATION.person_id, _NOTIFICATION.key).where(
         _NOTIFICATION.person_id.in_({person for _event, _task, people in removals for person in people}),
         _NOTIFICATION.key.in_({new_task_key(task.id) for _event, task, _people in removals}),
-        or_(_NOTIFICATION.read_at.is_not(None), was_sent),
+        HAS_REACHED_RECIPIENT,
     )
     return {(person, key) for person, key in session.execute(query)}
 

@@ -14,17 +14,18 @@ from sqlalchemy import select
 from engine import SYSTEM, NotAuthorized, UnitOfWork
 from workflows.budget.ledger.command_support import checked_text
 from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.errors import DomainError
 from workflows.organization.models import Unit
 from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.participation.partnerships import offers, tasks
 from workflows.participation.partnerships.command_support import Proof, lock_partnership, record_event, store_proof
-from workflows.participation.partnerships.errors import PartnershipChanged
+from workflows.participation.partnerships.errors import HasDeliveries, PartnershipChanged
 from workflows.participation.partnerships.models import Partnership
 from workflows.participation.partnerships.permissions import access_of
 from workflows.participation.partnerships.process import AGREEMENT, CLOSE, REVISE, SETTLE, SIGN
 from workflows.participation.partnerships.queries import day_text, describe_terms
 from workflows.participation.partnerships.states import SIGNED_STATES, UNSIGNED_STATES, State
-from workflows.participation.partnerships.terms import AgreementTerms, require_no_deliveries, write_terms
+from workflows.participation.partnerships.terms import AgreementTerms, write_terms
 from workflows.plans.paper_records.errors import DateOutOfOrder
 
 AGREEMENT_ENTRY: Final = "partnership"
@@ -150,15 +151,23 @@ def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
     tasks.update_tasks(uow, partnership)
 
 
+def why_not_withdraw(partnership: Partnership) -> DomainError | None:
+    """Return why a planner cannot withdraw a partnership."""
+    if partnership.state not in {*UNSIGNED_STATES, State.ACTIVE}:
+        return PartnershipChanged()
+    deliveries = (delivery for commitment in partnership.commitments for delivery in commitment.deliveries)
+    return None if all(delivery.withdrawn for delivery in deliveries) else HasDeliveries(field="reason")
+
+
 def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
     """Withdraw a proposal, or an agreement that was recorded by mistake. It no longer counts in any total."""
-    partnership = _lock_for_editing(uow, partnership_id, *UNSIGNED_STATES, State.ACTIVE)
-    for commitment in partnership.commitments:
-        require_no_deliveries(commitment, "reason")
+    partnership = _lock_for_editing(uow, partnership_id, *State)
+    if refusal := why_not_withdraw(partnership):
+        raise refusal
     partnership.state = State.WITHDRAWN
     record_event(uow, partnership, "withdrawn", checked_text(reason, "reason", required=True))
     note_withdrawal(uow, AGREEMENT_ENTRY, partnership.id, reason)
-    AGREEMENT.stop(uow, partnership, tasks.TASK_OBSOLETE_REASON)
+    AGREEMENT.withdraw(uow, partnership, reason)
     tasks.update_tasks(uow, partnership)
 
 

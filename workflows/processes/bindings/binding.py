@@ -21,6 +21,7 @@ from workflows.core.database.handler_context import ActorContext
 from workflows.core.thai import shortened
 from workflows.organization.custom_cases import MAX_SUBJECT_LENGTH, case_business_key
 from workflows.organization.geography import clusters
+from workflows.organization.instance_trees import cancel_tree, lock_running_tree
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.organization.units import get_unit
 from workflows.processes.contracts import Action, Contract
@@ -125,6 +126,11 @@ class Binding(Generic[Record]):
     def stop(self, uow: UnitOfWork, record: Record, reason: str) -> None:
         """Cancel a record's instance if it is running. The caller checks the permission."""
         stop_instance(uow, self.instance_id(record), reason)
+
+    def withdraw(self, uow: UnitOfWork, record: Record, reason: str) -> None:
+        """Cancel a record's running instance in the actor's name, so that everybody who worked on it is told why."""
+        if instance_id := self.instance_id(record):
+            cancel_tree(uow, lock_running_tree(uow, instance_id), reason)
 
     def action_of(self, read: UnitOfWork, task: Task) -> Action | None:
         """Return the action of a task. An office's own step, or a task of another process, has none."""

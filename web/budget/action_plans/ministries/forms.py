@@ -27,11 +27,11 @@ from web.organization.approvals.forms import earlier_command, send_for_confirmat
 from workflows.budget.action_plans.ministries.answers import RecordAnswer, answer_history
 from workflows.budget.action_plans.ministries.models import MinistryAnswer
 from workflows.budget.action_plans.ministries.objections import RecordObjection, RecordObjectionWithdrawal
-from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.typed_values.years import parse_year
 from workflows.organization.approvals.commands import Command
 from workflows.organization.models import Unit
+from workflows.organization.structure.calendar_areas import proposed_due_day
 from workflows.plans.content.annual.ranked_list import RankedProject
 from workflows.plans.models import Document
 
@@ -128,9 +128,9 @@ class ObjectionForm(Form):
     dated = Day(_l("Letter date"), within=UNTIL_TODAY)
     file = Upload(_l("Scan of the letter"))
 
-    def __init__(self, read: Reading, *, on_paper: bool) -> None:
+    def __init__(self, read: Reading, unit: str, *, on_paper: bool) -> None:
         earlier = earlier_command(read, RecordObjection)
-        super().__init__({"due_on": day_of(read.now) + _DEFAULT_REPLY_PERIOD})
+        super().__init__({"due_on": proposed_due_day(read.session, unit, read.now, _DEFAULT_REPLY_PERIOD)})
         if not on_paper:
             self.omit("letter", "dated", "file")
         if earlier:

@@ -141,7 +141,7 @@ def raise_objection(document_id: int, agency_plan_id: int) -> FormResponse:
         if waiting := redirect_to_waiting_request(read, *letter_subjects(read.session, [agency_plan_id])):
             return waiting
         on_paper = governor_of(document) not in current_user.actor.groups
-        form = ObjectionForm(read, on_paper=on_paper)
+        form = ObjectionForm(read, document.unit, on_paper=on_paper)
 
     def command() -> RaiseObjection:
         return (RecordObjection if on_paper else RaiseObjection)(

@@ -13,7 +13,7 @@ from web.budget.layout import YearFrame, load_readable_year, load_writable_year
 from web.budget.monitoring.indicators import labels
 from web.budget.monitoring.indicators.forms import ActualForm
 from web.budget.monitoring.indicators.listing import IndicatorQuery, indicators_url
-from web.core.composition import Reading, reading
+from web.core.composition import Reading, current_access, reading
 from web.core.pagination import int_cursor
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route, set_access_heading
@@ -21,6 +21,7 @@ from web.core.permissions.route_guards import signed_in
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.monitoring.actuals import find_indicator, record_actual, recordable_years, year_summaries
 from workflows.budget.monitoring.indicators import IndicatorStatus
+from workflows.data.permissions import DataAccess
 
 blueprint: Final = Blueprint("plan_indicators", __name__, url_prefix="/budget/<int:year_id>/indicators")
 set_access_heading(blueprint, "budget")
@@ -80,5 +81,6 @@ def _render_indicator(read: Reading, frame: YearFrame, row: IndicatorStatus, for
         row=row,
         form=form,
         words=labels,
+        reads_catalogue=current_access(DataAccess).may_read(frame.year.unit),
         summaries=year_summaries(read.session, row),
     )

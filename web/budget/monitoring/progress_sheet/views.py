@@ -14,7 +14,6 @@ from typing import Any, ClassVar, Final, Self
 
 from flask import Blueprint, abort, request, url_for
 from flask_babel import LazyString
-from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -36,7 +35,6 @@ from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.record_forms import Day, Form
 from web.core.text.imports.causes import notices
 from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
-from web.core.text.years import format_year
 from web.imports import flow, pages
 from web.imports.importer import ImportPage, TableImporter
 from web.imports.pages import reasons_workbook
@@ -208,12 +206,9 @@ class SheetImporter(TableImporter):
         """Return the date field, the review, and whether a confirmation is missing."""
         form, answers = self._read_answers(read, stored)
         review = imports.build_sheet_preview(read.session, stored, answers)
-        if form.is_submitted and review.has_figures and fiscal_year(answers.as_of) < self.fiscal_year:
-            form.add_error(
-                "as_of",
-                _("This date is before fiscal year %(year)s begins.", year=format_year(self.fiscal_year)),
-            )
-        return form, review, form.is_submitted and bool(review.doubts) and answers.confirmed != review.fingerprint
+        if form.is_submitted and (refusal := imports.why_not_import_sheet(review, day_of(read.now))):
+            form.show_refusal(refusal)
+        return form, review, form.is_submitted and review.is_unconfirmed
 
     def accepts(self, read: Reading, stored: StoredImport) -> bool:
         """Validate the preview's form, which `apply` or the next `preview` then uses."""

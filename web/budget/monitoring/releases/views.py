@@ -22,7 +22,7 @@ from web.core.permissions.access_expectations import describe_route, set_access_
 from web.core.permissions.route_guards import signed_in
 from web.core.withdrawals.views import take_back
 from workflows.budget.ledger.errors import BudgetChanged, ImpossibleFigures
-from workflows.budget.monitoring.releases.commands import publish_year_progress
+from workflows.budget.monitoring.releases.commands import publish_year_progress, why_not_publish
 from workflows.budget.monitoring.releases.preview import build_snapshot
 from workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
 from workflows.budget.monitoring.visits.queries import approved_photos
@@ -97,6 +97,7 @@ def _render_preview(year_id: int, *, outdated: bool = False) -> str:
             disputed=[project for project in snapshot.projects if project.id in disputed_ids],
             current=current,
             is_public=released == snapshot,
+            may_release=not why_not_publish(frame.access, frame.year, snapshot, frame.ledger(read)),
             baseline=baseline,
             projects=page.slice(listed),
             removed=snapshot.removed_projects(released),

@@ -24,7 +24,7 @@ from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.states import Milestone, ReportSource
 from workflows.budget.monitoring.reports.status import REPORT_ORDER, reports_in_force
 from workflows.budget.monitoring.spending_history import SpendingEvent, spending_history
-from workflows.budget.report_withdrawal import may_withdraw_report
+from workflows.budget.report_withdrawal import ReportWithdrawals
 
 
 def load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> ProjectSection:
@@ -58,6 +58,7 @@ def _history(read: Reading, frame: YearFrame, project: YearProject) -> Iterator[
             yield _with_figures(HistoryEntry("spending", event.as_of, "", source), event, frame)
     names = directory().names_of(read.session, {report.recorded_by for report, _is_in_force in rows})
     notes = shown_notes("report", [report.id for report, is_in_force in rows if not is_in_force])
+    withdrawals = ReportWithdrawals(read.session, frame.access, frame.year.unit)
     for report, is_in_force in rows:
         other_year = other_years.get(report.project_id)
         year_name = format_fiscal_year(other_year.fiscal_year) if other_year else ""
@@ -67,12 +68,13 @@ def _history(read: Reading, frame: YearFrame, project: YearProject) -> Iterator[
             title = entry.title or _("Progress report")
             yield replace(entry, title=title, is_withdrawn=True, withdrawal_notes=notes.get(report.id, ()))
             continue
-        withdrawal = ProjectLink(_("Withdraw this report"), take_back_url("report", report.id), is_dangerous=True)
+        url = take_back_url("report", report.id)
+        withdrawal = ProjectLink(_("Withdraw this report"), url, withdrawals.why_not(report), is_dangerous=True)
         entry = replace(
             entry,
             lines=list(_lines(report)),
             status=(_("Reported after the deadline"), "due") if report.after_due else None,
-            actions=[withdrawal] if may_withdraw_report(frame.access, frame.year, project, report) else [],
+            actions=[withdrawal],
         )
         yield _with_figures(entry, figures.get(report.id) or _stated_figures(report), frame)
 

@@ -18,7 +18,7 @@ from web.core.task_forms.date_limits import TODAY
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.signals import commands
 from workflows.budget.monitoring.signals.models import Signal
-from workflows.core.calendar import day_of
+from workflows.organization.structure.calendar_areas import proposed_due_day
 from workflows.organization.structure.installation_scope import planner_of
 
 _WITHIN_A_YEAR: Final = {"earliest": {"day": TODAY, "days": 1}, "latest": limit_years_from_today(1)}
@@ -57,13 +57,14 @@ class DecisionForm(Form):
 
     def __init__(self, read: Reading, signal: Signal) -> None:
         self.action = SignalQuery().action or "assign"
+        unit = read.session.get_one(BudgetYear, signal.year_id).unit
         recipients = {"planners": _("The planning office")}
-        if request.method == "POST" or _has_owners(read, signal):
+        if request.method == "POST" or _has_owners(read, unit, signal):
             owners = _("Each project's owner, or the planning office if it has no account")
             recipients = {commands.OWNERS: owners, **recipients}
-        today = day_of(read.now)
-        week = dt.timedelta(weeks=1)
-        super().__init__({"to": next(iter(recipients)), "due_on": today + 2 * week, "until": today + 4 * week})
+        due_on = proposed_due_day(read.session, unit, read.now, dt.timedelta(weeks=2))
+        until = proposed_due_day(read.session, unit, read.now, dt.timedelta(weeks=4))
+        super().__init__({"to": next(iter(recipients)), "due_on": due_on, "until": until})
         self.change("to", choices=recipients)
         self.change("topic", choices={item.key: item.name for item in signal.items})
         self.omit(*(self.fields.keys() - _FIELDS_BY_ACTION[self.action]))
@@ -81,9 +82,8 @@ class DecisionForm(Form):
             commands.postpone_or_dismiss(uow, year_id, signal_id, self.reason, self.until)
 
 
-def _has_owners(read: Reading, signal: Signal) -> bool:
+def _has_owners(read: Reading, unit: str, signal: Signal) -> bool:
     """Return whether a warning's task could go to a project's own office instead of the planners."""
-    unit = read.session.get_one(BudgetYear, signal.year_id).unit
     positions = commands.item_keys_by_assignee(
         read.session, unit, [item for item in signal.items if item.active], read.now
     )

@@ -36,7 +36,7 @@ from workflows.budget.monitoring.signals.commands import WARNING
 from workflows.budget.monitoring.signals.models import Signal, SignalItem
 from workflows.budget.monitoring.signals.states import ACTIVE, ANSWERED_BY_REPORT, UNIT, SignalState, WarningRule
 from workflows.budget.monitoring.signals.summary import item_states
-from workflows.budget.monitoring.signals.withdrawal import may_withdraw_decision
+from workflows.budget.monitoring.signals.withdrawal import why_not_withdraw_decision
 from workflows.core.calendar import day_of
 from workflows.organization.positions.titles import position_titles
 
@@ -88,11 +88,11 @@ def _render_signal(year_id: int, signal_id: int, form: DecisionForm | None = Non
         states = item_states(signal, day_of(read.now))
         page = offset_page("page", len(signal.items), size=20)
         items = sorted(_largest_first(signal), key=lambda item: (not item.active, states.get(item) != signal.state))
-        running = [
-            decision
+        tasks = {
+            decision.id: read.tasks.find(TaskFilter(instance_id=str(decision.process_instance_id)))
             for decision in signal.decisions
             if decision.state == SignalState.ASSIGNED and not decision.cancelled
-        ]
+        }
         offered = (
             ["assign", "postpone", "dismiss"] if {SignalState.OPEN, SignalState.DONE} & set(states.values()) else []
         )
@@ -110,19 +110,15 @@ def _render_signal(year_id: int, signal_id: int, form: DecisionForm | None = Non
             query=SignalQuery(),
             uids=_fundable_uids(read, signal, frame.year),
             may_decide=commands.is_planner_or_leader(frame.access, frame.year.unit),
-            withdrawable=[
-                decision
+            withdrawal_refusals={
+                decision.id: why_not_withdraw_decision(
+                    frame.access, present_user().actor.id, frame.year.unit, decision, tasks.get(decision.id, ())
+                )
                 for decision in signal.decisions
-                if not decision.cancelled
-                and decision.state != SignalState.DONE
-                and may_withdraw_decision(frame.access, present_user().actor.id, decision)
-            ],
+            },
             actions={key: _ACTIONS[key] for key in offered},
             form=form or DecisionForm(read, signal),
-            tasks={
-                decision.id: read.tasks.find(TaskFilter(instance_id=str(decision.process_instance_id)))
-                for decision in running
-            },
+            tasks=tasks,
             names=directory().names_of(
                 session,
                 {

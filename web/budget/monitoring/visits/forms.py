@@ -30,6 +30,7 @@ from workflows.budget.monitoring.visits.models import Visit
 from workflows.budget.monitoring.visits.photos import MAX_CAPTION
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
+from workflows.organization.structure.calendar_areas import proposed_due_day
 
 
 class VisitFields(Form):
@@ -106,8 +107,8 @@ class FollowUpForm(Form):
     reason = LongText(_l("What the owner must do"), limit=2000)
     due_on = Day(_l("Due date"), within={"earliest": {"day": TODAY, "days": 1}, "latest": limit_years_from_today(1)})
 
-    def __init__(self, read: Reading) -> None:
-        super().__init__({"due_on": day_of(read.now) + dt.timedelta(weeks=2)})
+    def __init__(self, read: Reading, unit: str) -> None:
+        super().__init__({"due_on": proposed_due_day(read.session, unit, read.now, dt.timedelta(weeks=2))})
 
 
 class PhotoForm(Form):

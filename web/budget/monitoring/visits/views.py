@@ -109,8 +109,8 @@ def correct(year_id: int, visit_id: int) -> Response | tuple[str, int]:
 def follow_up(year_id: int, visit_id: int) -> Response | tuple[str, int]:
     """Turn a finding into a task."""
     with reading() as read:
-        _load_editable_visit(read, year_id, visit_id)
-        form = FollowUpForm(read)
+        site, _visit = _load_editable_visit(read, year_id, visit_id)
+        form = FollowUpForm(read, site.year.unit)
     if form.submit(lambda uow: commands.assign_follow_up(uow, year_id, visit_id, form.reason, form.due_on)):
         return _redirect_to_visit(year_id, visit_id, _("The follow-up task is assigned."))
     return _render_visit(year_id, visit_id, form), form.status
@@ -265,7 +265,7 @@ def _render_visit(
             site,
             visit=visit,
             may_edit=site.may_edit(visit),
-            form=form or FollowUpForm(read),
+            form=form or FollowUpForm(read, site.year.unit),
             photo_forms=photo_forms | (refused_photos or {}),
             refusals=[{"html_id": "photos", "message": message} for message in refusals],
             names=directory().names_of(read.session, {person for person in people if person}),

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Sequence
 
-from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -20,6 +20,7 @@ from web.budget.layout import YearFrame, load_readable_year, load_writable_year
 from web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm
 from web.budget.project_sections import ProjectLink, ProjectSection, add_project_section
 from web.core.composition import Reading, current_access, reading, transact
+from web.core.error_pages.refusals import redirect_if_refused
 from web.core.error_pages.user_messages import user_message
 from web.core.http.request_limits import takes_long_form
 from web.core.inputs import Action, Button, Code
@@ -32,7 +33,7 @@ from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.core.text.value_messages import INVALID_AMOUNT
 from web.core.withdrawals.views import take_back
-from workflows.budget.ledger.balances import YearPosition, load_year_position
+from workflows.budget.ledger.balances import YearPosition
 from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.command_support import checked_text
 from workflows.budget.ledger.follow_up import RECORD_YEAR_END, REVIEW_AMOUNTS, REVIEW_YEAR_END, requested_step
@@ -41,7 +42,8 @@ from workflows.budget.ledger.permissions import BudgetAccess, readable_project
 from workflows.budget.monitoring.project_rows import project_rows
 from workflows.budget.monitoring.reports.queries import count_offices_owing_figures
 from workflows.budget.monitoring.year_end import commands
-from workflows.budget.monitoring.year_end.errors import FiguresDisagree
+from workflows.budget.monitoring.year_end.errors import NoLeftover
+from workflows.budget.monitoring.year_end.leftover import is_releasable, recoverable_leftover
 from workflows.budget.monitoring.year_end.review import excess_compensations
 from workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision, SettlementRow
 from workflows.budget.project_changes.compensation import compensation_options
@@ -160,7 +162,11 @@ def settle(year_id: int) -> ResponseReturnValue:
 def extend(year_id: int) -> ResponseReturnValue:
     """Record the Finance Ministry's agreement to a longer carry-over."""
     with reading() as read:
-        form = ExtensionForm(read, load_writable_year(read, year_id).year)
+        frame = load_writable_year(read, year_id)
+        refusal = commands.why_not_extend_carry_over(frame.access, frame.year, day_of(read.now))
+        if response := redirect_if_refused(refusal, url_for(".show", year_id=year_id)):
+            return response
+        form = ExtensionForm(read, frame.year)
     return _submit_or_render(
         form,
         lambda uow: commands.extend_carry_over(uow, year_id, form.until, form.reason),
@@ -186,20 +192,18 @@ def release(year_id: int, project_id: int) -> ResponseReturnValue:
     with reading() as read:
         frame = load_readable_year(read, year_id, require_full_access=False)
         project = readable_project(read.session, frame.year, project_id, frame.access)
-        if not commands.may_release_leftover(frame.access, frame.year, project):
-            abort(403)
-        position = load_year_position(read.session, year_id)
+        back_url = url_for("budget.project", year_id=year_id, project_id=project_id)
+        if response := redirect_if_refused(frame.leftover_rules(read).why_not_change(project), back_url):
+            return response
+        position = frame.ledger(read)
         activities = _releasable(_activities(read, project), position)
-        if not activities and project_id in position.disputed_projects:
-            flash(user_message(FiguresDisagree()), "late")
-            return redirect(url_for("budget.project", year_id=year_id, project_id=project_id), 303)
-        recoverable = commands.recoverable_leftover(position, project_id)
+        recoverable = recoverable_leftover(position, project_id)
         form = LeftoverForm(year_id, position, activities, recoverable)
     hint = _("Release money that the same work does not need. To do less work, request a change.")
     return _submit_or_render(
         form,
         lambda uow: commands.release_leftover(uow, year_id, form.totals(), form.values["reason"]),
-        url_for("budget.project", year_id=year_id, project_id=project_id),
+        back_url,
         _("Recover leftover money") if recoverable else _("Release leftover money"),
         project.name if recoverable else f"{project.name} · {hint}",
     )
@@ -221,23 +225,25 @@ def _submit_or_render(
 
 def _render_year_end(read: Reading, frame: YearFrame, form: YearEndForm) -> str:
     year = frame.year
+    position = form.settlement.position
     names = select(YearActivity.id, YearActivity.name, YearActivity.project_id, YearProject.name.label("project"))
     names = names.join(YearProject).where(YearActivity.year_id == year.id)
     activities = {row.id: row for row in read.session.execute(names)}
-    projects = project_rows(read.session, frame.access.projects(year), form.settlement.position, frame.progress(read))
+    projects = project_rows(read.session, frame.access.projects(year), position, frame.progress(read))
     return render_template(
         "monitoring/year_end/show.html",
         frame=frame,
         tab="year_end.show",
         form=form,
+        settle_refusal=commands.why_not_settle_year(frame.access, year, position),
+        extension_refusal=commands.why_not_extend_carry_over(frame.access, year, day_of(read.now)),
+        withdrawal_refusal=commands.why_not_withdraw_year_end(read.session, frame.access, year, position),
         names=activities,
         repeated_names={name for name, count in Counter(row.name for row in activities.values()).items() if count > 1},
         statuses={row.project.id: row.status for row in projects},
-        open_reports=count_offices_owing_figures(
-            read.session, year.id, form.settlement.position, [row.project for row in projects]
-        ),
-        money=budget_breakdown(form.settlement.position),
-        excess_compensations=excess_compensations(read.session, year, form.settlement.position),
+        open_reports=count_offices_owing_figures(read.session, year.id, position, [row.project for row in projects]),
+        money=budget_breakdown(position),
+        excess_compensations=excess_compensations(read.session, year, position),
         compensation=compensation_options(read.session, year, frame.access, day_of(read.now)),
     )
 
@@ -247,17 +253,17 @@ def _activities(read: Reading, project: YearProject) -> Sequence[YearActivity]:
 
 
 def _releasable(activities: Sequence[YearActivity], position: YearPosition) -> list[YearActivity]:
-    return [activity for activity in activities if commands.is_releasable(position.activity_or_pool(activity.id))]
+    return [activity for activity in activities if is_releasable(position.activity_or_pool(activity.id))]
 
 
 def _load_project_section(read: Reading, frame: YearFrame, project: YearProject) -> ProjectSection:
     position = frame.ledger(read)
-    may_release = commands.may_release_leftover(frame.access, frame.year, project) and not position.settled
-    recoverable = sum(commands.recoverable_leftover(position, project.id).values()) if may_release else 0
-    actions = []
-    if may_release and commands.has_leftover(position, project.id):
-        url = url_for("year_end.release", year_id=frame.year.id, project_id=project.id)
-        actions.append(ProjectLink(_("Release leftover money"), url))
+    rules = frame.leftover_rules(read)
+    recoverable = 0 if rules.why_not_change(project) else sum(recoverable_leftover(position, project.id).values())
+    url = url_for("year_end.release", year_id=frame.year.id, project_id=project.id)
+    refusal = rules.why_not_release(project)
+    # Most projects have no leftover, and nobody looks for the action there.
+    actions = [] if isinstance(refusal, NoLeftover) else [ProjectLink(_("Release leftover money"), url, refusal)]
     lapsed = {
         activity_id: satang
         for activity_id in position.project_activities.get(project.id, ())

@@ -52,10 +52,15 @@ def load_year_positions(
     return years
 
 
-def load_budgets(session: Session, year_ids: Collection[int], *, all_sheets: bool = True) -> dict[int, YearPosition]:
+def load_budgets(
+    session: Session, year_ids: Collection[int], *, all_sheets: bool = True, without_statement: int | None = None
+) -> dict[int, YearPosition]:
     """Return positions that have their budgets and all dated facts, but neither recalls nor spending yet."""
     session.flush()
-    years = _read_statements(session, year_ids, all_sheets=all_sheets)
+    statements = statements_in_force(session, year_ids, without_statement=without_statement)
+    years = _read_statements(
+        session, year_ids, statements if all_sheets else _without_restated_sheets(session, statements)
+    )
     _read_activities(session, years)
     values = {"year_ids": list(year_ids)}
     for year_id, activity_id, amount in session.execute(_reservations_query(), values):
@@ -106,10 +111,9 @@ def _reports_query() -> Executable:
     return query.where(ReportedSpending.year_id.in_(bindparam("year_ids", expanding=True)))
 
 
-def _read_statements(session: Session, year_ids: Collection[int], *, all_sheets: bool) -> dict[int, YearPosition]:
-    statements = statements_in_force(session, year_ids)
-    if not all_sheets:
-        statements = _without_restated_sheets(session, statements)
+def _read_statements(
+    session: Session, year_ids: Collection[int], statements: Sequence[LedgerStatement]
+) -> dict[int, YearPosition]:
     lines = assigned_lines(session, statements)
     years = {year_id: YearPosition({}, {}) for year_id in year_ids}
     for statement in statements:

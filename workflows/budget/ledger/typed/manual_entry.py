@@ -8,20 +8,31 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from sqlalchemy.orm import Session
 
+from engine import UnitOfWork
 from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.errors import AlreadyRecorded, InvalidEntry, TotalMismatch
-from workflows.budget.ledger.follow_up import DOCUMENTS
+from workflows.budget.ledger.command_support import writable_year
+from workflows.budget.ledger.errors import (
+    AlreadyRecorded,
+    BudgetChanged,
+    DatedInFuture,
+    LetterNumberMissing,
+    NoLines,
+    TotalMismatch,
+)
+from workflows.budget.ledger.follow_up import DOCUMENTS, lock_year_process
 from workflows.budget.ledger.lines import AssignedLine
 from workflows.budget.ledger.models import LedgerStatement
-from workflows.budget.ledger.statements import NewLine, NewStatement
+from workflows.budget.ledger.statements import NewLine, NewStatement, RecordedStatement, record_statement
 from workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome, StatementKind
 from workflows.budget.ledger.typed.repeated_letters import repeats_counted_letter
 from workflows.budget.ledger.years import activities_of
+from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
 from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
 from workflows.core.letter_numbers import letter_number_key
 from workflows.core.money import is_implausible
@@ -112,18 +123,52 @@ def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[Led
     return position.statements.get(kind), list(rows.values())
 
 
-def totals_after_letter(
-    session: Session, previous: LedgerStatement | None, rows: Sequence[EntryRow], letter: NewStatement
+def typing_mistakes(typed: NewStatement, today: dt.date) -> Iterator[DomainError]:
+    """Yield all that is wrong with a typed statement itself, so that a form can show it at once."""
+    if _is_letter(typed) and not letter_number_key(typed.reference):
+        yield LetterNumberMissing()
+    if typed.as_of > today:
+        yield DatedInFuture()
+    total = sum(line.amount for line in typed.lines)
+    if not typed.lines:
+        yield NoLines()
+    elif typed.stated_total not in {None, total}:
+        yield TotalMismatch(field="stated_total", total=total, stated=typed.stated_total)
+
+
+def record_typed_statement(uow: UnitOfWork, year_id: int, typed: NewStatement, *, seen_id: int) -> RecordedStatement:
+    """Record a typed statement. An allotment letter adds to the earlier ones, unless it supersedes their totals.
+
+    `seen_id` is the id of the current statement of this kind from which the user started, or 0.
+    """
+    lock_year_process(uow, year_id)
+    writable_year(uow, year_id)
+    for mistake in typing_mistakes(typed, day_of(uow.now)):
+        raise mistake
+    previous, rows = entry_rows(uow.session, year_id, typed.kind)
+    if seen_id != (previous.id if previous else 0):
+        raise BudgetChanged
+    return record_statement(uow, year_id, statement_to_record(uow.session, previous, rows, typed))
+
+
+def statement_to_record(
+    session: Session, previous: LedgerStatement | None, rows: Sequence[EntryRow], typed: NewStatement
 ) -> NewStatement:
-    """Add the amounts of one allotment letter to the earlier allotments. A negative amount recalls money."""
-    if not letter.lines:
-        raise InvalidEntry(field="lines")
-    if letter.stated_total not in {None, sum(line.amount for line in letter.lines)}:
-        raise TotalMismatch(field="stated_total")
-    if not letter_number_key(letter.reference):
-        raise InvalidEntry(field="reference")
+    """Return the totals to date, or raise `AlreadyRecorded` if they already count the number of an allotment letter."""
     if previous is None:
-        return letter
+        return typed
+    totals = _totals_after_letter(previous, rows, typed) if _is_letter(typed) else typed
+    if totals.kind == StatementKind.ALLOTMENT and repeats_counted_letter(session, previous, totals):
+        raise AlreadyRecorded(field="reference")
+    return totals
+
+
+def _is_letter(typed: NewStatement) -> bool:
+    return typed.kind == StatementKind.ALLOTMENT and typed.supersedes_id is None
+
+
+def _totals_after_letter(previous: LedgerStatement, rows: Sequence[EntryRow], letter: NewStatement) -> NewStatement:
+    """Add the amounts of one allotment letter to the earlier allotments. A negative amount recalls money."""
     added = {line.key: line.amount for line in letter.lines}
     lines = [
         row.with_amount((row.recorded or 0) + added.get(row.line.key, 0))
@@ -131,15 +176,7 @@ def totals_after_letter(
         if row.recorded is not None or row.line.key in added
     ]
     lines += [line for line in letter.lines if not line.key]
-    totals = replace(letter, lines=lines, stated_total=None, as_of=max(letter.as_of, previous.as_of))
-    ensure_counted_once(session, previous, totals)
-    return totals
-
-
-def ensure_counted_once(session: Session, previous: LedgerStatement, totals: NewStatement) -> None:
-    """Refuse a letter or a correction of an allotment if the current totals already count its number."""
-    if totals.kind == StatementKind.ALLOTMENT and repeats_counted_letter(session, previous, totals):
-        raise AlreadyRecorded(field="reference")
+    return replace(letter, lines=lines, stated_total=None, as_of=max(letter.as_of, previous.as_of))
 
 
 def _copy_line(assigned: AssignedLine) -> NewLine:

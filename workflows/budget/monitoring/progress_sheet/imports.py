@@ -20,7 +20,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from workflows.budget.ledger.command_support import lock_year
-from workflows.budget.ledger.errors import InvalidEntry
+from workflows.budget.ledger.errors import DatedBeforeYear, DatedInFuture
 from workflows.budget.ledger.follow_up import lock_year_process
 from workflows.budget.ledger.imports import mask_except_codes
 from workflows.budget.ledger.lines import AssignedLine, Portion
@@ -38,7 +38,8 @@ from workflows.budget.monitoring.reports.sheet_progress import Progress, combine
 from workflows.budget.monitoring.reports.status import reports_in_force
 from workflows.budget.readers.progress.records import ProgressLine
 from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import to_common_year
+from workflows.core.errors import DomainError
+from workflows.core.fiscal_years import fiscal_year_start, to_common_year
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import StoredImport
@@ -125,14 +126,22 @@ def lock_scope(uow: UnitOfWork, scope: str) -> None:
         lock_year(uow, year.id)
 
 
+def why_not_import_sheet(preview: SheetPreview, today: dt.date) -> DomainError | None:
+    """Return why a sheet cannot be imported with the date that the planner has given it."""
+    if preview.answers.as_of > today:
+        return DatedInFuture()
+    is_early = preview.has_figures and preview.answers.as_of < fiscal_year_start(preview.fiscal_year)
+    return DatedBeforeYear() if is_early else None
+
+
 def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: PreviewAnswers) -> SheetRecord:
     """Import a previewed sheet. Doubtful figures must have been confirmed."""
     lock_scope(uow, stored.scope)
     require_ready(stored)
     preview = build_sheet_preview(uow.session, stored, answers)
-    if answers.as_of > day_of(uow.now):
-        raise InvalidEntry(field="as_of")
-    if not preview.lines or preview.is_unseen or (preview.doubts and answers.confirmed != preview.fingerprint):
+    if refusal := why_not_import_sheet(preview, day_of(uow.now)):
+        raise refusal
+    if not preview.lines or preview.is_unseen or preview.is_unconfirmed:
         raise PreviewOutdated(target=True)
     year = _add_projects(uow, preview)
     targets = RowTargets(uow.session, year.id)

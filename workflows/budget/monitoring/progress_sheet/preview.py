@@ -216,6 +216,11 @@ class SheetPreview:
         return ledger.has_year_end and self.answers.as_of > ledger.carry_until
 
     @property
+    def is_unconfirmed(self) -> bool:
+        """Whether there are doubtful figures that the planner has not confirmed."""
+        return bool(self.doubts) and self.answers.confirmed != self.fingerprint
+
+    @property
     def is_unseen(self) -> bool:
         """Whether the import would do something other than the preview that the planner saw."""
         return self.answers.shown not in {"", self.effect}

@@ -4,16 +4,32 @@ from __future__ import annotations
 
 import orjson
 
-from workflows.budget.ledger.balances import load_year_position
+from engine import NotAuthorized
+from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.command_support import audit_columns, log_year_event, writable_year
 from workflows.budget.ledger.errors import BudgetChanged, ImpossibleFigures
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from workflows.budget.ledger.states import LedgerAction
 from workflows.budget.monitoring.releases.models import DeliveryRelease
 from workflows.budget.monitoring.releases.preview import build_snapshot
 from workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
+from workflows.budget.monitoring.releases.snapshot import ReleaseSnapshot
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.errors import DomainError
+
+
+def why_not_publish(
+    access: BudgetAccess, year: BudgetYear, snapshot: ReleaseSnapshot, position: YearPosition
+) -> DomainError | NotAuthorized | None:
+    """Return why a user cannot release a snapshot."""
+    if refusal := access.why_not_write(year.unit):
+        return refusal
+    if not snapshot.projects:
+        return BudgetChanged()
+    return None if snapshot.is_possible and not position.outdated_lapses else ImpossibleFigures()
 
 
 def publish_year_progress(uow: Context, year_id: int, previewed: str | None = None) -> None:
@@ -23,12 +39,13 @@ def publish_year_progress(uow: Context, year_id: int, previewed: str | None = No
         BudgetChanged: The snapshot no longer has the hash `previewed`, or has no project.
         ImpossibleFigures: The year end is outdated, or a part of a budget is negative.
     """
-    snapshot = build_snapshot(uow.session, writable_year(uow, year_id), day_of(uow.now))
+    year = writable_year(uow, year_id)
+    snapshot = build_snapshot(uow.session, year, day_of(uow.now))
     sha256 = snapshot.sha256
-    if previewed not in (None, sha256) or not snapshot.projects:
+    if previewed not in (None, sha256):
         raise BudgetChanged
-    if not snapshot.is_possible or load_year_position(uow.session, year_id).outdated_lapses:
-        raise ImpossibleFigures
+    if refusal := why_not_publish(budget_access_of(uow), year, snapshot, load_year_position(uow.session, year_id)):
+        raise refusal
     if current := current_release(uow.session, year_id):
         if load_release_snapshot(uow.session, current) == snapshot:
             return

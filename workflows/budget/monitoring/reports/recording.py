@@ -14,7 +14,7 @@ from typing import NamedTuple
 from sqlalchemy import select, update
 from sqlalchemy.orm import selectinload
 
-from engine import NotAuthorized, UnitOfWork
+from engine import UnitOfWork
 from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.command_support import (
     audit_columns,
@@ -67,7 +67,7 @@ class NewReport:
 
 def may_report(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:
     """Return whether a user works in the office that owns the project, or is one of the unit's planners."""
-    return access.may_write(year.unit) or project.owner in access.offices
+    return access.why_not_report(year.unit, project.owner) is None
 
 
 def ensure_may_report(uow: UnitOfWork, year: BudgetYear, project_ids: Collection[int]) -> None:
@@ -80,9 +80,8 @@ def ensure_may_report(uow: UnitOfWork, year: BudgetYear, project_ids: Collection
     for project_id in project_ids:
         if project_id not in projects:
             raise BudgetNotFound(project_id=project_id)
-        if not may_report(access, year, projects[project_id]):
-            message = "Only a project's owner and the planning office may report on it."
-            raise NotAuthorized(message, act="keep_budget", unit=year.unit)
+        if refusal := access.why_not_report(year.unit, projects[project_id].owner):
+            raise refusal
 
 
 def record_reports(uow: UnitOfWork, year_id: int, reports: Sequence[NewReport]) -> list[int]:

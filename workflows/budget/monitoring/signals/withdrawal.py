@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from engine import NotAuthorized, TaskFilter, TaskState, UnitOfWork
+from collections.abc import Sequence
+
+from engine import NotAuthorized, Task, UnitOfWork
+from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
-from workflows.budget.monitoring.signals.commands import WARNING, lock_signal_for_decision
+from workflows.budget.monitoring.signals.commands import WARNING, is_planner_or_leader, lock_signal_for_decision
 from workflows.budget.monitoring.signals.models import Signal, SignalDecision
 from workflows.budget.monitoring.signals.states import SignalState
 from workflows.budget.monitoring.signals.summary import summarize_signal
@@ -22,13 +25,16 @@ class AssignmentStarted(DomainError):
     user_message = N_("Work on this assignment has begun. You can assign the warning again after the reply.")
 
 
-def may_withdraw_decision(access: BudgetAccess, person_id: str, decision: SignalDecision) -> bool:
-    """Return whether a planner or leader may take a decision back. An assignment belongs to its author's position."""
-    if not decision.position:
-        return decision.state in (SignalState.POSTPONED, SignalState.DISMISSED)
-    if decision.capacity:
-        return split_capacity(decision.capacity)[0] in access.groups
-    return decision.recorded_by == person_id
+def why_not_withdraw_decision(
+    access: BudgetAccess, person_id: str, unit: str, decision: SignalDecision, open_tasks: Sequence[Task]
+) -> DomainError | NotAuthorized | None:
+    """Return why a person cannot take back a decision, whose case waits at `open_tasks`."""
+    if not (is_planner_or_leader(access, unit) and _is_own_decision(access, person_id, decision)):
+        return NotAuthorized("Only the position that assigned a warning may take that back.", act="keep_budget")
+    if decision.cancelled:
+        return NothingToWithdraw()
+    is_claimed = any(task.assignee not in (None, person_id) for task in open_tasks)
+    return AssignmentStarted() if is_claimed or decision.state == SignalState.DONE else None
 
 
 def withdraw_decision(uow: UnitOfWork, decision_id: int, reason: str) -> None:
@@ -38,15 +44,20 @@ def withdraw_decision(uow: UnitOfWork, decision_id: int, reason: str) -> None:
         uow.instances.hold(instance_id)  # Claiming and completing the task take this lock first too.
     signal = lock_signal_for_decision(uow, uow.session.get_one(Signal, decision.signal_id).year_id, decision.signal_id)
     uow.session.refresh(decision)
-    if not may_withdraw_decision(budget_access_of(uow), uow.actor.id, decision):
-        raise NotAuthorized("Only the position that assigned a warning may take that back.", act="keep_budget")
-    if decision.cancelled:
-        raise NothingToWithdraw
-    if instance_id:
-        is_claimed = any(task.assignee not in (None, uow.actor.id) for task in WARNING.open_tasks(uow, decision))
-        if is_claimed or uow.tasks.find(TaskFilter(instance_id=instance_id, state=TaskState.COMPLETED), limit=1):
-            raise AssignmentStarted
-        WARNING.stop(uow, decision, reason)
+    unit = uow.session.get_one(BudgetYear, signal.year_id).unit
+    open_tasks = WARNING.open_tasks(uow, decision)
+    if refusal := why_not_withdraw_decision(budget_access_of(uow), uow.actor.id, unit, decision, open_tasks):
+        raise refusal
+    WARNING.withdraw(uow, decision, reason)
     decision.cancelled = True
     summarize_signal(signal, day_of(uow.now))
     note_withdrawal(uow, "warning-decision", decision_id, reason)
+
+
+def _is_own_decision(access: BudgetAccess, person_id: str, decision: SignalDecision) -> bool:
+    """An assignment belongs to its author's position. Any planner or leader may reverse a postponement or dismissal."""
+    if not decision.position:
+        return decision.state in (SignalState.POSTPONED, SignalState.DISMISSED)
+    if decision.capacity:
+        return split_capacity(decision.capacity)[0] in access.groups
+    return decision.recorded_by == person_id

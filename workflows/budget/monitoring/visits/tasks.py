@@ -34,6 +34,7 @@ from workflows.core.database.handler_context import ActorContext
 from workflows.core.form_values import mapping, text
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.assignees import COMPLETION_CHECK, VISIT_FOLLOW_UP
+from workflows.organization.structure.calendar_areas import proposed_due_day
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, Ground, Reason, single_task_contract
@@ -111,7 +112,7 @@ def _update_tasks(uow: UnitOfWork, year: BudgetYear, requests: Sequence[CheckReq
             CHECK_REQUEST.stop(uow, request, _NOT_NEEDED)
             request.is_open = False
     subject = f"งบประมาณ พ.ศ. {year.fiscal_year}"
-    due_on = today + _TIME_TO_ANSWER
+    due_on = proposed_due_day(uow.session, year.unit, uow.now, _TIME_TO_ANSWER)
     for position, keys in sorted(keys_by_position.items()):
         request = CheckRequest(year_id=year.id, position=position, checks=keys)
         CHECK_REQUEST.start(uow, request, year.unit, subject, {"position": position, "due": due_on.isoformat()})

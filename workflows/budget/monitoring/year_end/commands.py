@@ -11,6 +11,8 @@ from collections import Counter
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 
+from sqlalchemy.orm import Session
+
 from engine import NotAuthorized, UnitOfWork
 from workflows.budget.ledger import follow_up
 from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
@@ -32,75 +34,63 @@ from workflows.budget.ledger.states import LedgerAction, MovementKind
 from workflows.budget.monitoring.year_end.errors import (
     AlreadyCompensated,
     FiguresDisagree,
+    NoBudget,
     NotLeftover,
     ProjectIsShort,
     SpendingUnknown,
+    YearNotEnded,
 )
+from workflows.budget.monitoring.year_end.leftover import LeftoverRules, has_started, missing_money
 from workflows.budget.monitoring.year_end.review import excess_compensations, update_review_task
 from workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
-from workflows.budget.project_changes.errors import ChangePending
-from workflows.budget.project_changes.queries import pending_changes
 from workflows.core.calendar import day_of
 from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.database.entry_notes.errors import NothingToWithdraw
+from workflows.core.errors import DomainError
 
 
-def may_release_leftover(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:
-    """Return whether a user is a planner or works in the project's office."""
-    return access.may_write(year.unit) or project.owner in access.offices
+def why_not_settle_year(
+    access: BudgetAccess, year: BudgetYear, position: YearPosition
+) -> DomainError | NotAuthorized | None:
+    """Return why a user cannot record the year-end list."""
+    return access.why_not_write(year.unit) or (None if position.basis else NoBudget())
 
 
-def has_started(money: BudgetPosition) -> bool:
-    """Return whether an activity has a payment or a commitment, and so can have leftover money.
-
-    Giving up the money of any other activity is a project change, which a committee must approve.
-    """
-    return (money.paid or 0) + (money.committed or 0) > 0
-
-
-def is_releasable(money: BudgetPosition) -> bool:
-    """Return whether an activity has money to release, or a release to correct."""
-    return bool(money.released) or (has_started(money) and (money.available or 0) > 0 and not money.disputes)
+def why_not_extend_carry_over(
+    access: BudgetAccess, year: BudgetYear, today: dt.date
+) -> DomainError | NotAuthorized | None:
+    """Return why a user cannot record an extension of the carry-over."""
+    return access.why_not_write(year.unit) or (None if today > follow_up.last_day(year) else YearNotEnded())
 
 
-def has_leftover(position: YearPosition, project_id: int) -> bool:
-    """Return whether a project can release money or correct a release now."""
-    if position.settled or missing_money(position.projects.get(project_id, BudgetPosition())):
-        return False
-    return any(is_releasable(position.activities[key]) for key in position.project_activities.get(project_id, ()))
-
-
-def missing_money(money: BudgetPosition) -> int:
-    """Return the payments and commitments that exceed the budget."""
-    return money.overspent + money.shortfall
-
-
-def recoverable_leftover(position: YearPosition, project_id: int) -> dict[int, int]:
-    """Return what each short activity of a project can take back from its released money, as far as that is free."""
-    amounts: dict[int, int] = {}
-    for activity_id in position.project_activities.get(project_id, ()):
-        money = position.activities[activity_id]
-        if amount := min(missing_money(money), money.released, position.leftover - sum(amounts.values())):
-            amounts[activity_id] = amount
-    return amounts
+def why_not_withdraw_year_end(
+    session: Session, access: BudgetAccess, year: BudgetYear, position: YearPosition
+) -> DomainError | NotAuthorized | None:
+    """Return why a user cannot withdraw the year end. That would revive the lapsed money of every activity."""
+    if refusal := access.why_not_write(year.unit):
+        return refusal
+    if not position.has_year_end:
+        return NothingToWithdraw()
+    if position.total.lapsed:
+        for activity_id in excess_compensations(session, year, position, nothing_lapses=True):
+            if position.activities[activity_id].lapsed:
+                return AlreadyCompensated(activity_id=activity_id)
+    return None
 
 
 def release_leftover(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], reason: str) -> None:
     """Set the total that each activity releases. A lower total recovers leftover money that is still free."""
     session = uow.session
     year = lock_year(uow, year_id)
-    access = budget_access_of(uow)
     position = load_year_position(session, year_id)
-    pending = pending_changes(session, year_id)
+    rules = LeftoverRules(session, budget_access_of(uow), year, position)
     moves = []
     for activity_id, total in totals.items():
         if activity_id not in position.activities:
             raise BudgetNotFound(activity_id=activity_id)
         project = session.get_one(YearProject, session.get_one(YearActivity, activity_id).project_id)
-        if not may_release_leftover(access, year, project):
-            raise NotAuthorized("Only the planning office or a project's owner may do this.", act="change_project")
-        if project.uid in pending:
-            raise ChangePending(change_id=pending[project.uid])
+        if refusal := rules.why_not_change(project):
+            raise refusal
         _check_release(total, position.activities[activity_id], position.projects[project.id])
     for activity_id, total in totals.items():
         if amount := total - position.activity_or_pool(activity_id).released:
@@ -116,16 +106,16 @@ def release_leftover(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], r
 
 def withdraw_leftover(uow: UnitOfWork, year_id: int, project_id: int, reason: str) -> None:
     """Return all released money to a project, unless other projects have used it."""
-    lock_year(uow, year_id)
+    year = lock_year(uow, year_id)
     position = load_year_position(uow.session, year_id)
+    project = uow.session.get_one(YearProject, project_id)
+    if refusal := LeftoverRules(uow.session, budget_access_of(uow), year, position).why_not_withdraw(project):
+        raise refusal
     activity_ids = position.project_activities.get(project_id, ())
     totals = {activity_id: 0 for activity_id in activity_ids if position.activity_or_pool(activity_id).released}
-    if not totals:
-        raise NothingToWithdraw
     release_leftover(uow, year_id, totals, reason)
     note = note_withdrawal(uow, "leftover", project_id, reason)
-    name = uow.session.get_one(YearProject, project_id).name
-    log_year_event(uow, year_id, LedgerAction.LEFTOVER_WITHDRAWN, f"{name} · {note.reason}")
+    log_year_event(uow, year_id, LedgerAction.LEFTOVER_WITHDRAWN, f"{project.name} · {note.reason}")
 
 
 def settle_year(
@@ -141,6 +131,8 @@ def settle_year(
     `seen_digest` identifies the list that the user saw.
     """
     year, settlement = _lock_settlement(uow, year_id)
+    if refusal := why_not_settle_year(budget_access_of(uow), year, settlement.position):
+        raise refusal
     decisions = decisions or {}
     if seen_digest not in {None, settlement.digest} or decisions.keys() - {row.key for row in settlement.rows}:
         raise BudgetChanged
@@ -172,11 +164,11 @@ def settle_year(
 def extend_carry_over(uow: UnitOfWork, year_id: int, until: dt.date, reason: str) -> None:
     """Set the last day of the year's carry-over, on the basis of the Finance Ministry's agreement."""
     year, settlement = _lock_settlement(uow, year_id)
+    if refusal := why_not_extend_carry_over(budget_access_of(uow), year, day_of(uow.now)):
+        raise refusal
     reason = checked_text(reason, "reason", required=True)
-    if (
-        not settlement.has_year_ended
-        or not settlement.carry_over_date_limits[0] <= until <= settlement.carry_over_date_limits[1]
-    ):
+    first_day, last_day = settlement.carry_over_date_limits
+    if not first_day <= until <= last_day:
         raise InvalidEntry(field="until")
     with _changing_year_end(uow, year, settlement.position):
         if until != settlement.until:
@@ -188,10 +180,14 @@ def reverse_year_end(uow: UnitOfWork, year_id: int, reason: str) -> None:
     year, settlement = _lock_settlement(uow, year_id)
     position = settlement.position
     reasons = dict.fromkeys(position.year_end_positions, checked_text(reason, "reason", required=True))
-    if position.has_year_end:
-        with _changing_year_end(uow, year, position), follow_up.asking_again(uow, year):
-            _append_decision(uow, position, YearEnd(**audit_columns(uow, year_id), is_reversal=True), reasons)
-        note_withdrawal(uow, "year-end", year_id, reason)
+    refusal = why_not_withdraw_year_end(uow.session, budget_access_of(uow), year, position)
+    if isinstance(refusal, NothingToWithdraw):  # Repeating a withdrawal changes nothing.
+        return
+    if refusal:
+        raise refusal
+    with _changing_year_end(uow, year, position), follow_up.asking_again(uow, year):
+        _append_decision(uow, position, YearEnd(**audit_columns(uow, year_id), is_reversal=True), reasons)
+    note_withdrawal(uow, "year-end", year_id, reason)
 
 
 def _year_end_row(

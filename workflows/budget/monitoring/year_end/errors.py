@@ -12,6 +12,34 @@ class NotLeftover(DomainError):
     user_message = N_("Enter an amount for an activity whose contract or payment is already imported.")
 
 
+class NoLeftover(DomainError):
+    """No activity of the project has started and has money left."""
+
+    code = "leftover_none"
+    user_message = N_("This project has no leftover money. To give up work that has not started, request a change.")
+
+
+class YearEndRecorded(DomainError):
+    """The year end has decided what happens to all unpaid money."""
+
+    code = "leftover_year_end_recorded"
+    user_message = N_("The year end is recorded. Change its list, or withdraw it first.")
+
+
+class YearNotEnded(DomainError):
+    """Nothing is carried over before the fiscal year ends."""
+
+    code = "year_end_too_early"
+    user_message = N_("The fiscal year has not ended, so there is no carry-over to extend.")
+
+
+class NoBudget(DomainError):
+    """The year has no statement from which its budget follows."""
+
+    code = "year_end_no_budget"
+    user_message = N_("This year has no budget yet. Record the budget act or import a progress sheet first.")
+
+
 class SpendingUnknown(DomainError):
     """Money would lapse although its payments or commitments are unknown."""
 

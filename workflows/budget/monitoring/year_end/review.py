@@ -20,17 +20,20 @@ def has_last_quarter_begun(year: BudgetYear, today: dt.date) -> bool:
     return today >= follow_up.last_day(year).replace(month=7, day=1)
 
 
-def excess_compensations(session: Session, year: BudgetYear, position: YearPosition) -> dict[int, int]:
+def excess_compensations(
+    session: Session, year: BudgetYear, position: YearPosition, *, nothing_lapses: bool = False
+) -> dict[int, int]:
     """Return the satang by which each activity's compensation exceeds what its lapsed contract still owes.
 
-    Money that the compensating project has since given up no longer counts.
+    Money that the compensating project has since given up no longer counts. `nothing_lapses` gives the excesses
+    that would remain without the year end.
     """
     excesses = {}
     for activity_id, change in compensations(session, year.unit, year.fiscal_year).items():
         if activity_id not in position.activities or change.proposal.compensation is None:
             continue
         amount = change.proposal.compensation.amount
-        owed = position.activities[activity_id].lapsed_contract
+        owed = 0 if nothing_lapses else position.activities[activity_id].lapsed_contract
         if amount > owed and change.state == ChangeState.APPLIED:
             uid = change.proposal.projects[-1].after.activities[-1].uid
             target_id = session.scalars(select(YearActivity.id).filter_by(year_id=change.year_id, uid=uid)).one()
