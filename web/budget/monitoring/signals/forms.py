@@ -18,6 +18,7 @@ from web.core.task_forms.date_limits import TODAY
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.signals import commands
 from workflows.budget.monitoring.signals.models import Signal
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.structure.calendar_areas import proposed_due_day
 from workflows.organization.structure.installation_scope import planner_of
 
@@ -48,7 +49,7 @@ class DecisionForm(Form):
     to = Choice[str](_l("Who follows up"), radio=True)
     instruction = LongText(_l("Instruction"), limit=2000, required=False)
     due_on = Day(_l("Due date"), within=_WITHIN_A_YEAR)
-    reason = LongText(_l("Reason"), limit=2000)
+    reason = LongText(_l("Reason"), limit=MAX_REASON_LENGTH)
     until = Day(_l("Show it again on"), within=_WITHIN_A_YEAR)
     topic = Choice[str](_l("Topic"))
     project = Text(_l("Project"), limit=300)
