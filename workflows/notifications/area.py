@@ -12,7 +12,11 @@ from workflows.notifications.approval_requests import ProposalNotices, notify_of
 from workflows.notifications.new_tasks import TaskEventRecorder
 from workflows.notifications.new_tasks.exclusions import track_exclusions
 from workflows.notifications.new_tasks.unassignable import notify_vacated_positions
-from workflows.notifications.staff_departures import notify_of_dismissal, notify_of_service_change
+from workflows.notifications.staff_departures import (
+    notify_of_dismissal,
+    notify_of_reinstatement,
+    notify_of_service_change,
+)
 from workflows.notifications.subscriptions import dismiss_refresh_notice, notify_of_refresh
 from workflows.notifications.template_commands import ChangeMessageText
 from workflows.notifications.unmigrated_cases import MigrationJob
@@ -48,6 +52,7 @@ _STAFF_NOTIFIER: Final = StaffNotifier(
     acting_ended=notify_of_early_end,
     acting_end_moved=notify_of_moved_end,
     dismissed=notify_of_dismissal,
+    reinstated=notify_of_reinstatement,
     service_changed=notify_of_service_change,
 )
 

@@ -169,6 +169,7 @@ class AccountChangeKind(StrEnum):
     LEFT = "left"  # the owner is recorded as leaving the service at `until`
     STAYS = "stays"  # the recorded departure was undone
     DISMISSED = "dismissed"  # the owner's appointment to the position `group` was ended or undone
+    REINSTATED = "reinstated"  # the end of the owner's appointment to the position `group` was withdrawn
 
 
 def kind_of_stored(kind: str, facts: Mapping[str, object]) -> MessageKind:

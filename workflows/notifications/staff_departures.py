@@ -31,6 +31,12 @@ def notify_of_dismissal(uow: UnitOfWork, appointment: PositionAppointment, *, ap
     _notify_unless_actor(uow, appointment.person_id, details, approver=approver)
 
 
+def notify_of_reinstatement(uow: UnitOfWork, appointment: PositionAppointment, *, approver: str) -> None:
+    """Urgently notify a person that the end of their appointment was withdrawn."""
+    details = {"what": str(AccountChangeKind.REINSTATED), "group": appointment.position}
+    _notify_unless_actor(uow, appointment.person_id, details, approver=approver)
+
+
 def _notify_unless_actor(uow: UnitOfWork, person: str, details: Mapping[str, object], *, approver: str) -> None:
     actor_id = uow.actor.id
     if person == actor_id:

@@ -14,6 +14,7 @@ from tests.support.budget.signals import stored_signal
 from tests.support.data import open_data
 from tests.support.data.catalogue import record_values
 from tests.support.engine.bpmn import process
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation import partnerships
 from tests.support.plans.paper_records import AGENCY, LoneOffice
 from tests.support.plans.proposals import propose_for_office
@@ -64,6 +65,7 @@ class Scene:
     by: str = "planner"
     entry_page: str = ""  # The page with the link, if the entry has its own. "{}" is the entry's ID.
     link: str = ""  # The link's address, if it is a feature's own route.
+    trace_page: str = ""  # The page that shows the reason afterwards, if neither of the others does.
     inputs: dict = field(default_factory=dict)
 
 
@@ -124,8 +126,8 @@ def year_end(office):
 @recipe("leftover")
 def leftover(office):
     office.report("road", by="agency", percent=40, spending={1: Spending(MILLION, 0)})
-    yield Scene(PROJECT, by="agency")
-    run(office, release_leftover, 1, {1: MILLION}, "เหลือจ่าย", by="agency")
+    yield Scene(PROJECT, trace_page="/budget/1/history")
+    run(office, release_leftover, 1, {1: MILLION}, "เหลือจ่าย")
     yield 1
 
 
@@ -244,6 +246,7 @@ def part_assignment(office):
 
 @recipe("cluster_offer", PlanOffice)
 def offer(office):
+    run(office, propose_for_office, office.key, "TH-55-A1", ["โครงการขุดลอกคลอง"], by="agency")
     yield Scene(f"/plans/{office.key}/proposals", by="agency", entry_page=f"/plans/{office.key}/offers/{{}}")
     yield from run(office, propose_for_office, office.key, "TH-55-A1", ["โครงการซ่อมแซมฝาย"], by="agency")
 
@@ -251,7 +254,8 @@ def offer(office):
 @recipe("data_series")
 def series(office):
     measure_id = _series(office).measure_id
-    yield Scene(f"/data/measures/{measure_id}", entry_page=f"/data/measures/{measure_id}?series={{}}")
+    page = f"/data/measures/{measure_id}"
+    yield Scene(page, entry_page=page + "?series={}", trace_page=f"{page}/sources")
     yield _series(office, area="TH-52").id
 
 
@@ -332,7 +336,7 @@ def completed_task(office):
     task_id = office.task("ask").id
     run(office, lambda uow: uow.tasks.claim(task_id), by="agency")
     yield Scene(f"/tasks/{task_id}", by="agency", link="/tasks/{}/take-back")
-    office.do("agency", "ask")
+    assert OpenForm(office.browser("agency"), f"/tasks/{task_id}", "v:note").send().status_code == 303
     yield task_id
 
 

@@ -9,7 +9,6 @@ from lxml import html
 from engine import SYSTEM
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import ReportOffice, request_now
-from tests.support.budget.project_changes import change_at_committee
 from tests.support.budget.signals import stored_signal
 from workflows.budget.evaluation.commands import conclude_evaluation
 from workflows.budget.evaluation.scopes import EvaluationScope
@@ -17,9 +16,10 @@ from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
 from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.budget.monitoring.reports.recording import NewReport, Spending, record_reports
-from workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_items, postpone_or_dismiss
-from workflows.budget.monitoring.visits.commands import NewVisit, record_visit
+from workflows.budget.monitoring.signals.commands import OWNERS, assign_signal_items
 from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
+from workflows.budget.project_changes.commands import send_change
+from workflows.budget.project_changes.proposals import ChangeRequest, ProjectEdit
 from workflows.budget.report_withdrawal import ReportInUse, withdraw_report
 from workflows.core.database.entry_notes.models import EntryNote
 from workflows.notifications.models import Notification
@@ -51,39 +51,49 @@ def withdraw(browser, page, entry, *, trace_at=None):
     return preview
 
 
-def is_refused(browser, entry):
+def is_refused(browser, entry, page):
+    """Return whether a page has no link to a withdrawal, and the withdrawal's own page and command refuse it."""
     url = f"/take-back/{entry}"
-    return "data-refusal" in browser.get(url).text and browser.post(url, {"reason": REASON}).status_code == 422
+    is_offered = f'href="{url}"' in browser.get(page).text or "data-refusal" not in browser.get(url).text
+    return not is_offered and browser.post(url, {"reason": REASON}).status_code == 422
 
 
-def test_an_officer_withdraws_their_report_and_is_asked_again(office):
+def test_a_withdrawal_shows_its_figures_and_tasks_and_needs_a_reason(office):
     run(office, request_now, 1)
     (report_id,) = office.report("road", by="agency", percent=40, spending={1: Spending(MILLION, 0)})
     assert "agency" not in office.asked()
     agency = office.browser("agency")
-    assert agency.post(f"/take-back/report/{report_id}", {"reason": " "}).status_code == 422
-    assert (office.status().percent, office.rows(EntryNote)) == (40, [])
 
-    preview = withdraw(agency, "/budget/1/projects/1", f"report/{report_id}")
+    refused = agency.post(f"/take-back/report/{report_id}", {"reason": " "})
 
-    assert "1,000,000" in preview
-    assert office.asked()["agency"].name in preview
-    assert office.status() is None
-    assert REASON in office.browser("planner").get("/budget/1/history").text
+    assert (refused.status_code, office.status().percent, office.rows(EntryNote)) == (422, 40, [])
+    assert "1,000,000" in refused.text
+    assert "งานนี้จะเปิด" in refused.text
+
+
+def test_a_page_says_why_it_offers_no_withdrawal_of_money_that_is_in_use(office):
+    office.report("road", percent=40, spending={1: Spending(MILLION, 0)})
+    run(office, release_leftover, 1, {1: 2 * MILLION}, "เหลือจ่าย")
+    run(office, send_change, ChangeRequest(1, [ProjectEdit("water", budgets={"weir": 5 * MILLION})], "เพิ่มงาน"))
+    planner = office.browser("planner")
+
+    for entry, page in (("leftover/1", "/budget/1/projects/1"), ("statement/1", "/budget/1/statements/1")):
+        assert is_refused(planner, entry, page)
+        assert "menu-refusal" in planner.get(page).text
 
 
 def test_an_officer_cannot_withdraw_what_others_wrote_or_built_on(office):
     (own,) = office.report("road", by="agency", percent=40, spending={1: Spending(MILLION, 0)})
     agency = office.browser("agency")
     run(office, release_leftover, 1, {1: MILLION}, "เหลือจ่าย")
-    assert is_refused(agency, f"report/{own}")
+    assert is_refused(agency, f"report/{own}", "/budget/1/projects/1")
     withdraw(office.browser("planner"), "/budget/1/projects/1", "leftover/1", trace_at="/budget/1/history")
     assert "data-refusal" not in agency.get(f"/take-back/report/{own}").text
 
     (planners,) = office.report("road", percent=50)
     (foreign,) = office.report("water", percent=50)
 
-    assert is_refused(agency, f"report/{own}")
+    assert is_refused(agency, f"report/{own}", "/budget/1/projects/1")
     for entry, status in ((f"report/{planners}", 403), (f"report/{foreign}", 404), ("statement/1", 404), ("x/1", 404)):
         assert agency.post(f"/take-back/{entry}", {"reason": REASON}).status_code == status
 
@@ -154,17 +164,6 @@ def test_a_withdrawn_document_is_not_requested_before_its_day(office):
         assert len(office.engine.tasks(process_id="budget-reentry")) == count
 
 
-def test_a_visit_a_change_and_a_release_leave_their_trace(office):
-    run(office, record_visit, 1, 1, NewVisit(TODAY, "คณะติดตาม", "ทรุด"))
-    run(office, change_at_committee, 1)
-    run(office, publish_year_progress, 1)
-    planner = office.browser("planner")
-
-    withdraw(planner, "/budget/1/visits/1", "visit/1", trace_at="/budget/1/projects/1")
-    withdraw(planner, "/project-changes/1", "change-request/1")
-    withdraw(planner, "/budget/1/public", "public-progress/1")
-
-
 @pytest.mark.both_databases
 def test_only_its_author_withdraws_an_assignment_and_only_before_work_begins(office):
     signal = run(office, stored_signal, 1, 1)
@@ -172,17 +171,15 @@ def test_only_its_author_withdraws_an_assignment_and_only_before_work_begins(off
     due = dt.date(2027, 3, 1)
     planner = office.browser("planner")
     governor = office.browser("governor")
-    run(office, postpone_or_dismiss, 1, signal, "ทราบแล้ว")
-    withdraw(planner, page, "warning-decision/1")
     run(office, assign_signal_items, 1, signal, "", due, by="governor")
-    assert planner.post("/take-back/warning-decision/2", {"reason": REASON}).status_code == 403
+    assert planner.post("/take-back/warning-decision/1", {"reason": REASON}).status_code == 403
 
-    withdraw(governor, page, "warning-decision/2")
+    withdraw(governor, page, "warning-decision/1")
     run(office, assign_signal_items, 1, signal, OWNERS, due, by="governor")
 
     (task,) = office.engine.tasks(process_id="warning-action")
     run(office, lambda uow: uow.tasks.claim(task.id), by="agency")
-    assert is_refused(governor, "warning-decision/3")
+    assert is_refused(governor, "warning-decision/2", page)
 
 
 @pytest.mark.both_databases
@@ -208,7 +205,7 @@ def test_an_office_withdraws_its_submission_while_the_collection_is_open(office)
     first = submit("colleague")
     assert entry in agency.get(f"/tasks/{first.id}/take-back").text
     withdraw(agency, page, entry)
-    assert is_refused(agency, entry)
+    assert is_refused(agency, entry, page)
     assert submit("agency").due_at == first.due_at
     withdraw(agency, page, entry)
     assert REASON not in office.browser("other").get(page).text
@@ -217,8 +214,7 @@ def test_an_office_withdraws_its_submission_while_the_collection_is_open(office)
     submit("agency")
 
     assert [task.element_id for task in office.engine.tasks(business_key=office.key)] == ["rank"]
-    assert is_refused(agency, entry)
-    assert entry not in agency.get(page).text
+    assert is_refused(agency, entry, page)
     assert office.engine.verify_audit().verified
 
 

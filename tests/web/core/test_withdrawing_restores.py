@@ -1,5 +1,6 @@
 """Withdrawing an entry of any kind restores the figures, inboxes and offered actions, and tells those who knew of it."""
 
+import json
 import re
 from collections import Counter
 from contextlib import closing
@@ -19,8 +20,12 @@ from workflows.notifications.models import Notification
 REASON = "บันทึกผิดรายการ"
 # The parts of an address that change although its action does not: a new task's ID, a version's hash, an anchor.
 VOLATILE = re.compile(r"(?<=^/tasks/)\d+|\b[0-9a-f]{16}\b|#.*")
+TIME = re.compile(r"\d\d:\d\d")
 # What a withdrawal does not restore, by recipe and aspect.
-EXCEPTIONS = {}
+EXCEPTIONS = {
+    "appointment": {"actions": "The person's page keeps the cancelled term, which links to its position."},
+    "called_meeting": {"actions": "A meeting is cancelled, not erased. It keeps its number and stays in the list."},
+}
 
 
 def test_every_kind_of_entry_has_a_recipe(shared_product):
@@ -48,12 +53,14 @@ def test_withdrawing_restores_what_was_there(name, sqlite_url, tmp_path):
         withdraw(browser, url, scene.inputs)
 
         after = observe(office, browser, scene.page)
+        pages = (browser.get(page).text for page in (scene.trace_page or entry_page, scene.page))
         differences = {
             "money": before["money"] != after["money"],
             "inboxes": (before["inboxes"] - after["inboxes"], after["inboxes"] - before["inboxes"]),
             # The history adds texts, and a link to the withdrawn entry.
             "figures": before["figures"] - after["figures"],
             "actions": (before["actions"] ^ after["actions"]) - {entry_page},
+            "trace": not any(REASON in page for page in pages),
             "told": informed - read_notifications(office) - {scene.by},
         }
         differences = {aspect: found for aspect, found in differences.items() if found and found != (Counter(),) * 2}
@@ -74,7 +81,7 @@ def observe(office, browser, page):
             for person, position in office.positions.items()
             if task.is_offered_to(person, {position})
         ),
-        "figures": {" ".join(text.split()) for text in main.xpath(".//text()") if re.search(r"\d", text)},
+        "figures": {TIME.sub("", " ".join(text.split())) for text in main.xpath(".//text()") if re.search(r"\d", text)},
         "actions": {VOLATILE.sub("", url) for url in main.xpath(".//a/@href | .//form/@action")} - {""},
     }
 
@@ -95,11 +102,12 @@ def withdraw(browser, url, inputs):
 
 
 def read_notifications(office):
-    """Let everybody read their new notifications, and return the people who had any."""
+    """Let everybody read their new notifications, and return the people who had any that the application shows."""
     office.engine.run_due()
     with office.engine.unit_of_work() as uow:
         unread = update(Notification).filter_by(read_at=None).values(read_at=uow.now)
-        return set(uow.session.scalars(unread.returning(Notification.person_id)))
+        rows = uow.session.execute(unread.returning(Notification.person_id, Notification.facts))
+        return {row.person_id for row in rows if "unstarted" not in json.loads(row.facts)}
 
 
 def completed_tasks(office):

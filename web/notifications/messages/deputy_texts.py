@@ -47,6 +47,7 @@ _ACCOUNT_CHANGE_TEXTS: Final[Mapping[str, LazyString]] = {
     AccountChangeKind.LEFT: _l("%(who)s has recorded that you are leaving the service."),
     AccountChangeKind.STAYS: _l("%(who)s has cancelled the record that you are leaving the service."),
     AccountChangeKind.DISMISSED: _l("%(who)s has ended your position as %(position)s."),
+    AccountChangeKind.REINSTATED: _l("%(who)s has withdrawn the end of your position as %(position)s."),
     AccountChangeKind.NAME: _l(
         "%(who)s has changed your name in the register. Your earlier actions still show your previous name."
     ),

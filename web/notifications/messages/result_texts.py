@@ -28,6 +28,7 @@ _WITHOUT_A_BODY: dict[str, LazyString] = {
     DocumentState.ANNOUNCED: _l("The plan of %(unit)s has been announced."),
     DocumentState.UNCHANGED: _l("The plan of %(unit)s will not be revised this year."),
     DocumentState.REJECTED: _l("The plan of %(unit)s was not approved, and ends in this cycle."),
+    DocumentState.CANCELLED: _l("The plan of %(unit)s has been cancelled."),
     DecisionOutcome.OBJECT: _l("%(unit)s has asked for the decision not to approve its plan to be reconsidered."),
     CORRECTION_ADDED: _l("A correction note was added to the committee's resolution on the plan of %(unit)s."),
     InputState.ACCEPTED: _l("%(unit)s has accepted your province's late input for this edition."),

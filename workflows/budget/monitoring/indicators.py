@@ -79,6 +79,7 @@ class IndicatorStatus:
     year: int
     actuals: Sequence[IndicatorPoint]  # up to `year`, the oldest first
     measure_id: int | None = None
+    catalogue: str = ""  # The unit whose catalogue holds the measure.
     series_id: int | None = None
     measure_direction: str = ""
     shorter_series_id: int | None = None  # The series of quarterly, monthly or daily values, if any.
@@ -282,6 +283,7 @@ def indicators_of_plans(
                     year=year,
                     actuals=actuals,
                     measure_id=sources[-1].measure_id if sources else None,
+                    catalogue=sources[-1].catalogue if sources else "",
                     series_id=sources[-1].id if sources else None,
                     measure_direction=direction,
                     shorter_series_id=subannual.id if subannual else None,

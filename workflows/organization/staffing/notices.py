@@ -23,7 +23,7 @@ class _ActingEnded(Protocol):
     def __call__(self, session: Session, row: ActingOrder | Absence, /, *, by: str, now: dt.datetime) -> None: ...
 
 
-class _Dismissed(Protocol):
+class _TermChanged(Protocol):
     def __call__(self, uow: UnitOfWork, appointment: PositionAppointment, /, *, approver: str) -> None: ...
 
 
@@ -37,7 +37,8 @@ class StaffNotifier(NamedTuple):
     order_issued: _OrderIssued
     acting_ended: _ActingEnded  # Somebody has ended or cancelled an acting order or an absence.
     acting_end_moved: NotifyOfNewEnd  # The substitute's own term has moved the end of an acting order or an absence.
-    dismissed: _Dismissed
+    dismissed: _TermChanged
+    reinstated: _TermChanged  # The end of a term has been withdrawn.
     service_changed: _ServiceChanged  # A departure has been recorded or undone.
 
 

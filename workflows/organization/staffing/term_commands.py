@@ -273,6 +273,7 @@ class UndoEnd(AppointmentCommand[None]):
     def apply(self, uow: UnitOfWork, /) -> None:
         undo_appointment_end(uow.session, self.holding, actor=uow.actor, now=uow.now)
         note_withdrawal(uow, TERM_END_ENTRY, self.holding, self.reason)
+        STAFF_NOTIFIER.get().reinstated(uow, self.row(uow.session), approver=approver_of_running_change(uow.session))
 
 
 @dataclass(frozen=True, slots=True)

@@ -118,7 +118,7 @@ def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
     meeting = _lock_unresolved_meeting(uow, meeting_id)
     reason = validate_text(reason, "reason", MAX_REASON_LENGTH, required=True)
     meeting.recorded_by = uow.actor.id
-    MEETING.stop(uow, meeting, reason)
+    MEETING.withdraw(uow, meeting, reason)
     note_withdrawal(uow, MEETING_ENTRY, meeting.id, reason)
 
 

@@ -28,6 +28,7 @@ from workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mar
 from workflows.plans.schedule.cycle_permissions import may_cancel
 from workflows.plans.schedule.cycles import get_cycle, participating_units
 from workflows.plans.states import InputState, ReviewStage, StepState
+from workflows.plans.tracking.decision_notifications import notify_plan_cancelled
 
 HAS_OBJECTIONS: Final = Hook[Callable[[Session, Collection[int]], bool]]("plans_have_objections")
 """Returns whether a governor has objected to an agency's plan within one of these action plans."""
@@ -47,7 +48,8 @@ def cancel_cycle(uow: UnitOfWork, code: str, reason: str) -> None:
     tree = _lock_or_refuse(uow, cycle.process_instance_id)
     reviews = lock_separate_reviews(uow, cycle)
     _ensure_nothing_issued(uow, Document.cycle_id == cycle.id, PlanStep.cycle_id == cycle.id)
-    mark_cycle_cancelled(uow, cycle, reason)
+    for plan in mark_cycle_cancelled(uow, cycle, reason):
+        notify_plan_cancelled(uow.session, plan, reason=reason, actor=uow.actor, now=uow.now)
     cancel_tree(uow, [*tree, *reviews], reason)
 
 
@@ -84,6 +86,7 @@ def cancel_plan(uow: UnitOfWork, plan_key: str, reason: str) -> None:
     _ensure_no_cluster_input(session, plan)
     plan.review_stage = ReviewStage.FINAL
     mark_plan_cancelled(uow, plan, reason)
+    notify_plan_cancelled(session, plan, reason=reason, actor=uow.actor, now=uow.now)
     cancel_tree(uow, tree, reason)
     if review_instance_id(uow, cycle) is not None:
         with uow.as_system():  # The review's diagram expects this message from every plan that ends unapproved.

@@ -314,6 +314,15 @@ def notify_plan_ended(
     )
 
 
+def notify_plan_cancelled(session: Session, document: Document, *, reason: str, actor: Actor, now: dt.datetime) -> None:
+    """Notify a unit that its plan is cancelled, if it has been notified of a decision on that plan."""
+    if session.scalar(select(Decision.id).filter_by(document_id=document.id).limit(1)):
+        facts = {"outcome": DocumentState.CANCELLED, "reason": reason, "next": NextAction.NOTHING}
+        groups = _unit_positions(document.level, document.unit)
+        key = f"cancelled:{document.id}:{now.isoformat()}"
+        _notify_positions(session, document.plan_key, groups, facts, key=key, actor_id=actor.id, now=now)
+
+
 def notify_input_result(session: Session, cluster: Document, cluster_input: ClusterInput, *, now: dt.datetime) -> None:
     """Notify a province of whether its input is included in this edition of its cluster's plan."""
     next_action = NextAction.OFFERS_ANSWERED if cluster_input.state == InputState.ACCEPTED else NextAction.NOTHING

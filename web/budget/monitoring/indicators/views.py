@@ -81,6 +81,6 @@ def _render_indicator(read: Reading, frame: YearFrame, row: IndicatorStatus, for
         row=row,
         form=form,
         words=labels,
-        reads_catalogue=current_access(DataAccess).may_read(frame.year.unit),
+        reads_catalogue=current_access(DataAccess).may_read(row.catalogue),
         summaries=year_summaries(read.session, row),
     )

@@ -13,7 +13,7 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import NotAuthorized, TaskFilter, UnitOfWork
+from engine import NotAuthorized, UnitOfWork
 from workflows.budget.ledger.command_support import audit_columns, checked_text, lock_year, reschedule_checks
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, YearProject
@@ -124,9 +124,7 @@ def correct_visit(uow: UnitOfWork, year_id: int, visit_id: int, new: NewVisit) -
 def withdraw_visit(uow: UnitOfWork, year_id: int, visit_id: int, reason: str = "") -> None:
     """Mark a visit as recorded in error, delete its photographs and cancel its follow-up."""
     _site, visit = editable_visit(uow, year_id, visit_id)
-    if visit.process_instance_id and uow.tasks.find(TaskFilter(instance_id=str(visit.process_instance_id)), limit=1):
-        with uow.as_system():
-            uow.instances.cancel(str(visit.process_instance_id), reason="บันทึกการลงพื้นที่ถูกถอนแล้ว")
+    VISIT.withdraw(uow, visit, reason or "บันทึกการลงพื้นที่ถูกถอนแล้ว")
     visit.withdrawn = True
     visit.changed_by = uow.actor.id
     visit.changed_at = uow.now
