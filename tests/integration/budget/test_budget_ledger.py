@@ -8,7 +8,7 @@ from dataclasses import replace
 from threading import Barrier
 
 import pytest
-from sqlalchemy import event
+from sqlalchemy import event, select
 from sqlalchemy.exc import DBAPIError
 
 from engine import Base, NotAuthorized
@@ -26,9 +26,15 @@ from workflows.budget.ledger.statements import NewLine, NewStatement, record_sta
 from workflows.budget.ledger.states import ProjectState
 from workflows.budget.ledger.years import amend_project, open_year
 
+# The ids that `funded_year` gives its year, projects and activities in an empty database.
+YEAR = 1
+ROAD, WATER, MARKET = 1, 2, 3
+PAVING, LIGHTS, WEIR, FAIR = 1, 2, 3, 4
+FREE_FUNDS = None
+
 
 class Ledger(ActionOffice):
-    """Year 1 without statements. Its activities have the ids 1 to 5."""
+    """A year that has projects, but no statements yet."""
 
     def __init__(self, url, folder):
         super().__init__(url, folder, opened=False)
@@ -37,13 +43,16 @@ class Ledger(ActionOffice):
 
     def run(self, command, *arguments, by="planner", **options):
         with self.engine.unit_of_work(self.actor(by)) as uow:
-            return command(uow, 1, *arguments, **options)
+            return command(uow, YEAR, *arguments, **options)
 
     def record(self, kind, *lines, days=0, **options):
         return self.run(record_statement, NewStatement(kind, DAY + dt.timedelta(days), lines, **options))
 
     def assign(self, kind, shares, **options):
         self.run(confirm_shares, {self.position.lines[kind][0].line.id: shares}, **options)
+
+    def money(self, activity_id):
+        return self.position.activity_or_pool(activity_id)
 
     @property
     def position(self):
@@ -76,7 +85,7 @@ def test_only_the_latest_valid_statement_counts(ledger):
     with pytest.raises(errors.TotalMismatch):
         ledger.record("act", NewLine("a", 1), stated_total=2)
     with pytest.raises(NotAuthorized):
-        ledger.run(withdraw_statement, 1, "wrong", by="governor")
+        ledger.run(withdraw_statement, latest, "wrong", by="governor")
     for table in ("statement", "line", "withdrawal", "event"):
         with pytest.raises(DBAPIError, match="append-only"), ledger.engine.unit_of_work() as uow:
             uow.session.execute(Base.metadata.tables[f"budget_{table}"].delete())
@@ -85,51 +94,51 @@ def test_only_the_latest_valid_statement_counts(ledger):
 def test_shares_follow_paired_lines_without_prorating(ledger):
     for kind, amount in (("act", 100), ("bill", 100), ("allotment", 50)):
         ledger.record(kind, NewLine("a", amount))
-    ledger.assign("bill", {1: 60, 2: 40})
-    position = ledger.position
-    assert (position.activity_or_pool(1).act, position.activity_or_pool(3).act) == (60, 0)
-    assert (position.activity_or_pool(1).allotted, position.unassigned.allotted) == (None, 50)
+    ledger.assign("bill", {PAVING: 60, LIGHTS: 40})
+    assert (ledger.money(PAVING).act, ledger.money(WEIR).act) == (60, 0)
+    assert (ledger.money(PAVING).allotted, ledger.position.unassigned.allotted) == (None, 50)
     with pytest.raises(errors.SharesExceedLine):
-        ledger.assign("allotment", {1: 51})
-    ledger.assign("allotment", {1: 50})
+        ledger.assign("allotment", {PAVING: 51})
+    ledger.assign("allotment", {PAVING: 50})
+    never_confirmed = {ledger.position.lines["allotment"][0].line.id: 0}
     with pytest.raises(errors.BudgetChanged):
-        ledger.assign("allotment", {2: 50}, versions={3: 0})
+        ledger.assign("allotment", {LIGHTS: 50}, versions=never_confirmed)
     ledger.record("allotment", NewLine("a", 80), days=1)
     assert ledger.position.unassigned.allotted == 30
     ledger.record("allotment", NewLine("a", 100), days=2)
-    assert (ledger.position.activity_or_pool(2).act, ledger.position.activity_or_pool(2).allotted) == (40, 40)
+    assert (ledger.money(LIGHTS).act, ledger.money(LIGHTS).allotted) == (40, 40)
 
 
 def test_a_late_act_counts_once_it_covers_the_moved_money(ledger):
-    ledger.record("allotment", NewLine("a", 50, shares={1: 50}))
-    ledger.run(move_funds, [Move(1, 2, 20), Move(1, None, 5)], on=DAY)
-    ledger.record("allotment", NewLine("a", 50, shares={1: 25, 2: 20}), days=1, last_movement=2)
+    ledger.record("allotment", NewLine("a", 50, shares={PAVING: 50}))
+    ledger.run(move_funds, [Move(PAVING, LIGHTS, 20), Move(PAVING, FREE_FUNDS, 5)], on=DAY)
+    ledger.record("allotment", NewLine("a", 50, shares={PAVING: 25, LIGHTS: 20}), days=1, last_movement=2)
     ledger.record("act", NewLine("other words", 100))
-    assert [ledger.position.activity_or_pool(key).budget for key in (1, 2, None)] == [25, 20, 5]
+    assert [ledger.money(key).budget for key in (PAVING, LIGHTS, FREE_FUNDS)] == [25, 20, 5]
     assert ledger.position.total.budget == 50
-    ledger.assign("act", {1: 100})
-    assert ledger.position.activity_or_pool(1).budget == 75
+    ledger.assign("act", {PAVING: 100})
+    assert ledger.money(PAVING).budget == 75
     with pytest.raises(errors.FundsInUse):
-        ledger.assign("act", {1: 24})
+        ledger.assign("act", {PAVING: 24})
 
 
 def test_spending_limits_what_can_move(ledger):
-    ledger.record("act", NewLine("a", 100, shares={1: 60, 2: 40}), NewLine("b", 50, shares={3: 50}))
-    reversal = NewLine("refund", 0, paid=-5, shares={3: 0})
+    ledger.record("act", NewLine("a", 100, shares={PAVING: 60, LIGHTS: 40}), NewLine("b", 50, shares={WEIR: 50}))
+    reversal = NewLine("refund", 0, paid=-5, shares={WEIR: 0})
     ledger.record("spending", NewLine("a", 100, paid=30), NewLine("b", 50, committed=20, paid=15), reversal)
-    position = ledger.position
-    assert (position.activity_or_pool(1).paid, position.activity_or_pool(3).paid, position.total.paid) == (None, 10, 40)
+    assert (ledger.money(PAVING).paid, ledger.money(WEIR).paid, ledger.position.total.paid) == (None, 10, 40)
     with pytest.raises(errors.InsufficientFunds):
-        ledger.run(reserve_funds, "all", {1: 60, 2: 40})
-    ledger.assign("spending", {1: Portion(60, paid=30), 2: Portion(40, paid=0)})
-    assert ledger.position.activity_or_pool(1).available == 30
+        ledger.run(reserve_funds, "all", {PAVING: 60, LIGHTS: 40})
+    ledger.assign("spending", {PAVING: Portion(60, paid=30), LIGHTS: Portion(40, paid=0)})
+    assert ledger.money(PAVING).available == 30
     with pytest.raises(errors.InsufficientFunds):
-        ledger.run(move_funds, [Move(3, None, 21, "release")])
+        ledger.run(move_funds, [Move(WEIR, FREE_FUNDS, 21, "release")])
 
 
 def test_random_commands_neither_create_nor_lose_money(ledger):
-    rng, holders = random.Random(7), [None, 1, 2, 3]
-    ledger.record("act", NewLine("a", 300, shares={1: 100, 2: 100, 3: 100}))
+    rng = random.Random(7)
+    holders = [FREE_FUNDS, PAVING, LIGHTS, WEIR]
+    ledger.record("act", NewLine("a", 300, shares={PAVING: 100, LIGHTS: 100, WEIR: 100}))
     commands = (
         lambda: ledger.run(reserve_funds, rng.choice("xy"), {rng.choice(holders): rng.randrange(80)}),
         lambda: ledger.run(free_reservation, rng.choice("xy")),
@@ -155,13 +164,13 @@ def test_random_commands_neither_create_nor_lose_money(ledger):
 
 @pytest.mark.both_databases
 def test_two_changes_cannot_hold_the_same_money(ledger):
-    ledger.record("act", NewLine("a", 100, shares={1: 100}))
+    ledger.record("act", NewLine("a", 100, shares={PAVING: 100}))
     barrier = Barrier(2)
 
     def hold(reference):
         barrier.wait()
         with suppress(errors.InsufficientFunds):
-            ledger.run(reserve_funds, reference, {1: 60})
+            ledger.run(reserve_funds, reference, {PAVING: 60})
 
     with ThreadPoolExecutor(2) as pool:
         list(pool.map(hold, "xy"))
@@ -170,14 +179,15 @@ def test_two_changes_cannot_hold_the_same_money(ledger):
 
 def test_a_resubmission_keeps_money_corrections_and_changes(ledger):
     road, water, *_rest = project_rows()
-    ledger.record("act", NewLine("a", 100, shares={4: 100}))
-    ledger.run(correct_project, 1, ProjectDetails("TH-55-A1", "", "5501", {}), revision=1)
+    ledger.record("act", NewLine("a", 100, shares={FAIR: 100}))
+    ledger.run(correct_project, ROAD, ProjectDetails("TH-55-A1", "", "5501", {}), revision=1)
     ledger.run(amend_project, water, state=ProjectState.CANCELLED)
     with ledger.engine.unit_of_work() as uow:
         open_year(uow, ledger.unit, 2572, [replace(road, name="new"), water])
-        first, second, third = (uow.session.get(YearProject, key) for key in (1, 2, 3))
-        assert (first.name, first.owner, second.state, third.state) == ("new", "TH-55-A1", "cancelled", "dropped")
-    assert (ledger.position.total.requested, ledger.position.projects[3].budget) == (12 * MILLION, 100)
+        stored = {key: uow.session.get(YearProject, key) for key in (ROAD, WATER, MARKET)}
+        assert (stored[ROAD].name, stored[ROAD].owner) == ("new", "TH-55-A1")
+        assert (stored[WATER].state, stored[MARKET].state) == ("cancelled", "dropped")
+    assert (ledger.position.total.requested, ledger.position.projects[MARKET].budget) == (12 * MILLION, 100)
 
 
 def test_the_process_asks_in_season_for_what_is_missing(ledger):
@@ -208,7 +218,7 @@ def test_a_submission_opens_the_year_and_its_process(ledger):
     uid = ledger.add_project(satang=123_456_789)
     ledger.play_to("record_letter")
     with ledger.engine.reading() as read:
-        project = read.session.get(YearProject, 5)
+        project = read.session.scalars(select(YearProject).filter_by(uid=uid)).one()
         assert (project.rank, load_project_brief(project).items[uid].body.name) == (1, project.name)
         assert load_year_position(read.session, project.year_id).total.requested == 123_456_789
     assert ledger.key in ledger.browser("governor").get("/budget/2").text
@@ -217,7 +227,8 @@ def test_a_submission_opens_the_year_and_its_process(ledger):
 
 def test_more_years_need_no_more_queries(ledger):
     with ledger.engine.unit_of_work() as uow:
-        ids, queries = [funded_year(uow, unit).id for unit in ("TH-50", "TH-51", "NU1")], []
+        ids = [funded_year(uow, unit).id for unit in ("TH-50", "TH-51", "NU1")]
+        queries = []
         event.listen(uow.session, "do_orm_execute", queries.append)
-        assert [one.total.budget for one in load_year_positions(uow.session, ids).values()] == [12 * MILLION] * 3
+        assert [year.total.budget for year in load_year_positions(uow.session, ids).values()] == [12 * MILLION] * 3
         assert len(queries) == 8

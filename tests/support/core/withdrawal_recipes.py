@@ -255,7 +255,7 @@ def offer(office):
 def series(office):
     measure_id = _series(office).measure_id
     page = f"/data/measures/{measure_id}"
-    yield Scene(page, entry_page=page + "?series={}", trace_page=f"{page}/sources")
+    yield Scene(page, entry_page=page + "?series={}", trace_page=page + "?series={}&period=2023")
     yield _series(office, area="TH-52").id
 
 

@@ -196,17 +196,31 @@ def test_an_older_contract_form_shows_a_colleagues_value(office):
 
 
 def test_impossible_contracts_are_refused(office):
-    terms = Terms(MILLION, january(4))
-    run(office, record_contract, 1, terms)
-    for error, changes in (
-        (errors.DuplicateContract, {}),
-        (errors.DatesOutOfOrder, {"ends_on": january(3)}),
-        (errors.SharesMismatch, {"shares": {ShareKey(2570, "road-0"): 1}}),
-    ):
-        with pytest.raises(error):
-            run(office, record_contract, 1, replace(terms, **changes))
-    with pytest.raises(NotAuthorized):
-        run(office, cancel_contract, 1, 1, 0, REASON, on=january(5), by="governor")
+    recorded = Terms(value=MILLION, signed_on=january(4))
+    run(office, record_contract, project_id=1, terms=recorded)
+    ends_before_it_is_signed = replace(recorded, ends_on=january(3))
+    shares_are_below_the_value = replace(recorded, shares={ShareKey(2570, "road-0"): 1})
+
+    with pytest.raises(errors.DuplicateContract):
+        run(office, record_contract, project_id=1, terms=recorded)
+    with pytest.raises(errors.DatesOutOfOrder):
+        run(office, record_contract, project_id=1, terms=ends_before_it_is_signed)
+    with pytest.raises(errors.SharesMismatch):
+        run(office, record_contract, project_id=1, terms=shares_are_below_the_value)
+
+
+def test_a_project_without_a_budget_has_no_contracts(database_url, tmp_path):
+    with closing(ReportOffice(database_url, tmp_path)) as office:
+        unfunded_id = office.year.projects["market"]
+        page = f"/budget/1/projects/{unfunded_id}"
+        planner = office.browser("planner")
+
+        assert "contracts/new" not in planner.get(page).text
+        assert planner.get(f"{page}/contracts/new").location == f"{page}#contracts"
+        with pytest.raises(errors.ProjectNotFunded):
+            run(office, record_contract, project_id=unfunded_id, terms=Terms(value=MILLION, signed_on=january(4)))
+        with pytest.raises(NotAuthorized):  # Access is checked first.
+            run(office, record_contract, project_id=unfunded_id, terms=Terms(MILLION, january(4)), by="governor")
 
 
 def test_only_timely_contracts_are_carried_and_a_compensation_moves_the_share(database_url, tmp_path):

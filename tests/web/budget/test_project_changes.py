@@ -33,6 +33,7 @@ def submit(browser, page, **typed):
 
 
 def test_the_route_and_funds_are_shown_before_one_change_is_sent(office):
+    assert "ตลาดชุมชน" not in office.browser("agency").get(form_url(office)).text
     planner = office.browser("planner")
     form = planner.get(form_url(office))
     assert texts_at_xpath(form, "//select[@name='v:target']/option/@value")[1:3] == ["y2:market", "y2:craft"]
@@ -44,9 +45,10 @@ def test_the_route_and_funds_are_shown_before_one_change_is_sent(office):
     assert office.money("reserved") == {"paving": MILLION + 1}
     assert texts_at_xpath(planner.get(sent.location), "//main//@data-state") == ["pending"]
     agency = office.browser("agency")
-    for url in (sent.location, f"/budget/{office.year_id}/changes", form_url(office)):
+    for url in (sent.location, f"/budget/{office.year_id}/changes"):
         assert "เส้นทางท่องเที่ยว" in (text := agency.get(url).text)
         assert "ตลาดชุมชน" not in text
+    assert agency.get(form_url(office)).location == f"/budget/{office.year_id}/changes"
 
 
 def test_bad_input_is_marked_at_its_field_and_kept(office):

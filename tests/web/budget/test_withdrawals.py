@@ -68,7 +68,7 @@ def test_a_withdrawal_shows_its_figures_and_tasks_and_needs_a_reason(office):
 
     assert (refused.status_code, office.status().percent, office.rows(EntryNote)) == (422, 40, [])
     assert "1,000,000" in refused.text
-    assert "งานนี้จะเปิด" in refused.text
+    assert "งานที่จะเปิด" in refused.text
 
 
 def test_a_page_says_why_it_offers_no_withdrawal_of_money_that_is_in_use(office):

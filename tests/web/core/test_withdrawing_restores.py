@@ -53,7 +53,7 @@ def test_withdrawing_restores_what_was_there(name, sqlite_url, tmp_path):
         withdraw(browser, url, scene.inputs)
 
         after = observe(office, browser, scene.page)
-        pages = (browser.get(page).text for page in (scene.trace_page or entry_page, scene.page))
+        pages = (browser.get(page).text for page in (scene.trace_page.format(entry_id) or entry_page, scene.page))
         differences = {
             "money": before["money"] != after["money"],
             "inboxes": (before["inboxes"] - after["inboxes"], after["inboxes"] - before["inboxes"]),

@@ -42,7 +42,7 @@ from workflows.budget.ledger.permissions import BudgetAccess, readable_project
 from workflows.budget.monitoring.project_rows import project_rows
 from workflows.budget.monitoring.reports.queries import count_offices_owing_figures
 from workflows.budget.monitoring.year_end import commands
-from workflows.budget.monitoring.year_end.errors import NoLeftover
+from workflows.budget.monitoring.year_end.errors import ProjectHasNoLeftover
 from workflows.budget.monitoring.year_end.leftover import is_releasable, recoverable_leftover
 from workflows.budget.monitoring.year_end.review import excess_compensations
 from workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision, SettlementRow
@@ -265,7 +265,9 @@ def _load_project_section(read: Reading, frame: YearFrame, project: YearProject)
     url = url_for("year_end.release", year_id=frame.year.id, project_id=project.id)
     refusal = rules.why_not_release(project)
     # Most projects have no leftover, and nobody looks for the action there.
-    actions = [] if isinstance(refusal, NoLeftover) else [ProjectLink(_("Release leftover money"), url, refusal)]
+    actions = (
+        [] if isinstance(refusal, ProjectHasNoLeftover) else [ProjectLink(_("Release leftover money"), url, refusal)]
+    )
     lapsed = {
         activity_id: satang
         for activity_id in position.project_activities.get(project.id, ())

@@ -12,7 +12,7 @@ class NotLeftover(DomainError):
     user_message = N_("Enter an amount for an activity whose contract or payment is already imported.")
 
 
-class NoLeftover(DomainError):
+class ProjectHasNoLeftover(NotLeftover):
     """No activity of the project has started and has money left."""
 
     code = "leftover_none"

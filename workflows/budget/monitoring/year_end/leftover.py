@@ -11,7 +11,12 @@ from workflows.budget.ledger.balances import BudgetPosition, YearPosition
 from workflows.budget.ledger.errors import FundsInUse
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.year_end.errors import FiguresDisagree, NoLeftover, ProjectIsShort, YearEndRecorded
+from workflows.budget.monitoring.year_end.errors import (
+    FiguresDisagree,
+    ProjectHasNoLeftover,
+    ProjectIsShort,
+    YearEndRecorded,
+)
 from workflows.budget.project_changes.errors import ChangePending
 from workflows.budget.project_changes.queries import pending_changes
 from workflows.core.database.entry_notes.errors import NothingToWithdraw
@@ -36,7 +41,7 @@ class LeftoverRules:
             money = self._money(project)
             if missing_money(money):
                 return ProjectIsShort()
-            return FiguresDisagree() if money.disputes else NoLeftover()
+            return FiguresDisagree() if money.disputes else ProjectHasNoLeftover()
         if position.settled:
             return YearEndRecorded()
         change_id = self._pending_changes.get(project.uid)
