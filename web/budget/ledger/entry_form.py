@@ -144,12 +144,12 @@ class EntryForm(Form):
         if self.errors:
             return
         if not self.is_letter and self.revision != self.previous_id:
-            self._refuse(BudgetChanged())
+            self.refuse(BudgetChanged())
             return
         try:  # A repeated letter is refused before the form asks to confirm its amounts.
             statement_to_record(read.session, self.previous, self.rows, self._entered)
         except DomainError as error:
-            self._refuse(error)
+            self.refuse(error)
 
     @override
     def show_refusal(self, error: DomainError) -> None:
