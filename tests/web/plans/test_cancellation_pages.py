@@ -42,6 +42,8 @@ def test_an_action_plan_for_the_wrong_year_is_cancelled_and_started_later(databa
         assert (REASON in history, "เริ่มจัดทำแผนใหม่" in history) == (True, True)
         office.play_to("record_letter")
         assert "data-refusal" in planner.get(cancel).text
+        board = planner.get(f"/cycles/{office.cycle}").text
+        assert ("/take-back/cycle/" in board, "menu-refusal" in board) == (False, True)
 
 
 def test_a_cancelled_five_year_plan_leaves_the_public_site_and_frees_its_year(database_url, tmp_path):

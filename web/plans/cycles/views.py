@@ -29,10 +29,13 @@ from web.core.text.translated_names import translated
 from web.plans.cycles.board import BoardFilter, BoardQuery, BoardView, build_board_view
 from web.plans.cycles.labels import STATUS_TONES, CellLabeller, current_step_label, set_back_lines
 from web.processes.tasks.assignees import describe_candidate_positions
+from workflows.core.errors import DomainError
 from workflows.organization.authority import may_perform
 from workflows.plans import commands
 from workflows.plans.commands import CYCLE_PROCESS
 from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Document
+from workflows.plans.process.cancellation import why_too_late_for_cycle, why_too_late_for_plan
 from workflows.plans.process.join_open_cycle import missing_units
 from workflows.plans.queries import (
     ACTIVE,
@@ -85,6 +88,20 @@ def offers_cancellation(units: Sequence[str]) -> bool:
     """Return whether the user may cancel the plans of these units."""
     with current_or_new_reading() as read:
         return may_cancel(read.session, current_user.actor.groups, units)
+
+
+@blueprint.app_template_global()
+def cycle_cancellation_refusal(cycle_id: int) -> DomainError | None:
+    """Return why it is too late to cancel a cycle."""
+    with current_or_new_reading() as read:
+        return why_too_late_for_cycle(read, cycle_id)
+
+
+@blueprint.app_template_global()
+def plan_cancellation_refusal(plan: Document) -> DomainError | None:
+    """Return why it is too late to cancel a plan."""
+    with current_or_new_reading() as read:
+        return why_too_late_for_plan(read, plan)
 
 
 @blueprint.app_template_global()

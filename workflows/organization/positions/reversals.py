@@ -15,6 +15,7 @@ from sqlalchemy import and_, or_, select, true
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.core.errors import DomainError
 from workflows.organization.errors import OfficeRefused, PeriodRefused, PositionTaken
 from workflows.organization.models import ActingOrder, Person, PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind, acts_in_place_of
@@ -74,6 +75,18 @@ def direct_predecessor(session: Session, appointment: PositionAppointment) -> Po
     """Return the appointment that this one replaces without a gap. Its end moves with this one's start."""
     predecessor = session.get(PositionAppointment, appointment.replaces) if appointment.replaces is not None else None
     return predecessor if predecessor is not None and predecessor.valid_to == appointment.valid_from else None
+
+
+def why_not_resume(session: Session, appointment: PositionAppointment, now: dt.datetime) -> DomainError | None:
+    """Return why an ended appointment cannot continue, for example because somebody else now holds the position."""
+    resumed = ProposedAppointment(
+        appointment.person_id, appointment.position, appointment.valid_from, appointment.was_until
+    )
+    try:
+        check_position_free(session, resumed, appointment_id=appointment.id, now=now)
+    except DomainError as refusal:
+        return refusal
+    return None
 
 
 def undo_appointment_end(
@@ -254,12 +267,8 @@ def _resume_term(session: Session, term: PositionAppointment | ActingOrder, acto
     end = term.was_until
     logged_change = logging_term_change(term, TermChangeKind.TAKEN_BACK, reason="", actor=actor, now=now)
     if isinstance(term, PositionAppointment):
-        check_position_free(
-            session,
-            ProposedAppointment(term.person_id, term.position, term.valid_from, end),
-            appointment_id=term.id,
-            now=now,
-        )
+        if refusal := why_not_resume(session, term, now):
+            raise refusal
         with logged_change:
             _set_end(session, term, end, reason="", actor=actor, now=now)
     else:

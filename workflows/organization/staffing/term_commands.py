@@ -19,6 +19,7 @@ from typing_extensions import override
 
 from workflows.core.calendar import day_of
 from workflows.core.database.entry_notes.commands import note_withdrawal
+from workflows.core.errors import DomainError
 from workflows.organization.approvals.change_queries import approver_of_running_change
 from workflows.organization.errors import PeriodRefused, StaffingRefused, UnknownRecord
 from workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
@@ -38,6 +39,7 @@ from workflows.organization.positions.reversals import (
     transfer_origins,
     undo_appointment,
     undo_appointment_end,
+    why_not_resume,
 )
 from workflows.organization.positions.start_times import earliest_start_on
 from workflows.organization.positions.successions import transfer_person
@@ -66,6 +68,22 @@ def term_changed_by(session: Session, appointment: PositionAppointment, name: st
         return appointment.ended_by
     column = {"start": "valid_from", "end": "valid_to"}.get(name, name)
     return last_corrected_by(session, get_person(session, appointment.person_id), column)
+
+
+def why_not_undo_appointment(
+    session: Session, rules: StaffingRules, appointment: PositionAppointment
+) -> DomainError | None:
+    """Return why somebody who may change an appointment cannot withdraw it. A transfer concerns both offices."""
+    return None if all(map(rules.may_change, transfer_origins(session, appointment))) else StaffingRefused()
+
+
+def why_not_undo_end(
+    session: Session, rules: StaffingRules, appointment: PositionAppointment, now: dt.datetime
+) -> DomainError | None:
+    """Return why somebody who may change an ended appointment cannot withdraw its end."""
+    if not all(map(rules.may_change, transfer_destinations(session, appointment))):
+        return StaffingRefused()
+    return why_not_resume(session, appointment, now) if appointment.ended_by else None
 
 
 @dataclass(frozen=True, slots=True)
@@ -262,8 +280,8 @@ class UndoEnd(AppointmentCommand[None]):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         super().check(uow)
-        if not all(map(StaffingRules(uow).may_change, transfer_destinations(uow.session, self.row(uow.session)))):
-            raise StaffingRefused
+        if refusal := why_not_undo_end(uow.session, StaffingRules(uow), self.row(uow.session), uow.now):
+            raise refusal
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
@@ -298,8 +316,8 @@ class UndoAppointment(AppointmentCommand[EarlierPositions]):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         super().check(uow)
-        if not all(map(StaffingRules(uow).may_change, transfer_origins(uow.session, self.row(uow.session)))):
-            raise StaffingRefused
+        if refusal := why_not_undo_appointment(uow.session, StaffingRules(uow), self.row(uow.session)):
+            raise refusal
         if predecessor := displaced_predecessor(uow.session, self.row(uow.session)):
             StaffingRules(uow).lock_person(predecessor.person_id)
 

@@ -13,6 +13,7 @@ from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session
 
 from engine import Instance, NotAuthorized, UnitOfWork
+from workflows.core.errors import DomainError
 from workflows.core.hooks import Hook
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.instance_trees import cancel_tree, lock_active_tree
@@ -33,11 +34,25 @@ from workflows.plans.review.cancelled_cycles import lock_separate_reviews
 from workflows.plans.schedule.cancelled_records import mark_cycle_cancelled, mark_plan_cancelled
 from workflows.plans.schedule.cycle_permissions import may_cancel
 from workflows.plans.schedule.cycles import get_cycle, participating_units
-from workflows.plans.states import InputState, ReviewStage, StepState
+from workflows.plans.states import InputState, ReviewStage, StepState, is_action_key
 from workflows.plans.tracking.decision_notifications import notify_plan_cancelled
 
 HAS_OBJECTIONS: Final = Hook[Callable[[Session, Collection[int]], bool]]("plans_have_objections")
 """Returns whether a governor has objected to an agency's plan within one of these action plans."""
+
+
+def why_too_late_for_cycle(read: UnitOfWork, cycle_id: int) -> DomainError | None:
+    """Return why the work in a running cycle no longer allows its cancellation."""
+    return _why_too_late(read, Document.cycle_id == cycle_id, PlanStep.cycle_id == cycle_id)
+
+
+def why_too_late_for_plan(read: UnitOfWork, plan: Document) -> DomainError | None:
+    """Return why the work on a running plan no longer allows its cancellation."""
+    if refusal := _why_too_late(read, Document.id == plan.id, PlanStep.document_id == plan.id):
+        return refusal
+    return (
+        ClusterInputSent() if _has_cluster_input(read.session, plan) and not is_only_plan(read.session, plan) else None
+    )
 
 
 def cancel_cycle(uow: UnitOfWork, code: str, reason: str) -> None:
@@ -53,7 +68,9 @@ def cancel_cycle(uow: UnitOfWork, code: str, reason: str) -> None:
     _check_request(uow, participating_units(uow.session, cycle), reason)
     tree = _lock_or_refuse(uow, cycle.process_instance_id)
     reviews = lock_separate_reviews(uow, cycle)
-    _ensure_nothing_issued(uow, Document.cycle_id == cycle.id, PlanStep.cycle_id == cycle.id)
+    _lock_plans(uow.session, Document.cycle_id == cycle.id)
+    if refusal := why_too_late_for_cycle(uow, cycle.id):
+        raise refusal
     for plan in mark_cycle_cancelled(uow, cycle, reason):
         notify_plan_cancelled(uow.session, plan, reason=reason, actor=uow.actor, now=uow.now)
     cancel_tree(uow, [*tree, *reviews], reason)
@@ -86,8 +103,9 @@ def cancel_plan(uow: UnitOfWork, plan_key: str, reason: str) -> None:
     tree = _lock_or_refuse(uow, plan.process_instance_id)
     if refusal := why_not_start_plans(uow, cycle):  # The plan must be able to start again.
         raise refusal if isinstance(refusal, CycleOutdated) else NotCancellable
-    _ensure_nothing_issued(uow, Document.id == plan.id, PlanStep.document_id == plan.id)
-    _ensure_no_cluster_input(session, plan)
+    _lock_plans(session, Document.id == plan.id)
+    if too_late := why_too_late_for_plan(uow, plan):
+        raise too_late
     plan.review_stage = ReviewStage.FINAL
     mark_plan_cancelled(uow, plan, reason)
     notify_plan_cancelled(session, plan, reason=reason, actor=uow.actor, now=uow.now)
@@ -116,30 +134,43 @@ def _lock_or_refuse(uow: UnitOfWork, instance_id: int | None) -> Sequence[Instan
     return tree
 
 
-def _ensure_nothing_issued(uow: UnitOfWork, of_plans: ColumnElement[bool], of_steps: ColumnElement[bool]) -> None:
-    """Lock the plans, and refuse if one was submitted, has an issued file or paper record, or has a signed step."""
-    session = uow.session
-    plan_ids = session.scalars(select(Document.id).where(of_plans).order_by(Document.id).with_for_update()).all()
-    has_records = (
-        exists().where(of_plans, Document.submitted_at.is_not(None))
-        | exists().where(IssuedFile.document_id.in_(plan_ids))
-        | exists().where(PaperRecord.document_id.in_(plan_ids), PaperRecord.confirmed_by.is_not(None))
+def _lock_plans(session: Session, of_plans: ColumnElement[bool]) -> None:
+    session.scalars(select(Document.id).where(of_plans).order_by(Document.id).with_for_update()).all()
+
+
+def _why_too_late(read: UnitOfWork, of_plans: ColumnElement[bool], of_steps: ColumnElement[bool]) -> DomainError | None:
+    """Refuse if a plan was submitted, or has an issued file, a paper record, an objection or a signed step."""
+    session = read.session
+    has_record = (
+        Document.submitted_at.is_not(None)
+        | exists().where(IssuedFile.document_id == Document.id)
+        | exists().where(PaperRecord.document_id == Document.id, PaperRecord.confirmed_by.is_not(None))
     )
+    plans = session.execute(
+        select(Document.id, Document.plan_key, has_record.label("has_record")).where(of_plans)
+    ).all()
+    action_plan_ids = [plan.id for plan in plans if is_action_key(plan.plan_key)]
+    is_too_late = (
+        any(plan.has_record for plan in plans)
+        or _has_signed_step(read, of_steps)
+        or (action_plan_ids and HAS_OBJECTIONS.get()(session, action_plan_ids))
+    )
+    return CancellationTooLate() if is_too_late else None
+
+
+def _has_signed_step(read: UnitOfWork, of_steps: ColumnElement[bool]) -> bool:
     # One task of each step and outcome is enough to recognise a signature.
-    completions = session.execute(
+    completions = read.session.execute(
         select(func.min(PlanStep.task_id), PlanStep.outcome)
         .where(of_steps, PlanStep.state == StepState.DONE, ~PlanStep.discarded)
         .where(PlanStep.element_id != ADOPT_CRITERIA_STEP, PlanStep.outcome.is_distinct_from(DecisionOutcome.RETURN))
         .group_by(PlanStep.process_id, PlanStep.element_id, PlanStep.outcome)
     ).all()
-    tasks = uow.tasks.named([task_id for task_id, _outcome in completions])
-    is_signed = any(is_irreversible(tasks[task_id], outcome) for task_id, outcome in completions)
-    if is_signed or session.scalar(select(has_records)) or HAS_OBJECTIONS.get()(session, plan_ids):
-        raise CancellationTooLate
+    tasks = read.tasks.named([task_id for task_id, _outcome in completions]) if completions else {}
+    return any(is_irreversible(tasks[task_id], outcome) for task_id, outcome in completions)
 
 
-def _ensure_no_cluster_input(session: Session, plan: Document) -> None:
+def _has_cluster_input(session: Session, plan: Document) -> bool:
     inputs = select(ClusterInput.id).join(Document).where(Document.cycle_id == plan.cycle_id)
     inputs = inputs.where(ClusterInput.state != InputState.CARRIED_OVER)
-    if session.scalar(inputs.where((Document.id == plan.id) | (ClusterInput.province == plan.unit)).limit(1)):
-        raise ClusterInputSent
+    return bool(session.scalar(inputs.where((Document.id == plan.id) | (ClusterInput.province == plan.unit)).limit(1)))

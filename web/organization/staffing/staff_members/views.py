@@ -59,7 +59,12 @@ from workflows.organization.staffing.people import (
 )
 from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import POLICY, StaffingRules
-from workflows.organization.staffing.term_commands import APPOINTMENT_ENTRY, UndoEnd
+from workflows.organization.staffing.term_commands import (
+    APPOINTMENT_ENTRY,
+    UndoEnd,
+    why_not_undo_appointment,
+    why_not_undo_end,
+)
 
 AT_ONCE: Final = "at_once"
 """The action that makes a person whose last day is today leave immediately instead of at midnight."""
@@ -175,6 +180,15 @@ def _approval_hints(
     return {form: " ".join(names) for form, names in actions.items()}
 
 
+def _withdrawal_refusals(read: Reading, rules: StaffingRules, appointment: PositionAppointment) -> dict[str, str]:
+    """Return why an appointment or its end cannot be withdrawn, by the kind of entry."""
+    refusals = {
+        "appointment": why_not_undo_appointment(read.session, rules, appointment),
+        "term_end": why_not_undo_end(read.session, rules, appointment, read.now),
+    }
+    return {kind: staffing_field_error(refusal)[1] for kind, refusal in refusals.items() if refusal}
+
+
 def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = None) -> str:
     session = read.session
     transfer_form = rejected_form if isinstance(rejected_form, TransferForm) else TransferForm(read, member.id)
@@ -204,6 +218,7 @@ def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = No
         transfer_form=transfer_form,
         departure_form=rejected_form if isinstance(rejected_form, DepartureForm) else DepartureForm(read, member),
         approval_hints=_approval_hints(rules, member, appointment, editable_positions),
+        withdrawal_refusals=_withdrawal_refusals(read, rules, appointment) if appointment else {},
         can_return=rules.may_undo_departure(member),
         selected_appointment_id=appointment.id if appointment is not None else None,
         term_form=rejected_form if isinstance(rejected_form, TermForm) else term_form,
