@@ -29,6 +29,7 @@ from workflows.budget.monitoring.visits.models import Photo
 from workflows.budget.monitoring.visits.queries import approved_photo, approved_photos
 from workflows.core.calendar import day_of
 from workflows.notifications.models import Notification
+from workflows.organization.structure.calendar_areas import proposed_due_day
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import file_of_items, load_plan_frame
 from workflows.plans.content.objects.tree import Item
@@ -197,3 +198,9 @@ def test_a_visit_answers_the_check_and_can_end_all_checks(office):
     assert office.check_tasks() == office.check_tasks("2030-04-01") == []
     office.run(commands.correct_visit, 1, NewVisit(dt.date(2028, 4, 2), "คณะ", "ดี", "in_use"))
     assert len(office.check_tasks()) == 1
+
+
+def test_a_proposed_due_day_is_a_working_day(office):
+    sunday = dt.datetime.fromisoformat("2027-01-10T10:00+07:00")
+    with office.engine.reading() as read:
+        assert proposed_due_day(read.session, office.unit, sunday, dt.timedelta(weeks=2)) == dt.date(2027, 1, 25)
