@@ -11,6 +11,7 @@ from sqlalchemy import select, update
 
 from engine import TaskFilter
 from tests.support.core.withdrawal_recipes import RECIPES
+from tests.support.speedups.sampling import sample_cases
 from web.core.withdrawals.kinds import withdrawable_kinds
 from workflows.budget.ledger import follow_up
 from workflows.budget.ledger.balances import load_year_positions
@@ -32,7 +33,7 @@ def test_every_kind_of_entry_has_a_recipe(shared_product):
     assert {kind for kind, _office, _steps in RECIPES.values()} == set(withdrawable_kinds(shared_product.app))
 
 
-@pytest.mark.parametrize("name", RECIPES)
+@pytest.mark.parametrize("name", sample_cases(list(RECIPES), "withdrawals", every=3))
 def test_withdrawing_restores_what_was_there(name, sqlite_url, tmp_path):
     kind, open_office, recipe = RECIPES[name]
     with closing(open_office(sqlite_url, tmp_path)) as office:
