@@ -16,8 +16,6 @@ from workflows.deadlines.analytics.sources import DEFINITIONS
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-"""A step whose loop is not rework. Each pass concerns different plans, which the diagram cannot show."""
-
 
 class AnalyticsDiagram:
     """One version of a process."""
@@ -45,6 +43,7 @@ class AnalyticsDiagram:
     def _looping_elements(self) -> frozenset[str]:
         graph = self._successors_with_boundaries
         looping = (key for key, after in graph.items() if key in _reachable(graph, after, set()))
+        # The intake's loop is no rework, because each pass concerns different plans.
         return frozenset(key for key in looping if (self.process.id, key) != CLOSE_INTAKE_STEP)
 
     @cached_property
