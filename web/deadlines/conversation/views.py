@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import Blueprint, abort, flash, redirect, render_template, url_for
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -201,7 +201,8 @@ def note(note_id: int) -> ResponseReturnValue:
             "conversation/question.html",
             thread=TaskThread(read, task),
             entries=describe_notes(read, task, [shown, answer] if answer else [shown]),
-            may_answer=is_asked and answer is None and not shown.is_withdrawn,
+            may_answer=is_asked and shown.awaits_answer,
+            is_unanswered=is_asked and answer is None and not shown.is_withdrawn,
         )
 
 
@@ -233,6 +234,9 @@ def _writable_thread(read: Reading, task_id: int) -> TaskThread:
     thread = visible_thread(read, task_id)
     if not thread.reader.sides:
         abort(403)
+    if request.method == "GET" and not thread.is_open:  # A submitted form keeps its text, and its command refuses.
+        flash(_("This task has ended, so its conversation is closed."), "due")
+        abort(redirect(thread.url, code=303))
     return thread
 
 
