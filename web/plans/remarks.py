@@ -23,6 +23,7 @@ from web.core.record_forms import Choice, Form, LongText
 from web.core.record_forms.field_set import Submission
 from web.core.text import labels
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.plans import commands
 from workflows.plans.errors import ObservationClosed, PlanNotFound
 from workflows.plans.models import Document, Observation
@@ -31,7 +32,6 @@ from workflows.plans.rules.plan_types import remark_concerns_plan
 from workflows.plans.schedule.cycles import plan_key
 
 remarks = Blueprint("observations", __name__)
-MAX_PROOF_LENGTH = 5_000
 
 
 @remarks.app_template_global()
@@ -41,7 +41,7 @@ class RemarkClosingForm(Form):
     edition = Choice[str](_l("Answered in edition"))
     proof = LongText(
         _l("Where and how it is answered"),
-        limit=MAX_PROOF_LENGTH,
+        limit=MAX_REASON_LENGTH,
         name="answer",
         hint=_l("For example: page 42, indicator 3 has a baseline now"),
     )
@@ -70,7 +70,7 @@ class RemarkCarryingForm(Form):
 
     reason = LongText(
         _l("Why this edition does not answer it"),
-        limit=MAX_PROOF_LENGTH,
+        limit=MAX_REASON_LENGTH,
         hint=_l("Everybody who decides on this edition reads it."),
     )
 

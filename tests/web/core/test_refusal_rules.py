@@ -25,11 +25,16 @@ TOLD_BY_ITS_VIEW = {"change_refused"}  # by the fact `why`
 SAID_BY_STATUS = {"not_authorized", "limit_exceeded"}
 """Their status is their rule, as it is of all that is not found."""
 SOMEBODY_WAS_FASTER = {
+    "agendas_changed",
+    "changed_meanwhile",
     "concurrent_update",
     "conflict",
+    "enclosure_rule_changed",
+    "list_changed",
     "role_renamed",
     "shown_changed",
     "state_conflict",
+    "substitutes_changed",
 }
 
 

@@ -317,7 +317,7 @@ def test_a_meeting_without_an_agenda_says_why_it_offers_no_notice(office):
 
     assert page.xpath("//button[@value='call']") == []
     assert "ยังไม่มีเรื่องในระเบียบวาระ" in page.xpath("string(//*[@data-refusal])")
-    assert "ยังไม่มีเรื่องในระเบียบวาระ" in task_page.xpath("string(//*[@data-task-wait])")
-    assert task_page.xpath("//button[@disabled][@data-waits]")
+    assert "ยังไม่มีเรื่องในระเบียบวาระ" in task_page.xpath("string(//main)")
+    assert task_page.xpath("//button[@disabled][@data-shortcut]")
     assert browser.post(url, {"act": "add", "title": "เรื่องอื่น", "section": "4"}).status_code == 303
     assert html.fromstring(browser.get(url).text).xpath("//button[@value='call']")

@@ -39,6 +39,7 @@ from web.core.error_pages.error_texts import (
     request_too_large_text,
 )
 from web.core.error_pages.field_errors import describe_form_refusal, specific_error_message
+from web.core.error_pages.refusals import refusal_text
 from web.core.error_pages.refused_forms import lacks_session, nearest_page, refused_form_source, render_refusal
 from web.core.http.csrf_tokens import has_stale_csrf_token
 from web.core.http.oversized_forms import RecoveredForm, recover_oversized_form
@@ -67,7 +68,7 @@ def install_errors(app: Flask) -> None:
     """Register the handlers that respond to every error with an error page."""
     app.extensions.setdefault(SIGNED_OUT_TEXT_HOOK, lambda: None)
     app.jinja_env.globals["most_sent"] = form_size_limits
-    app.jinja_env.filters["refusal_text"] = specific_error_message
+    app.jinja_env.globals["refusal_text"] = refusal_text
     app.register_error_handler(HTTPStatus.METHOD_NOT_ALLOWED, _on_wrong_method)
     app.register_error_handler(EngineError, _on_rejection)
     app.register_error_handler(DomainError, _on_rejection)

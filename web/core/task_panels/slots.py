@@ -81,6 +81,7 @@ class Slots:
     # The HTML of the upload field.
     upload: str = ""
     blocking_reason: str = ""
+    is_stopped: bool = False  # A concern must be settled on another page before the task can be completed.
     replaces_form: bool = False
     form_fold: str = ""  # the title of the collapsed section that holds the form
     is_form_open: bool = False
@@ -141,6 +142,11 @@ class Slots:
     def attachments(self, *, caller: Body) -> str:
         """Set the upload field for files that are submitted with the form."""
         self.upload = caller()
+        return ""
+
+    def stop(self) -> str:
+        """Disable every decision except returning the work. The caller adds a concern that says why."""
+        self.is_stopped = True
         return ""
 
     def wait(self, *, caller: Body) -> str:

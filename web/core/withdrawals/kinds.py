@@ -11,7 +11,6 @@ from sqlalchemy.orm import Session
 
 from engine import EngineError, UnitOfWork
 from web.core.composition import Reading
-from web.core.error_pages.refusals import refusal_text
 from web.core.withdrawals.notes import shown_notes
 from workflows.core.errors import DomainError
 
@@ -79,7 +78,7 @@ class Withdrawable:
 def install_withdrawable_kinds(app: Flask, kinds: Iterable[Withdrawable]) -> None:
     """Register the kinds of all areas, and let templates link to the page and show notes and refusals."""
     app.extensions[_EXTENSION] = {kind.name: kind for kind in kinds}
-    app.jinja_env.globals.update(take_back_url=take_back_url, shown_notes=shown_notes, refusal_text=refusal_text)
+    app.jinja_env.globals.update(take_back_url=take_back_url, shown_notes=shown_notes)
 
 
 def withdrawable_kinds(app: Flask) -> Mapping[str, Withdrawable]:

@@ -33,8 +33,8 @@ from web.core.record_forms import (
 )
 from web.core.record_forms.field_set import Submission
 from web.participation.committees.labels import SECTIONS, SHARES, SWITCHES
-from workflows.core.calendar import day_of
 from workflows.core.form_values import MAX_REASON_LENGTH
+from workflows.organization.structure.calendar_areas import proposed_due_day
 from workflows.participation.committees.agenda import MAX_TEXT
 from workflows.participation.committees.meetings import Schedule, next_number
 from workflows.participation.committees.models import OPEN_STAGES, AgendaSection, Committee, Meeting
@@ -72,7 +72,7 @@ class NewMeetingForm(ScheduleFields):
     matters = Many(str, name="matter")
 
     def __init__(self, read: Reading, unit: str) -> None:
-        day = day_of(read.now) + dt.timedelta(days=7)
+        day = proposed_due_day(read.session, unit, read.now, dt.timedelta(weeks=1))
         place = read.session.scalar(select(Meeting.place).filter_by(unit=unit).order_by(Meeting.id.desc()).limit(1))
         number = next_number(read.session, unit, day)
         super().__init__({"number": number, "day": day, "starts": dt.time(9, 30), "place": place})

@@ -18,6 +18,7 @@ from sqlalchemy.orm import selectinload
 
 from engine import UnitOfWork
 from web.core.composition import Reading, current_access, directory, present_user, reading, transact
+from web.core.error_pages.refusals import redirect_if_refused
 from web.core.http.request_limits import takes_files
 from web.core.inputs import Flag, Many, Parameter, Query, QueryOrAction, RecordId
 from web.core.pagination import PAGE_SIZE, CursorPage, cursor_page, int_cursor
@@ -217,6 +218,10 @@ def edit(partnership_id: int) -> ResponseReturnValue:
     """Correct a signed agreement, or propose changed terms again."""
     with reading() as read:
         partnership = _load_partnership(read, partnership_id, write=True)
+        if refused := redirect_if_refused(
+            commands.why_not_edit(partnership), url_for(".show", partnership_id=partnership_id)
+        ):
+            return refused
         form = EditAgreementForm(read, partnership)
 
     def change(uow: UnitOfWork) -> None:

@@ -11,6 +11,7 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
+from web.core.composition import Reading
 from web.core.forms.date_ranges import limit_years_from_today
 from web.core.inputs import Button, Code, Parameter, RecordId
 from web.core.record_forms import (
@@ -26,8 +27,8 @@ from web.core.record_forms import (
     WholeNumber,
 )
 from web.participation.surveys.labels import KINDS
-from workflows.core.calendar import day_of
 from workflows.core.thai import tidy
+from workflows.organization.structure.calendar_areas import proposed_due_day
 from workflows.participation.surveys.commands import GROUP_SIZES, MAX_TITLE, lock_survey
 from workflows.participation.surveys.errors import QuestionRemoved
 from workflows.participation.surveys.models import Survey
@@ -137,9 +138,12 @@ class PeriodForm(SurveyForm):
     )
     close = Button()
 
-    def __init__(self, survey: Survey, now: dt.datetime) -> None:
-        self.now = now
-        super().__init__(survey, None if survey.is_open(now) else {"last_day": day_of(now) + _USUAL_PERIOD})
+    def __init__(self, read: Reading, survey: Survey) -> None:
+        self.now = read.now
+        if survey.is_open(read.now):
+            super().__init__(survey)
+        else:
+            super().__init__(survey, {"last_day": proposed_due_day(read.session, survey.unit, read.now, _USUAL_PERIOD)})
 
     @override
     def state_of(self, survey: Survey, /) -> object:

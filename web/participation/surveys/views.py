@@ -94,7 +94,7 @@ def show(survey_id: int) -> str:
 def set_period(survey_id: int) -> Response | tuple[str, int]:
     """Open a survey, change its last day, or close it. Closing works even if a colleague has changed that day."""
     with reading() as read:
-        form = PeriodForm(load_survey(read, survey_id, write=True)[0], read.now)
+        form = PeriodForm(read, load_survey(read, survey_id, write=True)[0])
     if form.close:
         transact(lambda uow: commands.open_until(uow, survey_id, None))
     elif not form.submit(lambda uow: commands.open_until(uow, survey_id, form.last_day)):
@@ -202,5 +202,5 @@ def _overview(read: Reading, survey_id: int, form: PeriodForm | None = None) -> 
         now=read.now,
         results=SurveyResults(read.session, survey, invited=invited),
         held_batches=queries.held_batches(read.session, survey),
-        form=form or PeriodForm(survey, read.now),
+        form=form or PeriodForm(read, survey),
     )

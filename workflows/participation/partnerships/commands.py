@@ -57,6 +57,11 @@ def create(
     return partnership
 
 
+def why_not_edit(partnership: Partnership) -> DomainError | None:
+    """Return why the terms of an agreement can be neither proposed again nor corrected."""
+    return None if partnership.state in {*UNSIGNED_STATES, State.ACTIVE} else PartnershipChanged()
+
+
 def resubmit(uow: UnitOfWork, partnership_id: int, terms: AgreementTerms, *, seen: int | None = None) -> None:
     """Change an unsigned agreement. The committee gets a new task, so that it never approves terms unseen."""
     partnership = _lock_for_editing(uow, partnership_id, *UNSIGNED_STATES, seen=seen)
@@ -153,8 +158,8 @@ def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
 
 def why_not_withdraw(partnership: Partnership) -> DomainError | None:
     """Return why a planner cannot withdraw a partnership."""
-    if partnership.state not in {*UNSIGNED_STATES, State.ACTIVE}:
-        return PartnershipChanged()
+    if refusal := why_not_edit(partnership):
+        return refusal
     deliveries = (delivery for commitment in partnership.commitments for delivery in commitment.deliveries)
     return None if all(delivery.withdrawn for delivery in deliveries) else HasDeliveries(field="reason")
 

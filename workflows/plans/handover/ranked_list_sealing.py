@@ -13,7 +13,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.core.errors import N_, DomainError
+from workflows.core.errors import N_, DomainError, ensure_possible
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.generated_files import generated_file_errors
 from workflows.plans.editions.lifecycle import files_of, last_edition, latest_edition_status, seal_edition
@@ -73,12 +73,17 @@ def validate_or_seal_ranked_list(
         seal_edition(session, edition, EditionState.SUBMITTED, now=now)
 
 
+def why_not_send_list(document: Document, *, has_projects: bool) -> NoProjects | None:
+    """Refuse to send an action plan without projects to the committee."""
+    return None if has_projects else NoProjects(plan=document.plan_key, document_id=document.id)
+
+
 def _get_edition_with_projects(session: Session, document: Document) -> Edition:
     """Return the latest edition, or raise `NoProjects` if its content yields no plan book."""
     edition = last_edition(session, document)
     generated_roles = find_substituted_roles(session, files_of(session, edition)).values() if edition else ()
-    if edition is None or not any(FileRole.PLAN in roles for roles in generated_roles):
-        raise NoProjects(plan=document.plan_key, document_id=document.id)
+    ensure_possible(why_not_send_list(document, has_projects=any(FileRole.PLAN in roles for roles in generated_roles)))
+    assert edition is not None
     return edition
 
 

@@ -38,11 +38,13 @@ from workflows.budget.action_plans.rules.checks import edition_checks
 from workflows.budget.action_plans.rules.envelope import range_from_table
 from workflows.budget.action_plans.rules.versions import current_pin, load_rule_tables, pinned_version, tables_version
 from workflows.plans.content.annual.requests import basis_of
+from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rule_facts import FLAGS
 from workflows.plans.content.objects.values import Answer
 from workflows.plans.content.queries import load_working_copy
 from workflows.plans.content.storage.working_copy import get_writable_plan
 from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.handover.ranked_list_sealing import why_not_send_list
 from workflows.processes.decision_tables.contracts import ACTION_PLAN, PROJECT_INPUTS
 from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
 
@@ -120,8 +122,18 @@ def task_slots(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, task.business_key or "")
     if document is None or not reads_working_copy(read, document):
         return None
-    checks = edition_checks(read.session, document, load_working_copy(read.session, document))
-    context = {"document_id": document.id, "counts": Counter(check.status for check in checks.values())}
+    content = load_working_copy(read.session, document)
+    checks = edition_checks(read.session, document, content)
+    refusal = (
+        why_not_send_list(document, has_projects=bool(content.every(Project)))
+        if task.element_id in {"rank", "correct"}
+        else None
+    )
+    context = {
+        "refusal": refusal,
+        "document_id": document.id,
+        "counts": Counter(check.status for check in checks.values()),
+    }
     return Contribution("action_plans/rules/slots.html", context | {"seals": task.element_id == "committee_resolution"})
 
 

@@ -4,16 +4,15 @@ from __future__ import annotations
 
 from workflows.core.database.command_context import Context
 from workflows.core.database.entry_notes.models import EntryNote, NoteAction
-from workflows.core.form_values import MAX_REASON_LENGTH
 
 
 def add_note(uow: Context, kind: str, key: object, action: NoteAction, reason: str, *, value: str = "") -> EntryNote:
-    """Record that the actor has withdrawn or corrected an entry. An overlong reason is cut."""
+    """Record that the actor has withdrawn or corrected an entry."""
     note = EntryNote(
         kind=kind,
         entry_key=str(key),
         action=action,
-        reason=reason.replace("\0", "").strip()[:MAX_REASON_LENGTH],
+        reason=reason.replace("\0", "").strip(),
         value=value,
         author=uow.actor.id,
         capacity=uow.actor.capacity or "",

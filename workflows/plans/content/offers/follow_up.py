@@ -26,6 +26,7 @@ from workflows.core.hooks import Hook
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.assignees import PROPOSAL_FOLLOW_UP
 from workflows.organization.positions.capacities import holders_of_any
+from workflows.organization.structure.calendar_areas import proposed_due_day
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import Offer, ProposalEvent, ProposalTask
 from workflows.plans.content.offers.errors import OfferChanged
@@ -359,7 +360,7 @@ def _update_task(uow: UnitOfWork, task: ProposalTask, plan: Document, listed: Se
         uow, task, is_outdated=lambda at: not listed or _has_acted_since(task, listed, at)
     ):
         return
-    due = _due_date(task, listed, day_of(uow.now))
+    due = _due_date(task, listed, day_of(uow.now)) or proposed_due_day(uow.session, plan.unit, uow.now, TIME_TO_SETTLE)
     if task.run and (not listed or due != task.due):
         _stop_task(uow, task, _NEW_DATE_REASON if listed else _SETTLED_REASON)
     if listed and not task.run:
@@ -374,7 +375,7 @@ def _update_edition_task(uow: UnitOfWork, task: ProposalTask, plan: Document) ->
     if task.run and not edition:
         _stop_task(uow, task, _NO_EDITION_REASON)
     if edition and not task.run:
-        _start_task(uow, task, plan, day_of(uow.now) + TIME_TO_SETTLE)
+        _start_task(uow, task, plan, proposed_due_day(uow.session, plan.unit, uow.now, TIME_TO_SETTLE))
 
 
 def _keep_explanation(uow: UnitOfWork, task: ProposalTask, *, is_outdated: Callable[[dt.datetime], bool]) -> bool:
@@ -418,8 +419,8 @@ def _has_acted_since(task: ProposalTask, listed: Sequence[Proposal], moment: dt.
     )
 
 
-def _due_date(task: ProposalTask, listed: Sequence[Proposal], today: dt.date) -> dt.date:
-    """Return the earliest date of the returns. Other work keeps its date, unless the facts change after that date."""
+def _due_date(task: ProposalTask, listed: Sequence[Proposal], today: dt.date) -> dt.date | None:
+    """Return the earliest date of the returns, or the task's own. After later changes, it needs a new date."""
     returns = [proposal.open_return for proposal in listed if task.kind == TaskKind.RETURNED]
     if dates := [event.due for event in returns if event and event.due]:
         return min(dates)
@@ -427,7 +428,7 @@ def _due_date(task: ProposalTask, listed: Sequence[Proposal], today: dt.date) ->
     due = task.due
     if task.run and due and (today <= due or all(day <= due for day in changes)):
         return due
-    return today + TIME_TO_SETTLE
+    return None
 
 
 def _add_acknowledgements(context: UnitOfWork | ActorContext, proposal: Proposal, side: Side, reason: str) -> None:
