@@ -34,6 +34,7 @@ _REMOVAL_TEXTS: Final[Mapping[str, LazyString]] = {
     ),
     RequestChange.RESTORED: _l("The return of the request was withdrawn, so your agreement at %(task)s counts again."),
     RequestChange.CORRECTED: _l("You agreed at %(task)s, and the request has since received a correction."),
+    TaskRemoval.CASE_WITHDRAWN: _l("The case in which you completed %(task)s was cancelled."),
 }
 _OFFER_TEXTS: Final[Mapping[str, LazyString]] = {
     OfferState.OPEN: _l("The province %(province)s offers “%(name)s”."),
@@ -225,6 +226,7 @@ def describe_task_note(facts: Mapping[str, object], _unit: str) -> str:
         "answer": _("%(who)s has answered your question about “%(task)s”.", **values),
         "return_request": _("%(who)s asks you to give back the work in “%(task)s”.", **values),
         "return": _("%(who)s has given “%(task)s” back to you.", **values),
+        "withdrawn": _("%(who)s has withdrawn a note or question that you were told of.", **values),
         "refusal": _("%(who)s has declined more time for “%(task)s”.", **values),
     }
     if day:
