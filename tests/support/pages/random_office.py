@@ -88,14 +88,15 @@ class RandomOffice:
                 self._engine.run_due()
                 return page
             if status >= 400 and not self._is_refused_for_input(status, page):
-                self._report(f"{kind} is offered, then refused with {status} {self._refusals()[:1]}")
+                codes = [error.code for error in self._refusals()]
+                self._report(f"{kind} is offered, then refused with {status} {codes[:1]}")
                 return None
             if (button := _next_button(page, button)) is None:
                 break
         return page if status < 400 else None
 
     def _is_refused_for_input(self, status, page):
-        errors = [error for error in self._raised if error.__traceback__]
+        errors = self._refusals()
         names_input = all(
             error.code in INPUT_ERRORS or "field" in error.facts or getattr(error, "fields", ()) for error in errors
         )
@@ -103,7 +104,8 @@ class RandomOffice:
         return page.blames_a_field or is_question or (status == 422 and names_input)
 
     def _refusals(self):
-        return [error.code for error in self._raised if error.__traceback__]
+        """Return the refusals of the last request. Pages catch a denied access themselves, or else answer with it."""
+        return [error for error in self._raised if error.__traceback__ and error.status in (409, 422)]
 
     def _request(self, person, url, values=None):
         """Send a request and follow its redirects. Return the first status of a form, or else the last, and the page."""
