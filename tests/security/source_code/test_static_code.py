@@ -146,7 +146,6 @@ ALLOWED = {
     ): "invented replies for the demo; no secret",
     ("workflows/processes/deploy_rules/table_contracts.py", "guessable numbers"): "repeatable sample inputs; no secret",
     ("workflows/participation/stakeholders/undo.py", "SQL from strings"): "this text() makes a table cell, not SQL",
-    ("web/budget/action_plans/proposals/proposal.py", "SQL from strings"): "this text() reads a form field, not SQL",
     ("workflows/core/files/virus_scan.py", "connects out"): "the virus scanner, at the address of the settings",
     (
         "workflows/core/files/active_content.py",
