@@ -86,7 +86,8 @@ class ReviewStory(Story):
     def begin_cycle(self, year: int, *units: str, kind: CycleKind = CycleKind.REVISION) -> str:
         chosen = [unit for unit in UNITS if unit.unit in units]
         with self.engine.unit_of_work(self.product.holder(NESDC).actor) as uow:
-            new = NewCycle(fiscal_year=year, kind=kind, plan_from=2566, plan_to=2570, units=chosen)
+            first_year = 2566 if year <= 2570 else 2571
+            new = NewCycle(fiscal_year=year, kind=kind, plan_from=first_year, plan_to=first_year + 4, units=chosen)
             return commands.open_cycle(uow, new)
 
     def browser(self, office: str) -> Browser:

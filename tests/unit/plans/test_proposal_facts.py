@@ -59,10 +59,11 @@ def test_a_copy_from_an_edition_leaves_a_position_that_the_cluster_has_not_seen(
     assert (after.position, after.acceptance.offer_id) == (before.position, copied.id)
 
 
-@pytest.mark.parametrize(("due", "today", "expected"), [(3, 4, 18), (4, 4, 4), (5, 9, 5)])
-def test_only_a_change_after_the_due_date_gives_a_new_date(due, today, expected):
+@pytest.mark.parametrize(("due", "today", "is_kept"), [(3, 4, False), (4, 4, True), (5, 9, True)])
+def test_only_a_change_after_the_due_date_needs_a_new_date(due, today, is_kept):
     task = ProposalTask(kind="disagreement", run="running", due=dt.date(2027, 1, due))
-    assert _due_date(task, [proposal_after(Side.RECEIVER, Act.ACCEPT)], dt.date(2027, 1, today)).day == expected
+    found = _due_date(task, [proposal_after(Side.RECEIVER, Act.ACCEPT)], dt.date(2027, 1, today))
+    assert found == (task.due if is_kept else None)
 
 
 @pytest.mark.parametrize(("reason", "file"), [("same", "first"), ("other", "second")])

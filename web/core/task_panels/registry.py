@@ -161,7 +161,7 @@ class Panels:
         self._follow_ups[process_id, element_id] = action
 
     def follow_up(self, task: Task, *, is_repeated: bool) -> None:
-        """Run the action of a completed task, outside its transaction. A form that was sent again runs nothing."""
+        """Run a completed task's follow-up after the commit. A form that was sent again runs nothing."""
         if not is_repeated and (action := self._follow_ups.get((task.process_id, task.element_id))):
             action(task)
 

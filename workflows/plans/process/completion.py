@@ -75,10 +75,11 @@ def why_not_complete(
 def complete_task(uow: UnitOfWork, task: Task, submission: Submission) -> Completion:
     """Complete a task and run its process on, or raise what `why_not_complete` returns.
 
+    The engine itself enforces `why_not_work_on`, so only tasks with editions need the other checks here.
+
     Only a submission from the task page can be withdrawn, and only it includes the draft. Any other leaves the draft
     for its author to read.
     """
-    # Without editions, only the state and the permission count, and the engine checks those under its own lock.
     if submission.chosen_edition is not None or editions_for_task(uow.session, task):
         with suppress(TaskNotActive):  # The engine tells a repeated submission from a late one.
             if refusal := why_not_complete(uow, uow.tasks.hold(task.id), uow.actor, submission):

@@ -49,7 +49,7 @@ blueprint.add_app_template_global(is_irreversible)
 @describe_route(_l("Complete a task"), expect.TASK_WORKERS)
 def complete(task_id: str) -> ResponseReturnValue:
     """Claim and complete a task, and open the next one. A submission that does not complete it still claims it."""
-    if TaskSubmission().draft_keep == "ask":
+    if TaskSubmission().draft_keep == "ask":  # The page lost its connection, and asks whether its form arrived.
         return "", 204 if has_already_arrived(task_id) else 409
     try:
         return _handle(read_submitted_form(task_id))

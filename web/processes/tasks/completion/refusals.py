@@ -48,15 +48,18 @@ log = structlog.get_logger("web.tasks")
 def show_refusal(submitted: SubmittedForm, refusal: DomainError | EngineError) -> ResponseReturnValue:
     """Show an error that the user can fix in the form, or else say what has happened to the task."""
     task_id = submitted.task.id
+    is_about_task = isinstance(refusal, StateConflict | TaskNotFound | NotAuthorized)
+    # With `DecidedByOthers`, the user still has the task, but may not make its decision.
+    if is_about_task and not isinstance(refusal, DecidedByOthers):
+        log.info("complete_lost", task_id=task_id, code=refusal.code)
+        response = show_lost_race(task_id)
+    else:
+        log.info("complete_refused", task_id=task_id, code=refusal.code)
+        response = show_errors(submitted, refusal)
+    # This comes last, because the error page logs a denial that `show_lost_race` raises again.
     if isinstance(refusal, NotAuthorized):
         log.warning("access_denied", endpoint=request.endpoint, code=refusal.code, task_id=task_id)
-    if isinstance(refusal, DecidedByOthers):  # The user has the task, but may not make its decision.
-        return show_errors(submitted, refusal)
-    if isinstance(refusal, StateConflict | TaskNotFound | NotAuthorized):
-        log.info("complete_lost", task_id=task_id, code=refusal.code)
-        return show_lost_race(task_id)
-    log.info("complete_refused", task_id=task_id, code=refusal.code)
-    return show_errors(submitted, refusal)
+    return response
 
 
 def show_errors(submitted: SubmittedForm, raised: DomainError | EngineError | None = None) -> ResponseReturnValue:
