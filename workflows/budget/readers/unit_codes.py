@@ -8,13 +8,13 @@ from typing import Final
 
 from workflows.budget.readers.spending.layout import gfmis_codes
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.plans.content.project_reader.suggested_choices import Proposals
+from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 _BUDGET_CODE: Final = re.compile(r"(\d{5})(?:[0-9A-Z]{5}|[0-9A-Z]{11}|[0-9A-Z]{15})")
 """A budget code of GFMIS, the government's accounting system, begins with the code of its budget unit."""
 
 
-def rows_of_other_units(codes: Mapping[int, str], unit: str, proposals: Proposals) -> set[int]:
+def rows_of_other_units(codes: Mapping[int, str], unit: str, guesses: TableGuesses) -> set[int]:
     """Ask about the rows whose budget code names another unit, and return the row numbers to skip.
 
     `codes` maps row numbers to budget codes.
@@ -23,11 +23,11 @@ def rows_of_other_units(codes: Mapping[int, str], unit: str, proposals: Proposal
     rows = [row for row, prefix in prefixes.items() if gfmis_codes().get(prefix, unit) != unit]
     if not rows:
         return set()
-    answer = proposals.ask(
+    answer = guesses.ask(
         "other_unit_codes",
         Aspect.OTHER_PROVINCES,
         "read",
-        CellRef(proposals.table.sheet.name, rows[0]),
+        CellRef(guesses.table.sheet.name, rows[0]),
         options=("read", "skip"),
         text=codes[rows[0]],
         count=f"{len(rows):,}",

@@ -1,7 +1,7 @@
 """Separates a budget's lines from the headings and subtotals around them, and checks those subtotals.
 
 Spreadsheets do not mark these rows, so their roles are inferred from wording, numbering, indentation and sums.
-`Proposals` records such guesses, and the questions for the user, for the import preview.
+`TableGuesses` records such guesses, and the questions for the user, for the import preview.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from workflows.imports.readers.pipeline.flat_tables import are_mostly_sums
 from workflows.imports.readers.subtotals.model import AmountRow, Divider
-from workflows.plans.content.project_reader.suggested_choices import Proposals
+from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 
 class BudgetRowLevel(IntEnum):
@@ -100,13 +100,13 @@ def budget_row_level(text: str) -> BudgetRowLevel:
     return next((level for level, pattern in _LEVELS if pattern.match(name)), BudgetRowLevel.ITEM)
 
 
-def assign_roles(entries: Sequence[OutlineEntry], proposals: Proposals, scale: int) -> None:
+def assign_roles(entries: Sequence[OutlineEntry], guesses: TableGuesses, scale: int) -> None:
     """Decide which rows are lines, and give them the unit, project and category of their headings.
 
     The rows are first nested by wording and numbering. Any remaining subtotals are then found by adding up amounts.
     """
-    rows = _nest_unless_flat(entries, proposals)
-    if _mark_subtotals(entries, proposals, scale):
+    rows = _nest_unless_flat(entries, guesses)
+    if _mark_subtotals(entries, guesses, scale):
         rows = _nest_entries(entries)
     parents = [entry for entry in rows if entry.amounts and entry.children_total]
     # Rows of one style count as headings if at least half of them equal the sum of their children.
@@ -118,7 +118,7 @@ def assign_roles(entries: Sequence[OutlineEntry], proposals: Proposals, scale: i
             place = entry.cells.at
             options = (RowRole.DATA.value, RowRole.HEADING.value)
             cell = CellRef(place.sheet, place.row)
-            proposals.ask("line_or_subtotal", Aspect.ROW, options[0], cell, subject=str(place.row), options=options)
+            guesses.ask("line_or_subtotal", Aspect.ROW, options[0], cell, subject=str(place.row), options=options)
     for entry in rows:
         entry.role = entry.role or (RowRole.HEADING if not entry.amounts and entry.children else RowRole.DATA)
         if parent := entry.parent:
@@ -133,7 +133,7 @@ def assign_roles(entries: Sequence[OutlineEntry], proposals: Proposals, scale: i
             entry.project = entry.text
 
 
-def _nest_unless_flat(entries: Sequence[OutlineEntry], proposals: Proposals) -> list[OutlineEntry]:
+def _nest_unless_flat(entries: Sequence[OutlineEntry], guesses: TableGuesses) -> list[OutlineEntry]:
     """Nest the rows, but make each record of a flat table a line unless the amounts confirm the nesting."""
     rows = _nest_entries(entries)
     records = [entry for entry in rows if entry.cells.is_record and entry.role is None]
@@ -141,17 +141,17 @@ def _nest_unless_flat(entries: Sequence[OutlineEntry], proposals: Proposals) -> 
         (entry.amount if entry.amounts else entry.children_total, [child.amount for child in entry.children])
         for entry in records
     )
-    if not any(entry.children for entry in records) or (not proposals.table.is_literal and are_mostly_sums(groups)):
+    if not any(entry.children for entry in records) or (not guesses.table.is_literal and are_mostly_sums(groups)):
         return rows
     for entry in records:
         entry.role = RowRole.DATA
     return _nest_entries(entries)
 
 
-def _mark_subtotals(entries: Sequence[OutlineEntry], proposals: Proposals, scale: int) -> bool:
+def _mark_subtotals(entries: Sequence[OutlineEntry], guesses: TableGuesses, scale: int) -> bool:
     """Mark the subtotals that the nesting does not explain, and return whether there are any."""
     rows: list[AmountRow | Divider] = []
-    bold_rows = proposals.table.sheet.bold_rows
+    bold_rows = guesses.table.sheet.bold_rows
     for entry in entries:
         row_number = entry.cells.at.row
         is_parent = bool(entry.children) and entry.role is not RowRole.DATA
@@ -168,11 +168,11 @@ def _mark_subtotals(entries: Sequence[OutlineEntry], proposals: Proposals, scale
                 indent=max(entry.indent[0], 0) * _COLUMN_WIDTH + entry.indent[1],
                 level=entry.level,
                 details=entry.details,
-                may_be_subtotal=entry.may_be_subtotal and not proposals.chosen_role(row_number),
+                may_be_subtotal=entry.may_be_subtotal and not guesses.chosen_role(row_number),
                 is_heading=is_parent,
             )
             rows.append(row)
-    subtotals = proposals.subtotals(rows, scale)
+    subtotals = guesses.subtotals(rows, scale)
     by_row = {entry.cells.at.row: entry for entry in entries}
     count = sum(isinstance(row, AmountRow) for row in rows)
     for subtotal in subtotals:

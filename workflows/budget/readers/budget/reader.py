@@ -151,7 +151,7 @@ class _BudgetReader:
         from workflows.budget.readers.unit_codes import rows_of_other_units
 
         entries = rows.entries()
-        assign_roles(entries, rows.proposals, rows.scale)
+        assign_roles(entries, rows.guesses, rows.scale)
         left_out = self._of_other_owners(rows, entries)
         lines = [entry for entry in entries if entry.role is RowRole.DATA and entry.cells.at not in left_out]
         unit_names = {entry.unit for entry in lines}
@@ -159,7 +159,7 @@ class _BudgetReader:
             if entry.unit in unit_names or (unit_names and not units_named(entry.unit)):
                 self._interpreter.checks.append(check)
         codes = {entry.cells.at.row: canonical(rows.text(entry.cells, CODE)) for entry in lines}
-        other_unit_rows = rows_of_other_units(codes, self._unit, rows.proposals)
+        other_unit_rows = rows_of_other_units(codes, self._unit, rows.guesses)
         for entry in entries:
             role = entry.role or RowRole.DATA
             if entry.cells.at.row in other_unit_rows:
@@ -168,7 +168,7 @@ class _BudgetReader:
             elif role is RowRole.DATA and (entry.cells.at in left_out or not self._add_lines(rows, entry)):
                 role = RowRole.REJECTED
             self._interpreter.roles[entry.cells.at] = role
-        rows.proposals.ask_about_cells(())
+        rows.guesses.ask_about_cells(())
 
     def _add_lines(self, rows: TableRows, entry: OutlineEntry) -> bool:
         """Add the lines of a row, or record why it has none. Return whether lines were added."""
@@ -205,9 +205,9 @@ class _BudgetReader:
         titles = ((cell, units) for text, cell in titles_of(rows.table) if (units := units_in_title(text)))
         cell, title_units = next(titles, (None, frozenset[str]()))
         names = {entry.unit for entry in entries if entry.role is RowRole.DATA and entry.unit}
-        is_chosen = rows.proposals.is_chosen_by_user(Aspect.AREA)
+        is_chosen = rows.guesses.is_chosen_by_user(Aspect.AREA)
         if not names or (is_chosen and not any(map(units_named, names))):
-            area = rows.proposals.decide(Aspect.AREA, min(title_units, default=self._unit), cell)
+            area = rows.guesses.decide(Aspect.AREA, min(title_units, default=self._unit), cell)
             name = unit_name({area} if is_chosen else title_units) or area
             records = [record._replace(name="") for record in records]
             headings = {0: OwnerName(name, cell or CellRef(rows.table.sheet.name))} if cell or is_chosen else {}

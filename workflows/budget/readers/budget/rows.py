@@ -1,7 +1,7 @@
 """Reads the rows of one budget table: its fiscal year, its money columns and the text of each row.
 
-A scale is a column's multiplier, such as 1,000 for thousands of baht. `Proposals` records the reader's guesses, and its
-questions for the user, for the import preview.
+A scale is a column's multiplier, such as 1,000 for thousands of baht. `TableGuesses` records the reader's guesses, and
+its questions for the user, for the import preview.
 """
 
 from __future__ import annotations
@@ -28,8 +28,8 @@ from workflows.imports.readers.tables import SheetColumn, SheetTable
 from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, read_money, read_number
 from workflows.imports.readers.values.years import split_years
 from workflows.imports.readers.vocabulary import budget_headings
-from workflows.plans.content.project_reader.suggested_choices import Proposals
-from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales
+from workflows.plans.content.project_reader.suggested_choices import TableGuesses
+from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, DeclaredUnit, decide_scales
 
 BULLET: Final = re.compile(r"(\(?\d{1,3}(?:\.\d{1,3})*\)|\d{1,3}(?:\.\d{1,3})+\.?(?= )|\d{1,3}\.(?!\d)|[-•–]) ?(?=\S)")
 # Matches the Thai and English labels of total rows, in text that `folded` has normalised.
@@ -53,7 +53,7 @@ class TableRows:
         self, table: SheetTable, interpreter: Interpreter, findings: list[ReaderFinding], target_year: int | None
     ) -> None:
         self.table = table
-        self.proposals = Proposals([table], interpreter)
+        self.guesses = TableGuesses([table], interpreter)
         self._interpreter = interpreter
         self._findings = findings
         self._width = max((column.at + 1 for column in table.columns), default=0)
@@ -69,12 +69,12 @@ class TableRows:
         ]
         figures = [column.at for column in money]
         cells = self._rows.read_rows(table, [column.at for column in table.columns if column.field], figures)
-        self._cells = [self.proposals.corrected(row, figures) for row in cells]
+        self._cells = [self.guesses.corrected(row, figures) for row in cells]
         self.year = self._decide_year(money, target_year)
         self.money = self._decide_money(money)
         notes = [*titles_of(table), *((text, CellRef(table.sheet.name)) for text in self._rows.notes)]
-        declared = next(((scale, cell) for text, cell in notes if (scale := declared_scale(text))), None)
-        self._scales = decide_scales(self.money, self._cells, declared, table.key_suffix, self.proposals)
+        declared = next((DeclaredUnit(scale, cell) for text, cell in notes if (scale := declared_scale(text))), None)
+        self._scales = decide_scales(self.money, self._cells, declared, table.key_suffix, self.guesses)
         self.scale = max(self._scales.values(), default=1)
         self.unit_column = self._find_unit_column()
 
@@ -135,7 +135,7 @@ class TableRows:
             self._findings.append(
                 ReaderFinding(code=Code.UNREADABLE, at=cells.at, field="total", text=cells.texts[column][:80])
             )
-            self.proposals.flag_cell("budget_amount", cells, column)
+            self.guesses.flag_cell("budget_amount", cells, column)
         return bool(columns)
 
     def _read_entry(self, cells: RowCells) -> OutlineEntry:
@@ -176,7 +176,7 @@ class TableRows:
             number=number.rstrip("."),
             level=budget_row_level(text),
             year=self._year_of(cells),
-            role=self.proposals.chosen_role(cells.at.row),
+            role=self.guesses.chosen_role(cells.at.row),
         )
         entry.unit = self.unit_of(cells)
         columns = [
@@ -238,15 +238,15 @@ class TableRows:
         if target_year not in (None, year):
             facts = str(to_buddhist_year(year)), str(to_buddhist_year(target_year or 0))
             proposed = str(target_year if target_year in years else year)
-            answer = self.proposals.ask(
+            answer = self.guesses.ask(
                 "other_budget_year", Aspect.PERIOD, proposed, cell, options=options, text=facts[0], other=facts[1]
             )
         elif (
             not target_year and year not in title_years and sum(2 * count > years[year] for count in years.values()) > 1
         ):
-            answer = self.proposals.ask("several_budget_years", Aspect.PERIOD, str(year), cell, options=options)
+            answer = self.guesses.ask("several_budget_years", Aspect.PERIOD, str(year), cell, options=options)
         else:
-            answer = self.proposals.decide(Aspect.PERIOD, str(year), cell, options=options)
+            answer = self.guesses.decide(Aspect.PERIOD, str(year), cell, options=options)
         return int(answer)
 
     def _decide_money(self, money: Sequence[SheetColumn]) -> list[SheetColumn]:
@@ -256,21 +256,21 @@ class TableRows:
             or [column for column in money if _column_year(column) == self.year]
             or [column for column in money if _column_year(column) is None]
         )
-        columns = [column for column in columns if self.proposals.sample(column.at)]
+        columns = [column for column in columns if self.guesses.sample(column.at)]
         by_category = [column for column in columns if column.field == budget_headings.CATEGORY_MONEY]
         if by_category[1:] and len({column.levels[:-1] for column in by_category}) == 1:
             columns = by_category
         elif columns[1:]:
-            answer = self.proposals.ask(
+            answer = self.guesses.ask(
                 "several_money_columns",
                 Aspect.MONEY_COLUMNS,
                 "last",
-                self.proposals.heading_of(columns[-1]),
+                self.guesses.heading_of(columns[-1]),
                 options=("first", "last"),
                 text=", ".join(column.heading for column in columns),
             )
             columns = [columns[0 if answer == "first" else -1]]
-        self.proposals.refine({column.at: "ignore" for column in money if column not in columns})
+        self.guesses.refine({column.at: "ignore" for column in money if column not in columns})
         return columns
 
     def _find_unit_column(self) -> int | None:

@@ -1,8 +1,8 @@
 """Reads the amounts and percentages of one table in an office's progress sheet.
 
 Offices lay out their sheets freely, so the meaning of a column is inferred from its Thai heading and its values.
-`Proposals` puts unclear cases to the user. `COMMITTED` is a contract's value including payments, `ORDERS` is only its
-unpaid part, and `ON_BEHALF` is what another office paid. GFMIS is the government's accounting system.
+`TableGuesses` puts unclear cases to the user. `COMMITTED` is a contract's value including payments, `ORDERS` is only
+its unpaid part, and `ON_BEHALF` is what another office paid. GFMIS is the government's accounting system.
 
 Payments by another office are added to the payments, and negative rows are reversals.
 
@@ -42,8 +42,8 @@ from workflows.imports.readers.values.amounts import (
     read_money,
     read_number,
 )
-from workflows.plans.content.project_reader.suggested_choices import Proposals
-from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales
+from workflows.plans.content.project_reader.suggested_choices import TableGuesses
+from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, DeclaredUnit, decide_scales
 
 COMPLETE: Final = 100
 _TOTAL: Final = "(?<!ไม่)รวม|ทั้งสิ้น|ทั้งหมด|total"
@@ -75,11 +75,11 @@ class Figures:
     """Decides which columns count, their unit, and whether commitments include payments."""
 
     def __init__(
-        self, proposals: Proposals, rows: Sequence[RowCells], notes: Sequence[str], findings: list[ReaderFinding]
+        self, guesses: TableGuesses, rows: Sequence[RowCells], notes: Sequence[str], findings: list[ReaderFinding]
     ) -> None:
-        self._proposals = proposals
+        self._guesses = guesses
         self._findings = findings
-        table = proposals.table
+        table = guesses.table
         self._rows = rows
         self._summed_fields: set[str] = set()
         self.columns = {name: self._choose_columns(name) for name in (*MONEY, PROGRESS)}
@@ -93,9 +93,9 @@ class Figures:
             self.columns[ON_BEHALF] = []
         self._check_payments()
         titles = [*titles_of(table), *((text, CellRef(table.sheet.name)) for text in notes)]
-        declared = next(((scale, cell) for text, cell in titles if (scale := declared_scale(text))), None)
+        declared = next((DeclaredUnit(scale, cell) for text, cell in titles if (scale := declared_scale(text))), None)
         money = [column for name in MONEY for column in self.columns[name]]
-        self.scales = decide_scales(money, rows, declared, table.key_suffix, proposals)
+        self.scales = decide_scales(money, rows, declared, table.key_suffix, guesses)
         self.includes_paid = not self.columns[ORDERS] and self._includes_paid(rows)
         self._check_orders()
         self._check_shares()
@@ -115,10 +115,10 @@ class Figures:
         dashed_fields = []
         for name, kinds in (("committed", (ORDERS, COMMITTED)), ("paid", (PAID,))):
             visible = [
-                column for column in self._proposals.table.columns if column.field in kinds and not column.is_hidden
+                column for column in self._guesses.table.columns if column.field in kinds and not column.is_hidden
             ]
             columns = next((self.columns[kind] for kind in kinds if self.columns[kind]), None)
-            columns = columns or [column for column in visible if not self._proposals.sample(column.at)]
+            columns = columns or [column for column in visible if not self._guesses.sample(column.at)]
             texts = [cells.texts[column.at] for column in columns if column.at in cells.texts]
             if texts and all(map(_DASH.fullmatch, texts)):
                 dashed_fields.append(name)
@@ -149,7 +149,7 @@ class Figures:
             if self._read_amount(cells, column) is None and not is_blank_cell(cells.values.get(column.at)):
                 text = _safe_excerpt(cells.texts[column.at])
                 self._findings.append(ReaderFinding(code=Code.UNREADABLE, at=cells.at, field=column.field, text=text))
-                self._proposals.flag_cell("unreadable_amount", cells, column.at)
+                self._guesses.flag_cell("unreadable_amount", cells, column.at)
 
     def _read_amount(self, cells: RowCells, column: SheetColumn) -> int | None:
         value = cells.values.get(column.at)
@@ -166,11 +166,11 @@ class Figures:
 
     def _choose_columns(self, name: str) -> list[SheetColumn]:
         """Return the columns that hold a field, and ask how to combine them if there are several."""
-        proposals = self._proposals
-        candidates = [column for column in proposals.table.columns if column.field == name and not column.is_hidden]
-        candidates = [column for column in candidates if proposals.sample(column.at)]
+        guesses = self._guesses
+        candidates = [column for column in guesses.table.columns if column.field == name and not column.is_hidden]
+        candidates = [column for column in candidates if guesses.sample(column.at)]
         columns = [column for column in candidates if column.is_chosen] or candidates
-        columns = [column for column in columns if re.search(r"\d", "".join(proposals.sample(column.at)))] or columns
+        columns = [column for column in columns if re.search(r"\d", "".join(guesses.sample(column.at)))] or columns
         columns = [column for column in columns if not self._holds_order_numbers(column)]
         dated_columns = in_time_order(columns) if name in (PAID, COMMITTED, ORDERS) else []
         columns, are_parts = (dated_columns, False) if dated_columns else _preferred_columns(name, columns)
@@ -180,19 +180,19 @@ class Figures:
                 if are_parts or (name == PAID and not dated_columns and self._often_decreases(columns))
                 else "last"
             )
-            answer = proposals.ask(
+            answer = guesses.ask(
                 "several_figure_columns",
                 Aspect.MONEY_COLUMNS,
                 default,
-                proposals.heading_of(columns[-1]),
-                subject=proposals.table.subject(columns[0].at),
+                guesses.heading_of(columns[-1]),
+                subject=guesses.table.subject(columns[0].at),
                 options=("first", "last", "sum"),
                 text=", ".join(column.heading for column in columns),
             )
             columns = columns[:1] if answer == "first" else columns
             if answer == "sum":
                 self._summed_fields.add(name)
-        proposals.refine({column.at: "ignore" for column in candidates if column not in columns})
+        guesses.refine({column.at: "ignore" for column in candidates if column not in columns})
         return columns
 
     def _holds_order_numbers(self, column: SheetColumn) -> bool:
@@ -284,7 +284,7 @@ class Figures:
         ):
             return True
         if not included_count and 3 * separate_count >= len(samples):
-            self._proposals.refine({column.at: ORDERS})
+            self._guesses.refine({column.at: ORDERS})
             return False
         self._ask_meaning("commitment_meaning", column, (COMMITTED, ORDERS))
         return True
@@ -298,16 +298,16 @@ class Figures:
         numbers = [number for row, index in cells if (number := read_number(row.values[index]))]
         if not numbers or max(numbers) > 1 or any("%" in row.texts[index] for row, index in cells):
             return 1
-        cell = self._proposals.heading_of(self.columns[PROGRESS][0])
-        answer = self._proposals.ask(
+        cell = self._guesses.heading_of(self.columns[PROGRESS][0])
+        answer = self._guesses.ask(
             "progress_scale", Aspect.CONTEXT, "100", cell, subject=PROGRESS, options=("100", "1")
         )
         return COMPLETE // int(answer)
 
     def _ask_meaning(self, reason: str, column: SheetColumn, options: Sequence[str]) -> None:
-        cell = self._proposals.heading_of(column)
-        subject = self._proposals.table.subject(column.at)
-        self._proposals.ask(
+        cell = self._guesses.heading_of(column)
+        subject = self._guesses.table.subject(column.at)
+        self._guesses.ask(
             reason, Aspect.COLUMN, options[0], cell, subject=subject, options=options, text=column.heading
         )
 

@@ -1,8 +1,8 @@
 """Finds the fiscal year and the date for which a table of a progress sheet states its figures.
 
 The fiscal year runs from October to September. The patterns match Thai and English dates, whose years are usually in
-the Buddhist era (2569, or 69 for short). `Proposals` shows the result in the import preview, where the user can correct
-it.
+the Buddhist era (2569, or 69 for short). `TableGuesses` shows the result in the import preview, where the user can
+correct it.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.tables import SheetColumn
 from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.years import read_year
-from workflows.plans.content.project_reader.suggested_choices import Proposals
+from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 _QUARTER: Final = re.compile(r"(?:ไตรมาส(?:ที่)?|\bq(?:uarter)?) ?(?:[1-3] ?[-–] ?)?([1-4])(?!\d)", re.IGNORECASE)
 _YEAR: Final = re.compile(
@@ -100,14 +100,14 @@ class ReportingPeriod(NamedTuple):
 
 
 def table_period(
-    proposals: Proposals, paid_columns: Sequence[SheetColumn], row_years: set[int], target_year: int | None
+    guesses: TableGuesses, paid_columns: Sequence[SheetColumn], row_years: set[int], target_year: int | None
 ) -> ReportingPeriod:
     """Return the period from the titles and the sheet's name.
 
     `row_years` holds the years that the rows name.
     """
-    table = proposals.table
-    title_period, source = _period_from_titles(proposals, paid_columns)
+    table = guesses.table
+    title_period, source = _period_from_titles(guesses, paid_columns)
     sheet_period = _period_from_sheet_name(table.sheet.name or "")
     is_dated = bool(title_period.day or title_period.month)
     dated_period = title_period if is_dated else sheet_period
@@ -121,7 +121,7 @@ def table_period(
     day = dated_period.day or (month_end(year, dated_period.month) if year and dated_period.month else None)
     proposed = _period_text(year, dated_period.month, day if is_from_name else None)
     if year and target_year and year != target_year:
-        answer = proposals.ask(
+        answer = guesses.ask(
             "other_progress_year",
             Aspect.PERIOD,
             proposed,
@@ -130,9 +130,9 @@ def table_period(
             other=str(to_buddhist_year(target_year)),
         )
     elif source and not row_years and _periods_conflict(title_period, sheet_period):
-        answer = proposals.ask("two_progress_periods", Aspect.PERIOD, proposed, source)
+        answer = guesses.ask("two_progress_periods", Aspect.PERIOD, proposed, source)
     else:
-        answer = proposals.decide(Aspect.PERIOD, proposed, source or (table.heading_cell(0) if row_years else None))
+        answer = guesses.decide(Aspect.PERIOD, proposed, source or (table.heading_cell(0) if row_years else None))
     return (
         ReportingPeriod(year, day, None if day else dated_period.month)
         if answer == proposed
@@ -141,13 +141,13 @@ def table_period(
 
 
 def _period_from_titles(
-    proposals: Proposals, paid_columns: Sequence[SheetColumn]
+    guesses: TableGuesses, paid_columns: Sequence[SheetColumn]
 ) -> tuple[ReportingPeriod, CellRef | None]:
     """Return the period in the titles and headings, and the first cell that states any of it."""
-    table = proposals.table
-    empty_columns = [column for column in table.columns if not proposals.sample(column.at) and not column.field]
+    table = guesses.table
+    empty_columns = [column for column in table.columns if not guesses.sample(column.at) and not column.field]
     titles = [title for title in titles_of(table) if title.source.row]
-    titles += [Title(column.heading, proposals.heading_of(column)) for column in (*empty_columns, *paid_columns[-1:])]
+    titles += [Title(column.heading, guesses.heading_of(column)) for column in (*empty_columns, *paid_columns[-1:])]
     year = month = day = source = None
     for title, cell in titles:
         text = canonical(title[:300])

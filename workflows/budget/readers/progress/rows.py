@@ -1,7 +1,7 @@
 """Reads the project rows of one table in an office's progress sheet, skipping headings and subtotals.
 
 The field "unit" is the responsible office, and "mark" is the row's key in a sheet that this application prefilled.
-`Proposals` records guesses and questions for the import preview. GFMIS is the government's accounting system.
+`TableGuesses` records guesses and questions for the import preview. GFMIS is the government's accounting system.
 """
 
 from __future__ import annotations
@@ -55,7 +55,7 @@ from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.office_headings import office_in_title
 from workflows.imports.readers.values.years import read_year
 from workflows.plans.content.project_reader.headings import parse_group_heading
-from workflows.plans.content.project_reader.suggested_choices import Proposals
+from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 _FIGURES: Final = (*headings.MONEY, headings.PROGRESS)
 _IDENTIFYING: Final = (
@@ -93,7 +93,7 @@ class TableRows:
     ) -> None:
         self._interpreter = interpreter
         self._findings = findings
-        self._proposals = Proposals([table], interpreter)
+        self._guesses = TableGuesses([table], interpreter)
         self._rows = RowReader(table.sheet, findings, interpreter)
         self._optional_values_by_row = read_optional_columns(table)
         self._columns = {name: table.columns_with_field(name) for name in headings.TABLE_KIND.fields}
@@ -112,8 +112,8 @@ class TableRows:
         ]:
             cells = [split_rows.with_satang(row, satang_columns) for row in cells]
         self._obstacle_columns = {column.at for column in table.columns if headings.OBSTACLES.search(column.heading)}
-        self._cells = [self._proposals.corrected(row, self._numeric_columns) for row in self._join_split_rows(cells)]
-        self._figures = Figures(self._proposals, self._cells, self._rows.notes, findings)
+        self._cells = [self._guesses.corrected(row, self._numeric_columns) for row in self._join_split_rows(cells)]
+        self._figures = Figures(self._guesses, self._cells, self._rows.notes, findings)
         self._month_first = month_first_columns(
             table, [*self._columns["expected_end"], *self._columns["month"]], interpreter
         )
@@ -121,7 +121,7 @@ class TableRows:
         months = [date_range.last for row in self._cells if month_columns and (date_range := self._month(row))]
         # GFMIS writes October to December with the fiscal year, and offices with the calendar year.
         years = years or {last_day.year for last_day in months if last_day.month < FIRST_FISCAL_MONTH}
-        period = periods.table_period(self._proposals, self._figures.columns[headings.PAID], years, target_year)
+        period = periods.table_period(self._guesses, self._figures.columns[headings.PAID], years, target_year)
         self._year, self._day, self._stated_month = period
         self._has_years = self._year in years
 
@@ -129,11 +129,11 @@ class TableRows:
         """Return the rows of a province or cluster."""
         entries = [self._read_entry(cells) for cells in self._cells]
         self._flatten(entries)
-        assign_roles(entries, self._proposals, max(self._figures.scales.values(), default=1))
+        assign_roles(entries, self._guesses, max(self._figures.scales.values(), default=1))
         self._keep_figures_of_parents(entries)
         self._check_totals(entries)
         left_out = self._of_other_owners(entries, province)
-        sheet = self._proposals.table.sheet.name or ""
+        sheet = self._guesses.table.sheet.name or ""
         # The office, issue and project name that rows inherit from the sheet's name and from the rows above.
         inherited = {"unit": _heading_group(sheet).get("unit", "")}
         lines = []
@@ -153,12 +153,12 @@ class TableRows:
                     self._findings.append(replace(finding, kind="lone_cell") if may_continue else finding)
                     entry.role = RowRole.REJECTED
             self._interpreter.roles[cells.at] = entry.role or RowRole.DATA
-        self._proposals.ask_about_cells({place.row for place in left_out})
+        self._guesses.ask_about_cells({place.row for place in left_out})
         return self._cumulative(self._apply_section_periods(self._without_other_units(lines, province)))
 
     def _of_other_owners(self, entries: Sequence[OutlineEntry], unit: str) -> set[RowLocation]:
         """Return the rows that are left out because of their province or budget unit."""
-        table = self._proposals.table
+        table = self._guesses.table
         named = self._columns[OF_PROVINCE]
         place_field = "" if table.columns_with_field("mark") else PLACE  # A prefilled sheet lists only own projects.
         column = named[-1] if named else column_of_provinces(table, ["unit"], place_field)
@@ -176,7 +176,7 @@ class TableRows:
 
     def _without_other_units(self, lines: list[ProgressLine], province: str) -> list[ProgressLine]:
         """Remove the lines whose budget code belongs to another unit, if the user chooses to skip them."""
-        other_unit_rows = rows_of_other_units({line.at.row: line.code for line in lines}, province, self._proposals)
+        other_unit_rows = rows_of_other_units({line.at.row: line.code for line in lines}, province, self._guesses)
         for line in (line for line in lines if line.at.row in other_unit_rows):
             self._findings.append(unused_row(line.at, [line.title]))
             self._interpreter.roles[line.at] = RowRole.REJECTED
@@ -188,7 +188,7 @@ class TableRows:
         # Each payment column, with whether its heading says "cumulative".
         paid_columns = {
             column.at: "สะสม" in column.heading
-            for column in self._proposals.table.columns
+            for column in self._guesses.table.columns
             if column.field == headings.PAID
         }
         result_columns = set(self._numeric_columns) - set(columns[headings.ALLOTTED])
@@ -198,7 +198,7 @@ class TableRows:
         key_columns = [column for name in _IDENTIFYING for column in columns[name]]
 
         def continues(above: RowCells, row: RowCells) -> bool:
-            if self._proposals.table.is_literal:
+            if self._guesses.table.is_literal:
                 return False
             is_detail = split_rows.is_actual(above, row) or split_rows.is_instalment(
                 row, name_columns, paid_columns, other_columns
@@ -206,7 +206,7 @@ class TableRows:
             is_detail = is_detail and len(row.texts) > 1
             if row.at.row in payments and not any(map(is_total, above.texts.values())):
                 is_detail = is_detail or split_rows.is_same_project(above, row, key_columns)
-            return is_detail and len(above.texts) > 1 and not self._proposals.chosen_role(row.at.row)
+            return is_detail and len(above.texts) > 1 and not self._guesses.chosen_role(row.at.row)
 
         answer = ""
         for group in split_rows.group_rows(rows, continues):
@@ -215,7 +215,7 @@ class TableRows:
                 self._optional_values_by_row[parts[0].at.row] = self._optional_values_by_row[row.at.row]
                 row = split_rows.with_actual(row, parts.pop(0), result_columns)
             if parts and split_rows.is_ambiguous(row, parts, paid_columns):
-                answer = answer or self._proposals.ask(
+                answer = answer or self._guesses.ask(
                     "payment_rows",
                     Aspect.YEARLY_VALUE,
                     "last" if all(paid_columns.values()) else "sum",
@@ -253,7 +253,7 @@ class TableRows:
 
     def _is_split(self, cells: RowCells) -> bool:
         """Return whether an unquoted amount was split at its commas, which shifts the cells after it."""
-        is_long = self._proposals.table.sheet.delimiter == "," and max(cells.texts) >= self._width
+        is_long = self._guesses.table.sheet.delimiter == "," and max(cells.texts) >= self._width
         return is_long and any(
             re.fullmatch(r"\d{3}(?:\.\d\d)?", cells.texts.get(column + 1, "")) for column in self._numeric_columns
         )
@@ -296,7 +296,7 @@ class TableRows:
             amounts=self._amounts(cells, amount_field),
             number=number.rstrip("."),
             level=budget_row_level(text),
-            role=self._proposals.chosen_role(cells.at.row),
+            role=self._guesses.chosen_role(cells.at.row),
         )
         entry.other_amounts = [self._figures.amount(cells, headings.PAID)]
         entry.details = frozenset(field for field in _DETAILS if self._is_filled(cells, field))
@@ -419,7 +419,7 @@ class TableRows:
         money = {field: figures.amount(cells, field) for field in headings.MONEY}
         is_standby = bool(money[headings.STANDBY]) and not money[headings.ALLOTTED]
         if figures.columns[headings.PAID] and (money[headings.PAID] or 0) > (money[headings.ALLOTTED] or 0) > 0:
-            self._proposals.offer_correction(cells, figures.columns[headings.PAID][-1].at)
+            self._guesses.offer_correction(cells, figures.columns[headings.PAID][-1].at)
         row_year = self._year_of(cells) if self._has_years else None
         year = row_year or self._year
         progress = figures.progress(cells)
@@ -502,7 +502,7 @@ class TableRows:
 
     def _expected_end(self, cells: RowCells) -> PartialDate | None:
         """Return a row's end date. An expected date takes precedence over the contract's date."""
-        columns = [column for column in self._proposals.table.columns if column.at in self._columns["expected_end"]]
+        columns = [column for column in self._guesses.table.columns if column.at in self._columns["expected_end"]]
         for index in (column.at for column in sorted(columns, key=lambda column: "คาด" not in column.heading)):
             if date_range := read_date_cell(cells.values.get(index), month_first=index in self._month_first):
                 return date_range
@@ -516,11 +516,8 @@ class TableRows:
         """Add up a table with a row for each month, if the user says that its payments are monthly."""
         if not self._columns["month"] or len({line.identity for line in lines}) == len(lines):
             return lines
-        cell = self._proposals.table.heading_cell(self._columns["month"][0])
-        if (
-            self._proposals.ask("monthly_payments", Aspect.YEARLY_VALUE, "last", cell, options=("last", "sum"))
-            == "last"
-        ):
+        cell = self._guesses.table.heading_cell(self._columns["month"][0])
+        if self._guesses.ask("monthly_payments", Aspect.YEARLY_VALUE, "last", cell, options=("last", "sum")) == "last":
             return lines
         sums: dict[tuple[int | None, str], ProgressLine] = {}
         for line in sorted(lines, key=lambda line: line.as_of or dt.date.min):

@@ -1,6 +1,6 @@
 """Identifies the columns of a table of projects, and reads the texts and the money of one row.
 
-`proposals` records each guess about the table and returns the user's choice instead, if there is one. A column's
+`guesses` records each guess about the table and returns the user's choice instead, if there is one. A column's
 `levels` are its stacked headings. In a tick column, a check mark selects the heading as the row's value.
 """
 
@@ -26,7 +26,7 @@ from workflows.imports.readers.values.years import split_years
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.budgets import RowMoney, read_several_amounts, read_single_amount
 from workflows.plans.content.project_reader.money_columns import select_money_columns
-from workflows.plans.content.project_reader.suggested_choices import KEEP, Proposals
+from workflows.plans.content.project_reader.suggested_choices import KEEP, TableGuesses
 
 _NUMBER: Final = re.compile(r"(?:โครงการที่ ?)?\(?(\d{1,6}(?:[.\-/]\d{1,4}){0,5})[.)]?(?: ?\(ต่อ\)|\*+)?")
 _NUMBER_IN_NAME: Final = re.compile(r"(?:โครงการที่ ?)?(\d{1,4}(?:\.\d{1,3}){0,5})(?:[.)](?!\d)|(?<=\.\d) | (?=โครงการ))")
@@ -37,10 +37,10 @@ _TICKABLE_FIELDS: Final = (headings.SOURCE, headings.ISSUE, headings.PROGRAMME, 
 class Layout:
     """The meaning of the columns, from their headings and their cells. The index -1 means no column."""
 
-    def __init__(self, proposals: Proposals, rows: RowReader) -> None:
-        self.proposals = proposals
+    def __init__(self, guesses: TableGuesses, rows: RowReader) -> None:
+        self.guesses = guesses
         self._rows = rows
-        self.money = select_money_columns(proposals)
+        self.money = select_money_columns(guesses)
         self.money_columns = [column for columns in self.money.amounts.values() for column in columns]
         self.year_by_money_column = {
             column.at: year for year, columns in self.money.amounts.items() for column in columns
@@ -49,7 +49,7 @@ class Layout:
         self._ticks = self._tick_columns()
         marks = {column.at for columns in self._ticks.values() for column in columns}
         figures = {*self.year_by_money_column, *self.money.ticks, *marks}
-        visible = [column for column in proposals.table.columns if not column.is_hidden and column.at not in figures]
+        visible = [column for column in guesses.table.columns if not column.is_hidden and column.at not in figures]
         fields = (*headings.LABELS, ROW_NUMBER, YEAR)
         self.columns = {
             column.field: column.at for column in reversed(visible) if column.field and column.field in fields
@@ -59,7 +59,7 @@ class Layout:
         self.province_column = self.columns.get(OF_PROVINCE)
         if self.province_column is None:
             self.province_column = column_of_provinces(
-                replace(proposals.table, columns=visible), [headings.OFFICE], PLACE
+                replace(guesses.table, columns=visible), [headings.OFFICE], PLACE
             )
         self.text_columns = {field: index for field, index in self.columns.items() if field in headings.TEXTS}
         used = {index: field for field, index in self.columns.items() if field != headings.ACTIVITY}
@@ -69,7 +69,7 @@ class Layout:
     @property
     def has_names(self) -> bool:
         """False for a summary such as form ผ.01, whose column of projects only counts them."""
-        cells = self.proposals.sample(self.name)
+        cells = self.guesses.sample(self.name)
         return self.name >= 0 and 2 * sum(read_number(cell) is not None for cell in cells) <= len(cells)
 
     def _record_meanings(self, used: Mapping[int, str], marks: set[int]) -> None:
@@ -78,12 +78,12 @@ class Layout:
             year = self.year_by_money_column[column.at]
             undated = headings.TOTAL if column.field == headings.TOTAL else headings.MONEY
             meanings[column.at] = f"{YEAR_FIELD_PREFIX}{year}" if year else undated
-        self.proposals.refine(meanings)
+        self.guesses.refine(meanings)
 
     def _tick_columns(self) -> dict[str, list[SheetColumn]]:
         """Return the columns whose own heading is the answer, such as each funder below แหล่งงบประมาณ."""
         by_field: defaultdict[str, list[SheetColumn]] = defaultdict(list)
-        for column in self.proposals.table.columns:
+        for column in self.guesses.table.columns:
             field = headings.field_for_heading(plain_heading(column.levels[0])) if len(column.levels) > 1 else None
             if field and field in _TICKABLE_FIELDS and not column.is_hidden and not column.is_chosen:
                 by_field[field].append(column)
@@ -92,7 +92,7 @@ class Layout:
             for field, columns in by_field.items()
             if len(columns) > 1
             and are_marks(
-                cell for column in columns for cell in self.proposals.sample(column.at) if not read_number(cell)
+                cell for column in columns for cell in self.guesses.sample(column.at) if not read_number(cell)
             )
         }
 
@@ -105,11 +105,11 @@ class Layout:
             self.columns[headings.NAME] = self.columns.pop(headings.ACTIVITY)
         elif detail and self._is_umbrella(names[0], detail):
             options = {column_to_letters(column.at): column for column in (detail, names[0])}
-            answer = self.proposals.ask(
+            answer = self.guesses.ask(
                 "repeated_project_names",
                 Aspect.NAME_COLUMN,
                 column_to_letters(detail.at),
-                self.proposals.heading_of(names[0]),
+                self.guesses.heading_of(names[0]),
                 options=options,
                 text=names[0].heading,
                 other=detail.heading,
@@ -120,8 +120,8 @@ class Layout:
 
     def _is_umbrella(self, name: SheetColumn, detail: SheetColumn) -> bool:
         """Return whether a few names repeat, while another column distinguishes the rows."""
-        names = self.proposals.sample(name.at)
-        details = self.proposals.sample(detail.at)
+        names = self.guesses.sample(name.at)
+        details = self.guesses.sample(detail.at)
         return 0 < 3 * len({*names}) <= 2 * min(len(names), len({*details})) and not name.is_chosen
 
     def number(self, cells: RowCells) -> str | None:
@@ -148,10 +148,10 @@ class Layout:
             if field == headings.STRATEGY:
                 texts[field] = ", ".join(answers)
             elif len(answers) > 1:
-                if answer := self.proposals.correction(cells.at.row, columns[0].at, (*answers, KEEP)):
+                if answer := self.guesses.correction(cells.at.row, columns[0].at, (*answers, KEEP)):
                     texts[field] = answer
                 else:
-                    self.proposals.flag_cell("several_ticks", cells, columns[0].at, (*answers, KEEP))
+                    self.guesses.flag_cell("several_ticks", cells, columns[0].at, (*answers, KEEP))
                     findings.append(several_answers(cells.at, field, answers))
             elif answers:
                 texts[field] = answers[0]

@@ -13,7 +13,7 @@ from itertools import groupby
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.subtotals.wording import Rank, rank_of
 from workflows.plans.content.project_reader.row_kinds import PROJECT_PREFIX, ClassifiedRow
-from workflows.plans.content.project_reader.suggested_choices import Proposals
+from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +39,7 @@ class _ActivityGroup:
         return project is not None and 0 < amount == project.money.amount
 
 
-def with_projects_first(entries: Sequence[ClassifiedRow], proposals: Proposals) -> Sequence[ClassifiedRow]:
+def with_projects_first(entries: Sequence[ClassifiedRow], guesses: TableGuesses) -> Sequence[ClassifiedRow]:
     """Return the rows with each project before its activities, if more activities add up downwards than upwards."""
     # Skip tables in which no name contains the word "activity".
     if not any("กิจกรรม" in entry.cells.texts.get(entry.layout.name, "") for entry in entries):
@@ -55,14 +55,14 @@ def with_projects_first(entries: Sequence[ClassifiedRow], proposals: Proposals) 
     projects = {
         group.below.cells.at.row: (group.below, group.activities)
         for group in closed
-        if group.below and not proposals.chosen_role(group.below.cells.at.row)
+        if group.below and not guesses.chosen_role(group.below.cells.at.row)
     }
     are_numbered = all(
         project.number and not any(entry.number for entry in activities) for project, activities in projects.values()
     )
-    are_bold = all(row in proposals.table.sheet.bold_rows for row in projects)
+    are_bold = all(row in guesses.table.sheet.bold_rows for row in projects)
     is_evident = downwards > 1 and (are_numbered or are_bold)
-    if not projects or not (is_evident or proposals.are_subtotals(list(projects))):
+    if not projects or not (is_evident or guesses.are_subtotals(list(projects))):
         return entries
     return _reordered(entries, list(projects.values()))
 

@@ -1,6 +1,6 @@
 """Selects the columns that hold a project's planned money. A list often has other figures next to them.
 
-`proposals` records each guess about the table and returns the user's choice instead, if there is one. A column
+`guesses` records each guess about the table and returns the user's choice instead, if there is one. A column
 `is_chosen` if the user has set its meaning, and its `levels` are its stacked headings.
 
 Several columns of one year are added if the totals confirm the sum, if no row fills two of them, or if they are
@@ -23,7 +23,7 @@ from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, pla
 from workflows.imports.readers.values.amounts import named_scale, read_money
 from workflows.imports.readers.values.years import split_years
 from workflows.plans.content.project_reader import headings as known_headings
-from workflows.plans.content.project_reader.suggested_choices import Proposals
+from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 # The options for a year that has several money columns.
 FIRST = "first"
@@ -60,28 +60,24 @@ class MoneyColumns:
     ignored: Sequence[SheetColumn]
 
 
-def select_money_columns(proposals: Proposals) -> MoneyColumns:
+def select_money_columns(guesses: TableGuesses) -> MoneyColumns:
     """Return the money columns. Enacted money is used only if there is no planned money, and payments never are."""
-    candidates = [
-        column for column in proposals.table.columns if not column.is_hidden and _may_be_money(column, proposals)
-    ]
+    candidates = [column for column in guesses.table.columns if not column.is_hidden and _may_be_money(column, guesses)]
     if not candidates:
-        unknown = (column for column in proposals.table.columns if column.field is None and not column.is_hidden)
+        unknown = (column for column in guesses.table.columns if column.field is None and not column.is_hidden)
         candidates = [column for column in unknown if named_scale(column.heading)]
     schedule = [column for column in candidates if is_schedule(column) and not column.is_chosen]
     columns = [column for column in candidates if column not in schedule]
-    ticks = _year_ticks(columns, proposals)
+    ticks = _year_ticks(columns, guesses)
     columns = [column for column in columns if column.at not in ticks and (column.is_chosen or _is_budget(column))]
     planned = [column for column in columns if column.is_chosen or not _is_enacted(column)]
-    if any(proposals.sample(column.at) for column in planned):
+    if any(guesses.sample(column.at) for column in planned):
         columns = planned
     by_year: defaultdict[int | None, list[SheetColumn]] = defaultdict(list)
     for column in columns:
         by_year[year_of(column)].append(column)
-    amounts = _combine(
-        {year: _alternatives(year_columns, proposals) for year, year_columns in by_year.items()}, proposals
-    )
-    if not amounts and (instalments := [column for column in schedule if not are_marks(proposals.sample(column.at))]):
+    amounts = _combine({year: _alternatives(year_columns, guesses) for year, year_columns in by_year.items()}, guesses)
+    if not amounts and (instalments := [column for column in schedule if not are_marks(guesses.sample(column.at))]):
         amounts = {None: instalments}
     used = {*ticks, *(column.at for year_columns in amounts.values() for column in year_columns)}
     return MoneyColumns(amounts, ticks, schedule, [column for column in candidates if column.at not in used])
@@ -93,7 +89,7 @@ def year_of(column: SheetColumn) -> int | None:
     return years[0] if len(years) == 1 else None
 
 
-def _may_be_money(column: SheetColumn, proposals: Proposals) -> bool:
+def _may_be_money(column: SheetColumn, guesses: TableGuesses) -> bool:
     if column.field in (known_headings.MONEY, known_headings.TOTAL) or (column.field or "").startswith(
         YEAR_FIELD_PREFIX
     ):
@@ -109,7 +105,7 @@ def _may_be_money(column: SheetColumn, proposals: Proposals) -> bool:
     else:  # A funder's name below the heading of the money.
         parent_fields = {known_headings.field_for_heading(plain_heading(level)) for level in column.levels[:-1]}
         is_headed = not parent_fields.isdisjoint((known_headings.MONEY, known_headings.SOURCE))
-    cells = proposals.sample(column.at) if is_headed else []
+    cells = guesses.sample(column.at) if is_headed else []
     return not are_marks(cells) and 2 * sum(read_money(cell) is not None for cell in cells) > len(cells)
 
 
@@ -139,23 +135,23 @@ def _is_enacted(column: SheetColumn) -> bool:
     return bool(_ENACTED.search(heading)) and not _REQUESTED.search(heading)
 
 
-def _year_ticks(columns: Sequence[SheetColumn], proposals: Proposals) -> dict[int, int]:
+def _year_ticks(columns: Sequence[SheetColumn], guesses: TableGuesses) -> dict[int, int]:
     """Return the year of each tick column. Such columns hold only marks, while another column has the amount."""
     years = {column.at: year for column in columns if (year := year_of(column))}
-    cells = [cell for index in years for cell in proposals.sample(index)]
-    has_amount = any(proposals.sample(column.at) for column in columns if column.at not in years)
+    cells = [cell for index in years for cell in guesses.sample(index)]
+    has_amount = any(guesses.sample(column.at) for column in columns if column.at not in years)
     marks = [cell for cell in cells if not cell.isdecimal()] if {*cells} != {"1"} else cells
     is_ticked = marks and 2 * len(marks) > len(cells) and are_marks(cells)
     return years if has_amount and is_ticked else {}
 
 
-def _alternatives(columns: Sequence[SheetColumn], proposals: Proposals) -> Sequence[SheetColumn]:
+def _alternatives(columns: Sequence[SheetColumn], guesses: TableGuesses) -> Sequence[SheetColumn]:
     """Return the columns of one year that remain after the user's choice and the year's own total are considered."""
     if len(columns) == 1:
         return columns
-    filled = [column for column in columns if proposals.sample(column.at)] or columns[:1]
-    filled = [column for column in filled if not are_marks(proposals.sample(column.at))] or filled
-    filled = [column for column in filled if any(map(str.isdigit, "".join(proposals.sample(column.at))))] or filled
+    filled = [column for column in columns if guesses.sample(column.at)] or columns[:1]
+    filled = [column for column in filled if not are_marks(guesses.sample(column.at))] or filled
+    filled = [column for column in filled if any(map(str.isdigit, "".join(guesses.sample(column.at))))] or filled
     totals = [column for column in filled if column.field == known_headings.TOTAL]
     grand_totals = [column for column in totals if len(column.levels) == min(len(total.levels) for total in totals)]
     whole_amounts = [column for column in filled if not _is_share(column)]
@@ -172,7 +168,7 @@ def _is_share(column: SheetColumn) -> bool:
     return bool(heading.startswith("แหล่ง") or _CATEGORY.search(heading))
 
 
-def _combine(by_year: ByYear, proposals: Proposals) -> ByYear:
+def _combine(by_year: ByYear, guesses: TableGuesses) -> ByYear:
     """Add several columns of one year only if the file confirms that they are parts of one amount."""
     competing = [year_columns for year_columns in by_year.values() if len(year_columns) > 1]
     if not competing:
@@ -185,27 +181,27 @@ def _combine(by_year: ByYear, proposals: Proposals) -> ByYear:
     columns = [column.at for year_columns in by_year.values() for column in year_columns]
     rows = [
         {index: amount for index in columns if index < len(row.values) and (amount := read_money(row.values[index]))}
-        for row in proposals.table.rows
+        for row in guesses.table.rows
     ]
     confirmed = [name for name, option in options.items() if _matches_row_totals(option, rows)]
     overlap = any(sum(column.at in row for column in year_columns) > 1 for row in rows for year_columns in competing)
     are_copies = all(
         len({row.get(column.at) for column in year_columns}) == 1 for row in rows for year_columns in competing
     )
-    are_equal = any(have_equal_headings(proposals.table, year_columns) for year_columns in competing)
-    source = proposals.heading_of(competing[0][1])
+    are_equal = any(have_equal_headings(guesses.table, year_columns) for year_columns in competing)
+    source = guesses.heading_of(competing[0][1])
     if confirmed:
-        choice = proposals.decide(
+        choice = guesses.decide(
             Aspect.MONEY_COLUMNS, confirmed[0], source, options=options, origin=ChoiceOrigin.CHECKED
         )
     elif not (overlap or are_equal) or all(_have_distinct_names(_CATEGORY, year_columns) for year_columns in competing):
-        choice = proposals.decide(Aspect.MONEY_COLUMNS, SUM, source, options=options)
+        choice = guesses.decide(Aspect.MONEY_COLUMNS, SUM, source, options=options)
     elif are_copies and not _have_distinct_names(_FUNDER, competing[0]):
-        choice = proposals.decide(Aspect.MONEY_COLUMNS, FIRST, source, options=options)
+        choice = guesses.decide(Aspect.MONEY_COLUMNS, FIRST, source, options=options)
     else:
         guess = SUM if not overlap or _have_distinct_names(_FUNDER, competing[0]) else FIRST
         headings = ", ".join(column.heading for column in competing[0])
-        choice = proposals.ask(
+        choice = guesses.ask(
             "several_money_columns", Aspect.MONEY_COLUMNS, guess, source, options=options, text=headings
         )
     return options[choice]

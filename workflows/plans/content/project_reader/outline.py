@@ -210,7 +210,7 @@ class ProjectSheetOutline:
             return total
         total.year_columns = {year_at[column]: column for column in numbers}
         # Numbers in money columns may count projects. A number above this generous limit must be money.
-        max_count = (len(self._drafts) + len(entry.layout.proposals.table.rows)) * len(year_at) * 10
+        max_count = (len(self._drafts) + len(entry.layout.guesses.table.rows)) * len(year_at) * 10
         is_count = _COUNT_LABEL.fullmatch(canonical(label[:60])) or any(
             _COUNT_SUFFIX.search(cells.texts[column]) for column in numbers
         )

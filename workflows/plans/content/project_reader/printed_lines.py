@@ -56,7 +56,7 @@ def mark_printed_lines(entries: Sequence[ClassifiedRow], merges: Merges) -> None
     for entry in entries:
         cells = entry.cells
         was_note = entry.role is RowRole.NOTE
-        if entry.layout.proposals.chosen_role(cells.at.row):
+        if entry.layout.guesses.chosen_role(cells.at.row):
             continue
         if cells.at.row in pages:
             entry.role = RowRole.NOTE
@@ -113,7 +113,7 @@ def _wrapped_lines(entries: Sequence[ClassifiedRow], pages: set[int], merges: Me
         row = entry.cells.at.row
         texts = entry.cells.texts
         first = next(iter(texts.values()))
-        if row in pages or row in layout.proposals.page_starts:
+        if row in pages or row in layout.guesses.page_starts:
             next_row = None
         if row in pages or (len(texts) == 1 and first.removesuffix(CONTINUED).strip() in headings):
             continue

@@ -1,7 +1,7 @@
 """Decides which data rows of a spreadsheet begin a project, and which continue the project above them.
 
 An entry is one classified row, and `head` is a project's first row. In names, โครงการ means "project" and กิจกรรม means
-"activity". `proposals` records the guessed rule, which the user can override.
+"activity". `guesses` records the guessed rule, which the user can override.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.pipeline.flat_tables import are_mostly_sums
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.row_kinds import ACTIVITY_PREFIX, PROJECT_PREFIX, ClassifiedRow
-from workflows.plans.content.project_reader.suggested_choices import Proposals
+from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 # The possible rules: a project begins in every named row, at each running number, or also at each amount.
 ROW = "row"
@@ -29,7 +29,7 @@ _OPTIONS: Final = (ROW, NUMBER, AMOUNT)
 _ONCE_PER_PROJECT: Final = frozenset({headings.OFFICE, PLACE, OF_DISTRICT, headings.SOURCE})
 
 
-def mark_project_starts(entries: Sequence[ClassifiedRow], proposals: Proposals) -> bool:
+def mark_project_starts(entries: Sequence[ClassifiedRow], guesses: TableGuesses) -> bool:
     """Set `starts_project` on the data rows of a table. Return whether running numbers should match the projects."""
     data_rows = [entry for entry in entries if entry.role is RowRole.DATA]
     candidates = list(_candidates(entries))
@@ -54,26 +54,26 @@ def mark_project_starts(entries: Sequence[ClassifiedRow], proposals: Proposals) 
     example = doubtful or candidates[0]
     source = CellRef(example.cells.at.sheet, example.cells.at.row, example.layout.name)
     if doubtful:
-        rule = proposals.ask("project_start", Aspect.RECORD_START, guess, source, options=_OPTIONS, text=example.name)
+        rule = guesses.ask("project_start", Aspect.RECORD_START, guess, source, options=_OPTIONS, text=example.name)
     else:
-        rule = proposals.decide(Aspect.RECORD_START, guess, source, options=_OPTIONS)
+        rule = guesses.decide(Aspect.RECORD_START, guess, source, options=_OPTIONS)
     for entry in candidates:
         entry.starts_project |= bool(entry.number) or rule == ROW or (rule == AMOUNT and id(entry) in by_amount)
     if rule == ROW and guess != ROW:
         for entry in data_rows:
             entry.starts_project |= bool(entry.name)
-    separated = [entry for entry in data_rows if proposals.is_own_record(entry.cells.at.row)]
+    separated = [entry for entry in data_rows if guesses.is_own_record(entry.cells.at.row)]
     for entry in separated:
         entry.starts_project = True
-    joined = [entry for entry in data_rows if proposals.is_continued(entry.cells.at.row)]
+    joined = [entry for entry in data_rows if guesses.is_continued(entry.cells.at.row)]
     for entry in joined:
         entry.starts_project = False
     return is_numbered and not (doubtful or separated or joined)
 
 
-def release_activities(entries: Sequence[ClassifiedRow], proposals: Proposals) -> None:
-    """Stop reading regular rows as records if those that are named as activities mostly add up to their projects."""
-    if proposals.table.is_literal or not proposals.table.record_rows:
+def unmark_records_if_nested(entries: Sequence[ClassifiedRow], guesses: TableGuesses) -> None:
+    """Clear `is_record` in a table that only looks flat: its activity rows mostly add up to their projects."""
+    if guesses.table.is_literal or not guesses.table.record_rows:
         return
     groups: list[tuple[ClassifiedRow, list[int]]] = []
     for entry in entries:
@@ -154,7 +154,7 @@ def _is_nameless_project(entry: ClassifiedRow, *, is_numbered: bool) -> bool:
 
 
 def _continues(entry: ClassifiedRow, head: ClassifiedRow) -> bool:
-    if entry.cells.is_record and (not entry.activity or entry.layout.proposals.table.is_literal):
+    if entry.cells.is_record and (not entry.activity or entry.layout.guesses.table.is_literal):
         return entry.is_activity
     if not entry.name:
         return (
@@ -173,7 +173,7 @@ def _is_next_year(entry: ClassifiedRow, head: ClassifiedRow, years: set[int]) ->
     """Return whether a row repeats the project `head` with an amount for a new year."""
     if YEAR not in entry.layout.columns or not entry.money.has_amount or not entry.years or years & {*entry.years}:
         return False
-    if entry.layout.proposals.table.is_literal or (entry.cells.is_record and entry.texts != head.texts):
+    if entry.layout.guesses.table.is_literal or (entry.cells.is_record and entry.texts != head.texts):
         return False
     return all(head.texts.get(field) == text for field, text in entry.texts.items())
 

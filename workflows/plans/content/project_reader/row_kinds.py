@@ -146,7 +146,7 @@ class RowClassifier:
         }
         project_count = sum(bool(PROJECT_PREFIX.match(name)) for name in self._first_child.values())
         self._has_umbrellas = 4 * project_count >= len(self._first_child)
-        page_starts = self._layout.proposals.page_starts
+        page_starts = self._layout.guesses.page_starts
         resumed = page_starts | {
             next_entry.cells.at.row for entry, next_entry in pairwise(entries) if entry.is_page_number
         }
@@ -155,7 +155,7 @@ class RowClassifier:
             self._next = None if following is None or following.cells.at.row in page_starts else following
             if row in resumed and self._open_row > 0:
                 self._open_row = row - 1
-            entry.role = self._layout.proposals.chosen_role(row) or self._role(entry)
+            entry.role = self._layout.guesses.chosen_role(row) or self._role(entry)
             if entry.role is RowRole.DATA:
                 self._read_data_row(entry)
             if entry.group or (entry.number and not self._is_activity(entry)):
@@ -311,7 +311,7 @@ class RowClassifier:
             if column != layout.name or not stands_apart:
                 return RowRole.DATA
         group = group or office_or_district(text)
-        if group is None and (headings.SET in layout.columns or cells.at.row >= layout.proposals.last_row):
+        if group is None and (headings.SET in layout.columns or cells.at.row >= layout.guesses.last_row):
             return self._report_unused(cells)
         is_counted = column == layout.name and entry.number and ROW_NUMBER in layout.columns
         if (group is None or is_counted) and not is_parent:

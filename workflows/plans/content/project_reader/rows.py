@@ -3,7 +3,7 @@
 An entry is one classified row, a draft is a project whose rows are being collected, and a line is a finished project.
 
 The reader asks the user about rows, columns and cells whose money or name would otherwise be lost or wrong.
-`proposals.ask` records such a question and returns the user's answer, or the proposed value if there is none yet.
+`guesses.ask` records such a question and returns the user's answer, or the proposed value if there is none yet.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.leading_activities import with_projects_first
 from workflows.plans.content.project_reader.outline import ProjectSheetOutline
 from workflows.plans.content.project_reader.printed_lines import mark_printed_lines
-from workflows.plans.content.project_reader.record_starts import mark_project_starts, release_activities
+from workflows.plans.content.project_reader.record_starts import mark_project_starts, unmark_records_if_nested
 from workflows.plans.content.project_reader.records import ProjectLine
 from workflows.plans.content.project_reader.row_kinds import (
     PROJECT_PREFIX,
@@ -47,7 +47,7 @@ from workflows.plans.content.project_reader.row_kinds import (
 )
 from workflows.plans.content.project_reader.scope import assign_context, assign_years, title_year
 from workflows.plans.content.project_reader.subtotals import mark_subtotals
-from workflows.plans.content.project_reader.suggested_choices import Proposals, section_subjects
+from workflows.plans.content.project_reader.suggested_choices import TableGuesses, section_subjects
 from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, DeclaredUnit, decide_scales
 
 # a leading zero marks a code rather than an amount
@@ -56,6 +56,9 @@ _MEANT_AS_AMOUNT: Final = re.compile(r"\d|^#")
 
 _MIN_BLANK_SHARE: Final = 0.25
 """The share of blank cells from which a group column is read as naming each group only at its first project."""
+
+_Part = tuple[Layout, list[ClassifiedRow]]
+"""One table of a sheet, with the rows of all its pages."""
 
 
 class ProjectSheetReader:
@@ -77,23 +80,40 @@ class ProjectSheetReader:
         self._rows = RowReader(sheet, findings, interpreter)
         self._merged_spans = horizontal_merges(sheet)
         scale = declared_scale(sheet.name or "")
-        self._currency_unit: DeclaredUnit | None = (scale, CellRef(sheet.name)) if scale else None
+        self._currency_unit = DeclaredUnit(scale, CellRef(sheet.name)) if scale else None
         self._owner_headings: dict[Layout, Mapping[int, OwnerName]] = {}
         self._title_texts: set[str] = set()
         self._titles: list[SheetRow] = []  # the title rows that are still to be read, from the bottom up
 
     def lines(self, tables: Sequence[SheetTable]) -> list[ProjectLine]:
-        """Return the projects in the sheet's tables."""
-        titles = self._title_texts = {text for table in tables for text in table.title_texts}
+        """Return the projects in the sheet's tables. Each stage handles all tables before the next one begins."""
+        self._find_titles(tables)
+        parts = self._read_tables(tables)
+        self._owner_headings = {layout: _mark_owner_headings(entries, layout) for layout, entries in parts}
+        self._read_money(parts)
+        self._classify_rows(parts)
+        drafted = [(layout, self._build_drafts(entries, layout)) for layout, entries in parts]
+        self._outline.close()
+        sections = section_subjects(
+            (title_year(draft), draft.at.row) for _layout, drafts in drafted for draft in drafts
+        )
+        return [line for layout, drafts in drafted for line in self._complete(drafts, layout, sections)]
+
+    def _find_titles(self, tables: Sequence[SheetTable]) -> None:
+        """Find the rows outside the tables that hold only their titles."""
+        self._title_texts = {text for table in tables for text in table.title_texts}
         in_tables = {row.number for table in tables for row in table.rows}
         others = (row for row in reversed(self._sheet.rows) if row.number not in in_tables)
-        self._titles = [row for row in others if titles.issuperset(self._cells(row).texts.values())]
-        parts: list[tuple[Layout, list[ClassifiedRow]]] = []
+        self._titles = [row for row in others if self._title_texts.issuperset(self._cells(row).texts.values())]
+
+    def _read_tables(self, tables: Sequence[SheetTable]) -> list[_Part]:
+        """Read each table that has project names. Consecutive tables with the same columns are pages of one table."""
+        parts: list[_Part] = []
         for _columns, matching_tables in groupby(
             tables, lambda table: [(column.at, plain_heading(column.heading)) for column in table.columns]
         ):
             pages = list(matching_tables)
-            layout = Layout(Proposals(pages, self._interpreter), self._rows)
+            layout = Layout(TableGuesses(pages, self._interpreter), self._rows)
             if layout.has_names:
                 parts.append((layout, self._entries(pages, layout)))
             else:
@@ -101,17 +121,13 @@ class ProjectSheetReader:
                 self._findings += [
                     unused_row(cells.at, cells.texts.values()) for cells in rows if len(pages) < len(tables)
                 ]
-        self._owner_headings = {layout: _mark_owner_headings(entries, layout) for layout, entries in parts}
-        self._read_money(parts)
+        return parts
+
+    def _classify_rows(self, parts: Sequence[_Part]) -> None:
+        """Give each row its role, and leave out a summary that repeats the money of the list."""
         for layout, entries in parts:
             RowClassifier(layout, self._rows, self._merged_spans, self._findings).classify(entries)
         self._findings += skip_summary([entry for _layout, entries in parts for entry in entries])
-        drafted = [(layout, self._build_drafts(entries, layout)) for layout, entries in parts]
-        self._outline.close()
-        sections = section_subjects(
-            (title_year(draft), draft.at.row) for _layout, drafts in drafted for draft in drafts
-        )
-        return [line for layout, drafts in drafted for line in self._complete(drafts, layout, sections)]
 
     def _cells(self, row: SheetRow, span: range | None = None) -> RowCells:
         hidden = self._sheet.hidden_columns
@@ -137,14 +153,14 @@ class ProjectSheetReader:
                 while self._titles and self._titles[-1].number < row.number:
                     entries.append(ClassifiedRow(self._cells(self._titles.pop()), layout, role=RowRole.HEADING))
                 if cells := cells_by_row.get(row.number):
-                    cells = layout.proposals.corrected(cells, (layout.name, *layout.year_by_money_column))
+                    cells = layout.guesses.corrected(cells, (layout.name, *layout.year_by_money_column))
                     entries.append(
                         ClassifiedRow(cells, layout, role=RowRole.HEADING if unit_declared_by(cells) else RowRole.DATA)
                     )
                 else:
                     entries.append(self._note_or_title(self._cells(row, page.span), layout))
         entries = [entry for entry in entries if entry.cells.texts]
-        if not layout.proposals.table.record_rows:
+        if not layout.guesses.table.record_rows:
             mark_printed_lines(entries, self._merged_spans)
         return entries
 
@@ -156,39 +172,42 @@ class ProjectSheetReader:
         )
         return ClassifiedRow(cells, layout, role=RowRole.HEADING if is_title else RowRole.NOTE)
 
-    def _read_money(self, parts: Sequence[tuple[Layout, Sequence[ClassifiedRow]]]) -> None:
+    def _read_money(self, parts: Sequence[_Part]) -> None:
         """Read the amounts of all data rows.
 
         Tables share the choice of a currency unit only if they have the same declaration and money headings.
         """
         row_groups = [
             (
-                (unit[0] if unit else None, *(plain_heading(column.heading) for column in layout.money_columns)),
-                unit,
+                (
+                    declared.scale if declared else None,
+                    *(plain_heading(column.heading) for column in layout.money_columns),
+                ),
+                declared,
                 body,
             )
             for layout, entries in parts
-            for unit, body in self._by_unit(entries)
+            for declared, body in self._by_currency_unit(entries)
         ]
-        sections = section_subjects((key, body[0].cells.at.row) for key, _unit, body in row_groups)
-        for key, unit, body in row_groups:
+        sections = section_subjects((key, body[0].cells.at.row) for key, _declared, body in row_groups)
+        for key, declared, body in row_groups:
             layout = body[0].layout
             rows = [entry.cells for entry in body]
-            scales = decide_scales(layout.money_columns, rows, unit, sections[key], layout.proposals)
+            scales = decide_scales(layout.money_columns, rows, declared, sections[key], layout.guesses)
             for entry in body:
                 entry.money = layout.read_money(entry.cells, scales)
                 entry.scale = max(scales.values(), default=1)
-            is_stated = unit or any(named_scale(column.heading) for column in layout.money_columns)
+            is_stated = declared or any(named_scale(column.heading) for column in layout.money_columns)
             if 0 < max(entry.money.amount for entry in body) < MIN_PROJECT_SATANG and not is_stated:
                 self._findings.append(ReaderFinding(code=Code.SMALL_AMOUNTS, sheet=self._sheet.name))
 
     def _build_drafts(self, entries: Sequence[ClassifiedRow], layout: Layout) -> list[ProjectDraft]:
         ask_for_money_column(layout)
         ask_about_rows(entries)
-        release_activities(entries, layout.proposals)
-        entries = with_projects_first(entries, layout.proposals)
+        unmark_records_if_nested(entries, layout.guesses)
+        entries = with_projects_first(entries, layout.guesses)
         self._findings += mark_subtotals(entries, layout, self._interpreter.checks)
-        is_numbered = mark_project_starts(entries, layout.proposals)
+        is_numbered = mark_project_starts(entries, layout.guesses)
         drafts = self._collect(entries, layout)
         for draft in drafts:
             checks, findings = draft.combine()
@@ -197,7 +216,7 @@ class ProjectSheetReader:
         if is_numbered and ROW_NUMBER in layout.columns:
             check_running_numbers(
                 self._interpreter,
-                layout.proposals.table,
+                layout.guesses.table,
                 layout.columns[ROW_NUMBER],
                 [draft.at.row for draft in drafts],
             )
@@ -210,7 +229,7 @@ class ProjectSheetReader:
         assign_years(drafts, layout, sections)
         assign_context(drafts, layout)
         foreign = self._of_other_owners(drafts, layout)
-        layout.proposals.ask_about_cells({position.row for position in foreign})
+        layout.guesses.ask_about_cells({position.row for position in foreign})
         for draft in drafts:
             if draft.at in foreign:
                 self._interpreter.roles |= {entry.cells.at: RowRole.REJECTED for entry in draft.entries}
@@ -218,16 +237,18 @@ class ProjectSheetReader:
                 yield draft.to_project_line(self._areas, self._findings)
 
     def _of_other_owners(self, drafts: Sequence[ProjectDraft], layout: Layout) -> set[RowLocation]:
-        """Return the projects that are left out because of their province or budget unit."""
+        """Return the projects that are left out because they belong to another province or budget unit (office)."""
         column = layout.province_column
-        unit_column = column_of_budget_units(layout.proposals.table)
+        budget_unit_column = column_of_budget_units(layout.guesses.table)
         rows = []
         for draft in drafts:
             name = draft.texts.get(OF_PROVINCE)
             if not name and column is not None:
                 name = self._rows.text(draft.entries[0].cells, column, OF_PROVINCE)
-            unit = None if unit_column is None else self._rows.text(draft.entries[0].cells, unit_column, OF_PROVINCE)
-            rows.append(OwnedRow(draft.at, name or "", draft.money.amount, unit))
+            budget_unit = None
+            if budget_unit_column is not None:
+                budget_unit = self._rows.text(draft.entries[0].cells, budget_unit_column, OF_PROVINCE)
+            rows.append(OwnedRow(draft.at, name or "", draft.money.amount, budget_unit))
         areas = self._areas
         selection = OwnerSelection(
             self._interpreter, areas.unit_code, areas.province_codes, Aspect.OTHER_PROVINCES, confirms_others=True
@@ -238,10 +259,12 @@ class ProjectSheetReader:
             provinces = provinces_of_places(places, areas, only_outside=bool(self._owner_headings[layout]))
         located = [row._replace(name=provinces[row.at]) for row in rows if row.at in provinces]
         rows = [row for row in rows if row.at not in provinces]
-        left_out = selection.leave_out(located, layout.columns.get(PLACE), unit_column=unit_column)
-        return left_out | selection.leave_out(rows, column, self._owner_headings[layout], unit_column)
+        left_out = selection.leave_out(located, layout.columns.get(PLACE), unit_column=budget_unit_column)
+        return left_out | selection.leave_out(rows, column, self._owner_headings[layout], budget_unit_column)
 
-    def _by_unit(self, entries: Sequence[ClassifiedRow]) -> Iterator[tuple[DeclaredUnit | None, list[ClassifiedRow]]]:
+    def _by_currency_unit(
+        self, entries: Sequence[ClassifiedRow]
+    ) -> Iterator[tuple[DeclaredUnit | None, list[ClassifiedRow]]]:
         """Yield the groups of rows that share a currency unit.
 
         A unit in a title applies to the rows below it, and one in a note to the rows above.
@@ -250,13 +273,17 @@ class ProjectSheetReader:
         for entry in entries:
             if entry.role is RowRole.DATA:
                 body.append(entry)
-            elif (unit := _declared_in(entry.cells)) and (
-                self._currency_unit is None or unit[0] != self._currency_unit[0]
-            ):
-                if body and entry.role is RowRole.HEADING and entry.cells.at.row < self._sheet.rows[-1].number:
-                    yield self._currency_unit, body
-                    body = []
-                self._currency_unit = (self._currency_unit or unit) if body else unit
+                continue
+            declared = _declared_in(entry.cells)
+            if declared is None or (self._currency_unit and declared.scale == self._currency_unit.scale):
+                continue
+            is_title = entry.role is RowRole.HEADING and entry.cells.at.row < self._sheet.rows[-1].number
+            if body and is_title:
+                yield self._currency_unit, body
+                body = []
+                self._currency_unit = declared
+            elif not body or self._currency_unit is None:  # A note does not replace the unit of the rows above it.
+                self._currency_unit = declared
         if body:
             yield self._currency_unit, body
 
@@ -268,12 +295,10 @@ class ProjectSheetReader:
         self._mark_closing_lines(entries, layout)
         for entry, following in zip_longest(entries, entries[1:]):
             position = entry.cells.at
-            if position.row in layout.proposals.page_starts:
+            if position.row in layout.guesses.page_starts:
                 outline.new_page()
             if entry.role is RowRole.DATA and not entry.starts_project:
-                entry.role = layout.proposals.chosen_role(position.row) or self._role_without_text(
-                    entry, following, drafts
-                )
+                self._reclassify_data_row(entry, following, drafts)
             unreadable = entry.money.unreadable if entry.role is RowRole.DATA else {}
             if entry.role is RowRole.HEADING or entry.is_subtotal:
                 outline.add_heading(entry)
@@ -303,35 +328,45 @@ class ProjectSheetReader:
         for entry in entries:
             cells = entry.cells
             first = next(iter(cells.texts.values()))
-            if entry.starts_project or entry.is_wrapped or cells.at.row in layout.proposals.page_starts:
+            if entry.starts_project or entry.is_wrapped or cells.at.row in layout.guesses.page_starts:
                 is_closed = False
             elif entry.role is RowRole.TOTAL:
                 is_closed = True
             elif entry.role is RowRole.DATA and not entry.money.has_amount:
                 # A signer's name is printed in brackets, beginning with Mr or Mrs.
                 is_closed = is_closed or (len(cells.texts) == 1 and first.startswith(("(นาย", "(นาง")))
-                if is_closed and not layout.proposals.chosen_role(cells.at.row):
+                if is_closed and not layout.guesses.chosen_role(cells.at.row):
                     entry.role = RowRole.NOTE
                     self._findings.append(unused_row(cells.at, cells.texts.values()))
 
-    def _role_without_text(
+    def _reclassify_data_row(
         self, entry: ClassifiedRow, following: ClassifiedRow | None, drafts: Sequence[ProjectDraft]
-    ) -> RowRole:
-        """Classify a row that has only amounts as a total, more money for the project above, or a nameless project."""
+    ) -> None:
+        """Give a row the role that the user chose, or mark one without text as a note, a total or a nameless project.
+
+        A row that stays unchanged continues the project above it.
+        """
+        if chosen_role := entry.layout.guesses.chosen_role(entry.cells.at.row):
+            entry.role = chosen_role
+            return
         if entry.own_texts or entry.activity or entry.years or headings.NAME in entry.texts:
-            return RowRole.DATA
+            return
         if not entry.money.amount:
-            return RowRole.DATA if drafts and not entry.number else RowRole.NOTE  # an empty line of a form
+            if entry.number or not drafts:
+                entry.role = RowRole.NOTE  # an empty line of a form
+            return
         if not drafts or self._outline.is_sum(entry.money.amount):
-            return RowRole.TOTAL
+            entry.role = RowRole.TOTAL
+            return
         is_last = following is None or following.role in (RowRole.HEADING, RowRole.NOTE)
         is_bare = entry.cells.texts.keys() <= entry.layout.year_by_money_column.keys()
         has_money = any(project_row.money.amount for project_row in drafts[-1].entries)
-        if not (has_money and is_bare and is_last):
-            return RowRole.DATA
-        # An amount below that of the last project is too small to be a total.
-        entry.starts_project = MIN_PROJECT_SATANG <= entry.money.amount < drafts[-1].entries[0].money.amount
-        return RowRole.DATA if entry.starts_project else RowRole.TOTAL
+        if has_money and is_bare and is_last:
+            # An amount below that of the last project is too small to be a total.
+            if MIN_PROJECT_SATANG <= entry.money.amount < drafts[-1].entries[0].money.amount:
+                entry.starts_project = True
+            else:
+                entry.role = RowRole.TOTAL
 
     def _is_written_once(self, entries: Sequence[ClassifiedRow], column: int | None) -> bool:
         """Return whether a group column names each group only once, beside its first project."""
@@ -346,14 +381,14 @@ class ProjectSheetReader:
 
 def _mark_owner_headings(entries: Sequence[ClassifiedRow], layout: Layout) -> Mapping[int, OwnerName]:
     """Return the headings of provinces. If a table begins with one, none of them is a project or continues one."""
-    table = layout.proposals.table
+    table = layout.guesses.table
     top = max(table.header_rows, default=0)
     body = [entry for entry in entries if entry.cells.at.row > top and entry.role is not RowRole.NOTE]
     candidates = {
         entry.cells.at.row: entry
         for entry in body
         if min(entry.cells.texts) <= layout.name
-        and layout.proposals.chosen_role(entry.cells.at.row) in (None, RowRole.HEADING)
+        and layout.guesses.chosen_role(entry.cells.at.row) in (None, RowRole.HEADING)
     }
     found = owner_headings(table, ((row, entry.cells.texts) for row, entry in candidates.items()))
     begins_with_heading = bool(body) and body[0].cells.at.row in found
@@ -369,7 +404,9 @@ def _mark_owner_headings(entries: Sequence[ClassifiedRow], layout: Layout) -> Ma
 
 def _declared_in(cells: RowCells) -> DeclaredUnit | None:
     scales = ((declared_scale(text), column) for column, text in cells.texts.items())
-    return next(((scale, CellRef(cells.at.sheet, cells.at.row, column)) for scale, column in scales if scale), None)
+    return next(
+        (DeclaredUnit(scale, CellRef(cells.at.sheet, cells.at.row, column)) for scale, column in scales if scale), None
+    )
 
 
 def skip_summary(entries: Sequence[ClassifiedRow]) -> list[ReaderFinding]:
@@ -383,12 +420,16 @@ def skip_summary(entries: Sequence[ClassifiedRow]) -> list[ReaderFinding]:
     grand_total = sum(entry.money.amount for block in blocks for entry in block)
     count = sum(map(len, blocks))
     for block in (blocks[0], blocks[-1]):
-        if not 1 < len(block) <= count // 3 or 2 * sum(entry.money.amount for entry in block) != grand_total:
-            continue
-        if any(entry.texts.keys() != {headings.NAME} or PROJECT_PREFIX.match(entry.name) for entry in block):
+        is_short = 1 < len(block) <= count // 3
+        block_total = sum(entry.money.amount for entry in block)
+        equals_other_rows = block_total == grand_total - block_total
+        has_only_labels = all(
+            entry.texts.keys() == {headings.NAME} and not PROJECT_PREFIX.match(entry.name) for entry in block
+        )
+        if not (is_short and equals_other_rows and has_only_labels):
             continue
         position = block[0].cells.at
-        answer = block[0].layout.proposals.ask(
+        answer = block[0].layout.guesses.ask(
             "summary_rows",
             Aspect.OTHER_TABLE,
             "skip",
@@ -406,13 +447,13 @@ def skip_summary(entries: Sequence[ClassifiedRow]) -> list[ReaderFinding]:
 
 def ask_for_money_column(layout: Layout) -> None:
     """If no heading names money, ask about each unknown column of large numbers, or else about one of smaller ones."""
-    proposals = layout.proposals
-    if any(not column.is_chosen for column in proposals.table.columns if column.at in layout.year_by_money_column):
+    guesses = layout.guesses
+    if any(not column.is_chosen for column in guesses.table.columns if column.at in layout.year_by_money_column):
         return
     large = []
     small = []
-    for column in proposals.table.columns:
-        cells = [] if column.field or column.is_hidden or "รหัส" in column.heading else proposals.sample(column.at)
+    for column in guesses.table.columns:
+        cells = [] if column.field or column.is_hidden or "รหัส" in column.heading else guesses.sample(column.at)
         numbers = (read_money(cell) or 0 for cell in cells if not _CODE.match(cell))
         amounts = [amount for amount in numbers if 0 < amount < IMPOSSIBLE_BAHT * SATANG_PER_BAHT]
         if 2 * sum(amount >= 10 * MIN_PROJECT_SATANG for amount in amounts) > len(cells):
@@ -422,12 +463,12 @@ def ask_for_money_column(layout: Layout) -> None:
         ):
             small.append(column)  # These may be thousands or millions.
     for column in (large if layout.year_by_money_column else large or small)[:1]:
-        proposals.ask(
+        guesses.ask(
             "unknown_money_column",
             Aspect.COLUMN,
             IGNORE,
-            proposals.heading_of(column),
-            subject=proposals.table.subject(column.at),
+            guesses.heading_of(column),
+            subject=guesses.table.subject(column.at),
             options=(headings.MONEY, IGNORE),
             text=column.heading,
         )
@@ -451,7 +492,7 @@ def ask_about_rows(entries: Sequence[ClassifiedRow]) -> None:
 
 def _ask_role(entry: ClassifiedRow, reason: str, alternative: RowRole) -> None:
     position = entry.cells.at
-    entry.layout.proposals.ask(
+    entry.layout.guesses.ask(
         reason,
         Aspect.ROW,
         entry.role,
@@ -463,22 +504,22 @@ def _ask_role(entry: ClassifiedRow, reason: str, alternative: RowRole) -> None:
 
 
 def flag_doubtful_cells(drafts: Sequence[ProjectDraft], layout: Layout) -> list[ReaderFinding]:
-    """Record missing names and tiny or unreadable amounts. If most are tiny, the unit is in doubt instead."""
-    proposals = layout.proposals
+    """Record missing names and tiny or unreadable amounts. If most are tiny, the currency unit is in doubt instead."""
+    guesses = layout.guesses
     tiny = [draft for draft in drafts if 0 < draft.money.amount < MIN_PROJECT_SATANG // 10]
     if 2 * len(tiny) > sum(bool(draft.money.amount) for draft in drafts):
         tiny = []
     for entry in (entry for draft in tiny for entry in draft.entries if entry.money.amount):
         for column, year in layout.year_by_money_column.items():
             if column in entry.cells.texts and (entry.money.years[year] if year else entry.money.total):
-                proposals.flag_cell("tiny_amount", entry.cells, column)
+                guesses.flag_cell("tiny_amount", entry.cells, column)
     for draft in drafts:
         if headings.NAME not in draft.texts and draft.entries[0].number and draft.money.amount:
-            proposals.offer_correction(draft.entries[0].cells, layout.name)
+            guesses.offer_correction(draft.entries[0].cells, layout.name)
         for entry in (row for row in draft.entries if row.money.unreadable and row.money.total is None):
             for column in layout.year_by_money_column:
                 text = entry.cells.texts.get(column, "")
-                is_amount = _MEANT_AS_AMOUNT.search(text) or proposals.correction(entry.cells.at.row, column)
+                is_amount = _MEANT_AS_AMOUNT.search(text) or guesses.correction(entry.cells.at.row, column)
                 if is_amount and text in entry.money.unreadable.values():
-                    proposals.offer_correction(entry.cells, column)
+                    guesses.offer_correction(entry.cells, column)
     return [ReaderFinding(code=Code.TINY_AMOUNT, at=draft.at) for draft in tiny]

@@ -1,7 +1,7 @@
 """Completes the projects of a table with their year, office and area.
 
-A draft's `context` holds the values that titles and the sheet's name state. `proposals.decide` records a guess, and
-`proposals.ask` also makes it a question. Both return the user's choice instead, if there is one.
+A draft's `context` holds the values that titles and the sheet's name state. `guesses.decide` records a guess, and
+`guesses.ask` also makes it a question. Both return the user's choice instead, if there is one.
 """
 
 from __future__ import annotations
@@ -63,21 +63,21 @@ def _choose_year(
     If other projects have their own years, one answer is unlikely to fit the rest. The user is then not asked, and
     findings report the projects instead.
     """
-    proposals = layout.proposals
+    guesses = layout.guesses
     first_with_money = next((draft for draft in drafts if draft.money.total), None)
     if stated is not None:
         sheet_year = drafts[0].context.get(SHEET_YEAR, stated)
         if first_with_money and sheet_year[0] != stated[0]:
-            return proposals.ask(
+            return guesses.ask(
                 "two_budget_years", Aspect.PERIOD, *sheet_year, subject=section, origin=ChoiceOrigin.FILE
             )
-        return proposals.decide(Aspect.PERIOD, *stated, subject=section)
+        return guesses.decide(Aspect.PERIOD, *stated, subject=section)
     if first_with_money is None:
         return NONE
     source = _money_cell(first_with_money, layout)
     if has_years:
-        return proposals.decide(Aspect.PERIOD, NONE, source, subject=section)
-    return proposals.ask("no_budget_year", Aspect.PERIOD, NONE, source, subject=section)
+        return guesses.decide(Aspect.PERIOD, NONE, source, subject=section)
+    return guesses.ask("no_budget_year", Aspect.PERIOD, NONE, source, subject=section)
 
 
 def _year_in_headings(layout: Layout) -> TitleValue | None:
@@ -87,16 +87,14 @@ def _year_in_headings(layout: Layout) -> TitleValue | None:
 
     A single heading with a year and no cells below it is a caption beside the table.
     """
-    proposals = layout.proposals
-    captions = [
-        column for column in proposals.table.columns if year_in(column.heading) and not proposals.sample(column.at)
-    ]
+    guesses = layout.guesses
+    captions = [column for column in guesses.table.columns if year_in(column.heading) and not guesses.sample(column.at)]
     has_year_columns = sum(year is not None for year in layout.money.amounts) > 1
     columns = layout.money.schedule or (captions if len(captions) == 1 and not has_year_columns else ())
     years = {year: column for column in columns for year in split_years(column.heading)[0]}
     if not years or max(years) - min(years) > 1:
         return None
-    return str(max(years)), proposals.heading_of(years[max(years)])
+    return str(max(years)), guesses.heading_of(years[max(years)])
 
 
 def _divide_among_years(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
@@ -105,7 +103,7 @@ def _divide_among_years(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
         return
     source = _money_cell(drafts[0], layout)
     options = (UNDIVIDED, EVENLY, REPEATED)
-    rule = layout.proposals.ask("one_amount_several_years", Aspect.SEVERAL_YEARS, UNDIVIDED, source, options=options)
+    rule = layout.guesses.ask("one_amount_several_years", Aspect.SEVERAL_YEARS, UNDIVIDED, source, options=options)
     if rule == UNDIVIDED:
         return
     for draft in drafts:
@@ -130,9 +128,9 @@ def assign_context(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
             by_title[draft.context.get(field)].append(draft)
         aspect, subject = (Aspect.AREA, "") if field == AREA else (Aspect.CONTEXT, field)
         for stated, title_drafts in by_title.items():
-            if stated is None and not layout.proposals.is_chosen_by_user(aspect, subject):
+            if stated is None and not layout.guesses.is_chosen_by_user(aspect, subject):
                 continue
-            value = layout.proposals.decide(aspect, *(stated or (NONE, None)), subject=subject)
+            value = layout.guesses.decide(aspect, *(stated or (NONE, None)), subject=subject)
             for draft in title_drafts:
                 if field == AREA:
                     draft.district = value if value.isdecimal() else None

@@ -54,7 +54,7 @@ def mark_subtotals(entries: Sequence[ClassifiedRow], layout: Layout, checks: lis
     rows = [row for record in records if (row := _to_search_row(record, layout))]
     count = sum(isinstance(row, AmountRow) for row in rows)
     findings = []
-    for subtotal in layout.proposals.subtotals(rows, scale):
+    for subtotal in layout.guesses.subtotals(rows, scale):
         record = records_by_row[subtotal.head.row]
         head = record[0]
         if head.is_activity:
@@ -134,12 +134,12 @@ def _to_search_row(record: Sequence[ClassifiedRow], layout: Layout) -> AmountRow
         ],
         name=head.name,
         number=head.number or "",
-        is_bold=row_number in layout.proposals.table.sheet.bold_rows,
+        is_bold=row_number in layout.guesses.table.sheet.bold_rows,
         indent=(len(name) - len(name.lstrip())) // 2,
         details=_DETAIL_FIELDS.intersection(field for entry in record for field in entry.texts),
         may_be_subtotal=bool(head.name)
         and sum(bool(entry.money.amount) for entry in record) == 1
-        and not layout.proposals.chosen_role(row_number),
+        and not layout.guesses.chosen_role(row_number),
     )
 
 

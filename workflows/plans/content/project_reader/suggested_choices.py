@@ -39,7 +39,7 @@ _MAX_CELL_QUESTIONS: Final = 5
 _MAX_CELL_TEXT: Final = 200
 
 
-class Proposals:
+class TableGuesses:
     """Proposes how to interpret a table. Its printed pages count as one table, so that each choice is made once."""
 
     def __init__(self, pages: Sequence[SheetTable], interpreter: Interpreter) -> None:

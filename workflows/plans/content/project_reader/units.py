@@ -1,6 +1,6 @@
 """Decides whether the amounts of a table are in baht, thousands or millions.
 
-`proposals.decide` records a guess, and `proposals.ask` also makes it a question. Both return the user's choice instead,
+`guesses.decide` records a guess, and `guesses.ask` also makes it a question. Both return the user's choice instead,
 if there is one. A `section` or `subject` names the part of the sheet to which the choice applies.
 
 The unit comes from the cell, its heading, or a declaration in a title, note or sheet name. An amount that a text
@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from itertools import islice
 from statistics import median_high
-from typing import Final
+from typing import Final, NamedTuple
 
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.numbers import format_trimmed
@@ -25,11 +25,8 @@ from workflows.imports.readers.sheets import column_to_letters
 from workflows.imports.readers.tables import SheetColumn
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, named_scale, read_number
 from workflows.imports.readers.values.scales import MONEY_UNITS, in_unit
-from workflows.plans.content.project_reader.suggested_choices import SAMPLE_SIZE, Proposals
+from workflows.plans.content.project_reader.suggested_choices import SAMPLE_SIZE, TableGuesses
 from workflows.plans.content.project_reader.totals import Total
-
-DeclaredUnit = tuple[int, CellRef]
-"""A unit in baht, with the cell that declares it."""
 
 IMPOSSIBLE_BAHT: Final = 10_000_000_000
 """A province's own yearly budget is a few hundred million baht, so no project of its plan is likely to cost this."""
@@ -37,24 +34,33 @@ _UNUSUAL_BAHT: Final = 200_000_000  # for the median project
 _MIN_UNDECLARED_BAHT: Final = 10_000  # Smaller figures are as likely to be thousands.
 
 
+class DeclaredUnit(NamedTuple):
+    """A currency unit that the file states."""
+
+    scale: int  #: The unit in baht, such as 1,000 for thousands.
+    source: CellRef
+
+
 def decide_scales(
     columns: Sequence[SheetColumn],
     rows: Sequence[RowCells],
     declared: DeclaredUnit | None,
     section: str,
-    proposals: Proposals,
+    guesses: TableGuesses,
 ) -> dict[int, int]:
     """Return each column's unit in baht. A heading takes precedence over a title or note."""
     heading_units = {
-        column.at: (scale, proposals.heading_of(column)) for column in columns if (scale := _heading_scale(column))
+        column.at: DeclaredUnit(scale, guesses.heading_of(column))
+        for column in columns
+        if (scale := _heading_scale(column))
     }
     common = next(iter(heading_units.values()), None)
     common = declared if declared and len(heading_units) < len(columns) else common
-    differing = {index: unit for index, unit in heading_units.items() if common and unit[0] != common[0]}
+    differing = {index: unit for index, unit in heading_units.items() if common and unit.scale != common.scale}
     shared = [column.at for column in columns if column.at not in differing]
-    scales = dict.fromkeys(shared, _decide_scale(shared, rows, common, section, proposals)) if shared else {}
+    scales = dict.fromkeys(shared, _decide_scale(shared, rows, common, section, guesses)) if shared else {}
     return scales | {
-        index: _decide_scale([index], rows, unit, column_to_letters(index) + section, proposals)
+        index: _decide_scale([index], rows, unit, column_to_letters(index) + section, guesses)
         for index, unit in differing.items()
     }
 
@@ -77,7 +83,7 @@ def _heading_scale(column: SheetColumn) -> int | None:
 
 
 def _decide_scale(
-    columns: Sequence[int], rows: Sequence[RowCells], declared: DeclaredUnit | None, subject: str, proposals: Proposals
+    columns: Sequence[int], rows: Sequence[RowCells], declared: DeclaredUnit | None, subject: str, guesses: TableGuesses
 ) -> int:
     """Return the unit of some columns in baht, asking the user if it makes the median amount implausible.
 
@@ -94,7 +100,7 @@ def _decide_scale(
     name = next(name for name, baht in options.items() if baht == scale)
     if not numbers:
         source = source or next((cell for cell, _value in cells), None)
-        return options[proposals.decide(Aspect.MONEY_UNIT, name, source, subject=subject, options=options)]
+        return options[guesses.decide(Aspect.MONEY_UNIT, name, source, subject=subject, options=options)]
     typical = median_high(number for number, _cell in numbers)
     baht = typical * scale
     # A small number below a heading in millions is what a list of large projects looks like.
@@ -102,8 +108,8 @@ def _decide_scale(
         scale > 1 and baht >= _UNUSUAL_BAHT and typical * SATANG_PER_BAHT >= MIN_PROJECT_SATANG
     )
     if not is_large and baht >= (MIN_PROJECT_SATANG // SATANG_PER_BAHT if declared else _MIN_UNDECLARED_BAHT):
-        return options[proposals.decide(Aspect.MONEY_UNIT, name, source, subject=subject, options=options)]
-    answer = proposals.ask(
+        return options[guesses.decide(Aspect.MONEY_UNIT, name, source, subject=subject, options=options)]
+    answer = guesses.ask(
         "amounts_too_large" if is_large else "amounts_too_small",
         Aspect.MONEY_UNIT,
         "baht" if baht >= IMPOSSIBLE_BAHT else name,
