@@ -46,8 +46,11 @@ from workflows.imports.readers.formats.zip_archives import ZipPackage, broken_wo
 from workflows.imports.readers.sheets import MAX_FILE_BYTES
 
 _BLOCK_TAGS: Final = ("p", "tbl", "sdt", "altChunk", "live", *DELETION_TAGS)
-_AFTER_TAB: Final = re.compile(r"(?:\t|   ) *(?:หน้า ?)?[^\s]{1,8}(?: ?[-–—] ?\d{1,3})?\s*$")
+# A short last word after a tab or three spaces, which may be a page number: "Introduction\t12".
+_SHORT_WORD_AFTER_TAB: Final = re.compile(r"(?:\t|   ) *(?:หน้า ?)?[^\s]{1,8}(?: ?[-–—] ?\d{1,3})?\s*$")
+# Four tabs or 30 spaces that push a line to the right: "\t\t\t\tSigned".
 _LONG_INDENT: Final = re.compile(r"(?: *\t){4}|\s{30}")
+# A list label that the author typed, with the tab after it: "1.2\t", "(a)\t" or "-\t".
 _TYPED_LABEL: Final = re.compile(r"^(?:\S{0,12}ที่ ?[\d.-]+|\(?[\d.]+\)?|\(?\w[.)]|\S) *\t\s*")
 _TAIL_LENGTH: Final = 30
 _TEXT_WIDTH: Final = 9_000  # the default, in twips (twentieths of a point)
@@ -188,16 +191,18 @@ class DocumentBodyReader:
             level = outline + 1 if outline < WORD_LEVEL_COUNT else 0
         item = self._numbering.next_item(properties["numPr"], style_id)
         if level:
-            shape = PassageKind.HEADING
+            kind = PassageKind.HEADING
         elif item:
-            shape = PassageKind.ITEM
+            kind = PassageKind.ITEM
         else:
-            shape = PassageKind.PARAGRAPH
-        form = nesting.block_for(None if level else item, properties["ind"])
+            kind = PassageKind.PARAGRAPH
+        layout = nesting.block_for(None if level else item, properties["ind"])
         align = _ALIGNMENTS.get(
             (properties["jc"] if self.is_book else effective.get("jc", MISSING_ELEMENT)).attribute(), Align.LEFT
         )
-        form = replace(form, align=align, id=CAPTION_STYLE if style.name == "caption" else "")
+        # The block has no ID yet, so `id` carries the flag that tells the document reader about the caption style.
+        caption_flag = CAPTION_STYLE if style.name == "caption" else ""
+        layout = replace(layout, align=align, id=caption_flag)
         pieces = merge_pieces(paragraph_content.fragments)
         label = item.label if item else ""
         typed = "".join(piece.text for piece in paragraph_content.fragments)
@@ -205,20 +210,21 @@ class DocumentBodyReader:
             self._reported_lists.add(item.list_id)
             paragraph_content.notes.append((NoteCode.NUMBER_FORMAT, f"{label} {typed}"))
         indent = sum(properties["ind"].number(side) or 0 for side in ("left", "firstLine"))
+        # A drawing that precedes the text goes above its paragraph, but the drawings of a heading always go below it.
         drawings = [
-            (self._drawings.read(drawing, self._width), first and not level)
-            for drawing, first in paragraph_content.drawings
+            (self._drawings.read(drawing, self._width), precedes_text and kind is not PassageKind.HEADING)
+            for drawing, precedes_text in paragraph_content.drawings
         ]
-        yield from (_empty_passage(drawing.blocks, drawing.notes) for drawing, is_first in drawings if is_first)
+        yield from (_empty_passage(drawing.blocks, drawing.notes) for drawing, is_above in drawings if is_above)
         yield RawPassage(
             passage=Passage(
-                shape=shape, pieces=pieces, level=level, label=label, mark=paragraph_content.mark, form=form
+                shape=kind, pieces=pieces, level=level, label=label, mark=paragraph_content.mark, form=layout
             ),
             size=max(paragraph_content.sizes, key=paragraph_content.sizes.__getitem__, default=0),
             is_centred=align is Align.CENTER,
             is_contents=style.is_contents or paragraph_content.is_contents,
             is_listed=style.name == "list",
-            ends_in_tab=_AFTER_TAB.search(typed[-_TAIL_LENGTH:]) is not None,
+            ends_in_tab=_SHORT_WORD_AFTER_TAB.search(typed[-_TAIL_LENGTH:]) is not None,
             inner_tabs=_TYPED_LABEL.sub("", typed.strip()).count("\t"),
             is_pushed_right=indent > self._width / 3 or _LONG_INDENT.match(typed.lstrip("\n")) is not None,
             has_page_break=paragraph_content.has_page_break
@@ -226,8 +232,8 @@ class DocumentBodyReader:
             or bool(properties["sectPr"]),
             notes=paragraph_content.notes,
         )
-        yield from (_empty_passage(drawing.blocks, drawing.notes) for drawing, is_first in drawings if not is_first)
-        for box in (box for drawing, _is_first in drawings for box in drawing.text_boxes):
+        yield from (_empty_passage(drawing.blocks, drawing.notes) for drawing, is_above in drawings if not is_above)
+        for box in (box for drawing, _is_above in drawings for box in drawing.text_boxes):
             yield _empty_passage(notes=[(NoteCode.TEXT_BOX, box.plain_text())] if box.plain_text().strip() else [])
             yield from self._read_blocks(box, self._new_run_reader())
 
@@ -298,6 +304,7 @@ def _build_cell(properties: XmlElement, contents: Sequence[RawPassage], notes: l
                 notes.append((NoteCode.TABLE_AS_TEXT, ""))
                 blocks += [(line, "") for line in as_paragraphs(block)]
             elif block.kind in CELL_KINDS and block != MISSING_FIGURE:
+                # In a cell, a paragraph keeps the caption flag in its `id` only directly below an image.
                 is_below_image = blocks and blocks[-1][0].image
                 blocks.append((replace(block, id="") if block.id and not is_below_image else block, label))
     return WordCell(
@@ -312,21 +319,21 @@ def _build_cell(properties: XmlElement, contents: Sequence[RawPassage], notes: l
 def collapse_live_ranges(body: XmlElement, styles: Styles) -> None:
     """Move each live block's figure or table, caption and source into a `live` element. Added paragraphs stay."""
     parts: list[XmlElement] = []
-    done = 0
+    next_index = 0  # the first element of the body that has not been placed yet
     for name, (first, last) in _live_ranges(body).items():
         live = XmlElement("live", {"val": mark_in_bookmark(name)})
         # Only the first element of each role belongs to the live block. Elements without a role never do.
-        roles = {""}
-        parts += [*body.parts[done:first], live]
-        for part in body.parts[max(first, done) : last + 1]:
+        taken_roles: set[str] = set()
+        parts += [*body.parts[next_index:first], live]
+        for part in body.parts[max(first, next_index) : last + 1]:
             role = _role(part, styles)
-            if role in roles:
-                parts.append(part)
-            else:
+            if role and role not in taken_roles:
                 live.parts.append(part)
-            roles.add(role)
-        done = max(done, last + 1)
-    body.parts = [*parts, *body.parts[done:]]
+                taken_roles.add(role)
+            else:
+                parts.append(part)
+        next_index = max(next_index, last + 1)
+    body.parts = [*parts, *body.parts[next_index:]]
 
 
 def _live_ranges(body: XmlElement) -> dict[str, tuple[int, int]]:
