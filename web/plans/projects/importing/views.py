@@ -67,6 +67,9 @@ from workflows.plans.errors import PlanClosed, PlanNotFound
 from workflows.plans.models import ReturnFile
 
 _MAX_ID_DIGITS: Final = 18
+# A line's `same_as` is the UID of the namesake that the user chose, or one of these values.
+_UNANSWERED: Final = None
+_DIFFERENT_OBJECT: Final = ""
 
 
 class ListSelection(QueryOrAction):
@@ -79,7 +82,11 @@ class ListSelection(QueryOrAction):
 
 
 class PreviewAnswers(Action):
-    """The button, ticks and answers of a list's preview."""
+    """The button, ticks and answers of a list's preview.
+
+    The button "answer" saves the answers, "others" also answers that the remaining namesakes are different objects,
+    and "sure" imports only the rows without warnings.
+    """
 
     act = Code()
     seen = Code()
@@ -167,33 +174,25 @@ class ListImporter(PlanImporter, TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        listed = load_list(stored.content)
-        # "answer" saves the answers, "others" answers that the remaining namesakes are different objects, and "sure"
-        # imports only the rows without warnings.
+        """Import the list, or only save the form's answers if the user must see the preview again."""
+        saved = load_list(stored.content)
         action = PreviewAnswers().act
-        review = self._review(uow, listed)
-        if review.fingerprint() != PreviewAnswers().seen:
+        previewed = self._review(uow, saved)
+        if previewed.fingerprint() != PreviewAnswers().seen:
             raise PreviewOutdated(target=True)
-        answered = _with_namesake_answers(listed, review)
-        has_open_questions = (
-            answered.lines != list(listed.lines) or review.unanswered() or action in ("answer", "others")
-        )
-        previewed = review
-        listed = replace(answered, confirmed=_confirmed_guesses(review))
-        if listed.confirmed != answered.confirmed and not has_open_questions:
-            review = self._review(uow, listed)
-        if (
-            has_open_questions or review.new_row_locations() != previewed.new_row_locations()
-        ):  # Show the effect of the answers first.
-            _save_preview_answers(uow, stored, listed, previewed)
+        answered = replace(_with_namesake_answers(saved, previewed), confirmed=_confirmed_guesses(previewed))
+        only_saves = action in ("answer", "others")
+        review = None if only_saves else self._review_if_ready(uow, saved, answered, previewed)
+        if review is None:
+            _save_preview_answers(uow, stored, answered, previewed)
             return
         if overriding := _rows_to_overwrite(review):
-            review = ListReview(preview_list_import(uow, self.plan_key, listed, overriding=overriding))
+            review = ListReview(preview_list_import(uow, self.plan_key, answered, overriding=overriding))
         apply_list(
             uow,
             stored,
             self.plan_key,
-            listed,
+            answered,
             review=review,
             skipped=review.ticked(PreviewAnswers().skipped),
             overriding=overriding,
@@ -238,6 +237,18 @@ class ListImporter(PlanImporter, TableImporter):
 
     def _review(self, read: Reading, listed: ParsedList) -> ListReview:
         return ListReview(preview_list_import(read, self.plan_key, listed, actor=current_user.actor))
+
+    def _review_if_ready(
+        self, read: Reading, saved: ParsedList, answered: ParsedList, previewed: ListReview
+    ) -> ListReview | None:
+        """Return the review to import, or None if a question is open or the user has not seen an answer's effect."""
+        has_new_namesake_answers = answered.lines != list(saved.lines)
+        if has_new_namesake_answers or previewed.unanswered():
+            return None
+        if answered.confirmed == saved.confirmed:
+            return previewed
+        review = self._review(read, answered)
+        return review if review.new_row_locations() == previewed.new_row_locations() else None
 
 
 @blueprint.get("/import")
@@ -316,10 +327,10 @@ def _with_namesake_answers(listed: ParsedList, review: ListReview) -> ParsedList
     """Return the list with the form's answers on which rows are existing objects of the same name."""
     lines = list(listed.lines)
     answers = PreviewAnswers().namesakes
-    default_answer = "" if PreviewAnswers().act == "others" else None
+    default_answer = _DIFFERENT_OBJECT if PreviewAnswers().act == "others" else _UNANSWERED
     for number, line in review.questions():
-        answer = answers.get(str(number), default_answer if line.same_as is None else None)
-        if answer in ("", *(namesake.uid for namesake in line.namesakes)):
+        answer = answers.get(str(number), default_answer if line.same_as is _UNANSWERED else None)
+        if answer in (_DIFFERENT_OBJECT, *(namesake.uid for namesake in line.namesakes)):
             lines[number] = replace(lines[number], same_as=answer)
     return replace(listed, lines=lines)
 
@@ -331,13 +342,13 @@ def _confirmed_guesses(review: ListReview) -> frozenset[str]:
 
 
 @blueprint.app_template_test()
-def a_list(file: ReturnFile) -> bool:
+def spreadsheet_file(file: ReturnFile) -> bool:
     """Return whether a file's name has a spreadsheet extension."""
     return file.name.lower().endswith((".xlsx", ".xlsm", ".xls", ".ods", ".csv"))
 
 
 @blueprint.app_template_global()
-def way_into_plan(key: str, file: ReturnFile) -> str:
+def list_import_url(key: str, file: ReturnFile) -> str:
     """Return the URL for importing an attached list into a plan, or "" if the user may not."""
     may_import: dict[str, bool] = g.setdefault("takes_lists", {})
     if key not in may_import:
@@ -393,12 +404,12 @@ def with_answers(parsed: ParsedFile, previous: StoredImport) -> ParsedFile:
     if previous.content:
         before = load_list(previous.content)
         lines = zip(record_keys(line.at for line in before.lines), before.lines, strict=True)
-        draft["same"] |= {key: line.same_as for key, line in lines if line.same_as is not None}
+        draft["same"] |= {key: line.same_as for key, line in lines if line.same_as is not _UNANSWERED}
         draft["confirmed"] = sorted(before.confirmed)
     if parsed.content and (draft["same"] or draft["confirmed"]):
         listed = load_list(parsed.content)
         lines = zip(record_keys(line.at for line in listed.lines), listed.lines, strict=True)
-        answered = [replace(line, same_as=draft["same"].get(key)) for key, line in lines]
+        answered = [replace(line, same_as=draft["same"].get(key, _UNANSWERED)) for key, line in lines]
         parsed = replace(parsed, content=dump_list(replace(listed, lines=answered, confirmed=draft["confirmed"])))
     return with_draft(parsed, draft)
 
