@@ -125,7 +125,7 @@ def _render_item(
         # the editions that were presented to the committee
         shown=presented_editions,
         is_open=meeting.stage in OPEN_STAGES,
-        in_session=waiting.at(HOLD) is not None,
+        in_session=waiting.open_step(HOLD) is not None,
         version=pending_item_version(read, pending_item) if pending_item else None,
         # a draft that is newer than those editions
         newer=newer_draft_for_task(read.session, task, presented_editions, capacity) if task else None,

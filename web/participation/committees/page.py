@@ -36,7 +36,7 @@ def load_meeting(read: Reading, meeting_id: int, *, write: bool = False) -> Meet
 
 def attendance_refusal(read: Reading, meeting: Meeting, waiting: Waiting) -> DomainError | None:
     """Return why attendance cannot be recorded today, for a meeting whose process waits at these steps."""
-    is_in_session = waiting.at(HOLD) is not None
+    is_in_session = waiting.open_step(HOLD) is not None
     return possible_actions.why_not_record_attendance(meeting, day_of(read.now), is_in_session=is_in_session)
 
 

@@ -137,10 +137,10 @@ def _meeting_page(
             if is_open
             else [],
             block=next_step,
-            may_call=may_edit and next_step.case.offers(CALL, present_user().actor),
+            may_call=may_edit and next_step.case.may_complete(CALL, present_user().actor),
             notice_refusal=why_not_issue_notice(meeting, day_of(read.now)),
             may_record=may_edit and attendance_refusal(read, meeting, next_step.case) is None,
-            may_close=may_edit and next_step.case.offers(HOLD, present_user().actor),
+            may_close=may_edit and next_step.case.may_complete(HOLD, present_user().actor),
             query=MeetingQuery(),
             agenda_form=agenda_form or forms.AgendaForm(),
             closing_form=closing_form or forms.ClosingForm({"ends": ends}),

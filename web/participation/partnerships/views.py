@@ -197,8 +197,8 @@ def _agreement_page(partnership_id: int, refused_form: ReasonForm | None = None)
             approval=queries.approval_of(session, partnership),
             block=block,
             withdrawal_refusal=commands.why_not_withdraw(partnership),
-            may_close_early=block.case.at(SETTLE) is not None or not block.case.is_running,
-            switch_to=_delivering_position(read, partnership) if block.case.at(SETTLE) else None,
+            may_close_early=block.case.open_step(SETTLE) is not None or not block.case.is_running,
+            switch_to=_delivering_position(read, partnership) if block.case.open_step(SETTLE) else None,
         )
 
 

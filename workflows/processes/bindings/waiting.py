@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
@@ -54,11 +54,11 @@ class Waiting:
     has_incident: bool = False
     missing_steps: Sequence[str] = ()  #: The names of the steps that incidents report as missing.
 
-    def at(self, action: Action) -> OpenStep | None:
+    def open_step(self, action: Action) -> OpenStep | None:
         """Return the open step that has an action, unless it is blocked."""
         return next((step for step in self.steps if step.action == action and not step.is_blocked), None)
 
-    def offers(self, action: Action, actor: Actor) -> bool:
+    def may_complete(self, action: Action, actor: Actor) -> bool:
         """Return whether a person may complete the step of an action now."""
         return any(step.action == action and step.is_for(actor) for step in self.steps)
 
@@ -86,7 +86,9 @@ def added_decisions(
     last_of_task = {entry.details.get("task"): entry for entry in sorted(entries, key=lambda entry: entry.seq)}
     # A task that is open again was reopened, so its decision no longer counts.
     for step in waiting.steps:
-        last_of_task.pop(step.task and step.task.id, None)
+        if step.task is not None:
+            last_of_task.pop(step.task.id, None)
+    # The IDs of the shipped steps rule out most entries, so the diagram is seldom loaded.
     shipped = {action.step for action in binding.contract.actions}
     decided = [
         entry for entry in last_of_task.values() if entry.element_id not in shipped and answers_of(entry).get("outcome")
@@ -98,6 +100,7 @@ def added_decisions(
     decisions: list[AddedDecision] = []
     for entry in decided:
         element = process.elements.get(entry.element_id or "")
+        # Only the diagram shows whether an office has given an action to a step with another ID.
         if element and binding.contract.action_at(process, element.id) is None:
             answers = answers_of(entry)
             decisions.append(
@@ -152,26 +155,38 @@ def _waiting(read: UnitOfWork, contract: Contract, instance: Instance, tasks: Se
 
 
 def _other_steps(read: UnitOfWork, contract: Contract, instance: Instance, process: Process) -> Iterator[OpenStep]:
-    """Yield the waits that are not tasks. At an event-based gateway, prefer timers, which show the longest wait."""
+    """Yield the waits that are not tasks."""
     timers = {job.element_id: job.due_at for job in read.jobs.find(instance_id=instance.id, kind=JobKind.TIMER)}
-    waits_at = dict.fromkeys(token.element_id for token in read.instances.tokens(instance.id))
+    token_positions = [token.element_id for token in read.instances.tokens(instance.id)]
+    for element in _awaited_elements(process, token_positions, timers):
+        if not _is_gateway(element):
+            yield OpenStep(
+                name=element.name or "",
+                action=contract.action_at(process, element.id),
+                due_at=timers.get(element.id),
+                is_timer=element.id in timers,
+                next_name=_next_name(process, element) if element.id in timers else "",
+                is_blocked=instance.state is InstanceState.SUSPENDED,
+            )
+
+
+def _awaited_elements(
+    process: Process, token_positions: Sequence[str], timers: Container[str | None]
+) -> Iterator[Element]:
+    """Yield the elements at which the tokens wait.
+
+    The events after an event-based gateway are alternatives, so they count as one wait at that gateway. Its timers
+    stand for that wait, because they show how long it can last. If it has none, all its events do.
+    """
     gateways = [step for step in process.elements.values() if step.kind is ElementKind.EVENT_BASED_GATEWAY]
-    gateway_of = {event.id: gateway.id for gateway in gateways for event in _following(process, gateway)}
-    for element_id in dict.fromkeys(gateway_of.get(step, step) for step in waits_at):
-        elements = [process.elements[element_id]]
-        if elements[0].kind is ElementKind.EVENT_BASED_GATEWAY:
-            events = _following(process, elements[0])
-            elements = [event for event in events if event.id in timers] or events
-        for element in elements:
-            if not _is_gateway(element):
-                yield OpenStep(
-                    element.name or "",
-                    contract.action_at(process, element.id),
-                    timers.get(element.id),
-                    is_timer=element.id in timers,
-                    next_name=_next_name(process, element) if element.id in timers else "",
-                    is_blocked=instance.state is InstanceState.SUSPENDED,
-                )
+    gateway_of_event = {event.id: gateway.id for gateway in gateways for event in _following(process, gateway)}
+    for element_id in dict.fromkeys(gateway_of_event.get(position, position) for position in token_positions):
+        element = process.elements[element_id]
+        if element.kind is ElementKind.EVENT_BASED_GATEWAY:
+            events = _following(process, element)
+            yield from [event for event in events if event.id in timers] or events
+        else:
+            yield element
 
 
 def _following(process: Process, element: Element) -> list[Element]:
