@@ -18,13 +18,18 @@ from workflows.plans.rules.process_contracts import (
 from workflows.plans.schedule.contract import CYCLE_ACTIONS, CYCLE_REQUIREMENTS
 from workflows.processes.contracts import Action, Contract, Required
 
-OPEN: Final = Action("action.open", "open")
+OPEN_ACTION_PLAN: Final = Action(name="action.open", step="open")
 # The planner calls on the offices to propose projects.
-CALL: Final = Action("action.call", "call")
+CALL_FOR_PROPOSALS: Final = Action(name="action.call", step="call")
 
 ACTION_PLAN: Final = Contract(
-    assignees.ACTION_PLAN,
-    (OPEN, CALL, *SUBMISSION_ACTIONS),
-    (Required(OPEN, OPENS_PLAN_RECORD, before=(CALL, RESOLVE, SIGN)), *SUBMISSION_REQUIREMENTS),
+    process_id=assignees.ACTION_PLAN,
+    actions=(OPEN_ACTION_PLAN, CALL_FOR_PROPOSALS, *SUBMISSION_ACTIONS),
+    requirements=(
+        Required(action=OPEN_ACTION_PLAN, reason=OPENS_PLAN_RECORD, before=(CALL_FOR_PROPOSALS, RESOLVE, SIGN)),
+        *SUBMISSION_REQUIREMENTS,
+    ),
 )
-ACTION_CYCLE: Final = Contract(assignees.ACTION_CYCLE, CYCLE_ACTIONS, CYCLE_REQUIREMENTS)
+ACTION_CYCLE: Final = Contract(
+    process_id=assignees.ACTION_CYCLE, actions=CYCLE_ACTIONS, requirements=CYCLE_REQUIREMENTS
+)
