@@ -23,7 +23,8 @@ def serves_one_province() -> bool:
 def served_area_choices(*, clusters_too: bool = False) -> list[tuple[str, str]]:
     """Return the areas that a picker offers.
 
-    The nation stays, because administrators belong to it. Pickers without clusters keep the region for its days off.
+    The nation stays, because administrators belong to it. Pickers without clusters also offer the region around a
+    served unit, because a holiday can be declared for a whole region and then applies to that unit.
     """
     with current_or_new_reading() as read:
         units = staffed_units(read.session)

@@ -72,6 +72,7 @@ def previous_omission_reason(session: Session, document: Document, edition: Edit
     if not missing:
         return ""
     sendings = reversed(SENDINGS.of(session, document.id))
+    # The signer's own submission is skipped, because the reason comes from whoever submitted the plan to the signer.
     last = next((sending for sending in sendings if sending.element_id != SIGN_SUBMISSION_STEP), None)
     if last is None or last.edition_number != edition.number:
         return ""

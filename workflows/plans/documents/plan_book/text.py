@@ -36,6 +36,7 @@ def paragraphs_of(blocks: Sequence[Block], *, in_cell: bool = False) -> Iterator
             paragraph = replace(paragraph, level=min(MAX_TOC_LEVEL + 1 + depth, DEEPEST_HEADING))
         elif item.label:
             if item.numbers:
+                # Keep one format for each level down to this item, whose own format also fills any skipped levels.
                 formats = (*formats[:depth], *[block.number_format] * (depth + 1))[: depth + 1]
             # Every digit is measured as the same Thai digit, so that labels of equal length line up.
             hanging = max(step, round(text_width(re.sub(r"\d", "๓", item.label))) + _LABEL_GAP)
