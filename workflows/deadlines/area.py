@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 from workflows.core.calendar.commands import CALENDAR_GUARD
 from workflows.core.ordering import Ordered
 from workflows.deadlines.conversation.listener import close_unanswered_notes
+from workflows.deadlines.conversation.return_requests import pass_on_return_requests
 from workflows.deadlines.due_dates import DeadlineListener, EscalationActionJob, EscalationJob
 from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
 from workflows.deadlines.holidays.commands import ChangeCalendar, refuse_unapproved_calendar_change
@@ -21,6 +22,7 @@ from workflows.organization.authority import Authority
 from workflows.organization.declarations import AreaDeclarations
 from workflows.organization.directory.position_holders import OrganizationPositions
 from workflows.organization.structure.calendar_areas import areas_of
+from workflows.plans.process.completion import AFTER_DECISION
 from workflows.plans.queries.provenance import finished_at
 from workflows.plans.schedule.rescheduling import DATE_REISSUED
 from workflows.processes.definitions import legal_basis_of
@@ -59,6 +61,7 @@ AREA: Final = AreaDeclarations(
     ),
     provides=(
         CALENDAR_GUARD.provided_by(refuse_unapproved_calendar_change),
+        AFTER_DECISION.provided_by(pass_on_return_requests),
         DATE_REISSUED.provided_by(update_rescheduled_deadlines),
     ),
     listeners=_listeners,

@@ -160,6 +160,7 @@ class RequestChange(StrEnum):
     """What happened to a request after the recipient had agreed to it."""
 
     ASKED_BACK = "asked_back"  # its sender wants to change it
+    KEPT = "kept"  # its sender no longer wants to change it
     RETURNED = "returned"  # it went back for changes
     RESTORED = "restored"  # its return was withdrawn
     CORRECTED = "corrected"  # it got a correction note

@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, Final
 if TYPE_CHECKING:
     from engine import HistoryEntry, Process
 
-_WITHOUT_DECISION: Final = frozenset({None, "submit", "done"})
+WITHOUT_DECISION: Final = frozenset({None, "submit", "done"})
 
 
 def is_decision(completion: HistoryEntry) -> bool:
     """Return whether a task was completed with a choice, such as to approve or to return."""
-    return completion.details.get("outcome") not in _WITHOUT_DECISION
+    return completion.details.get("outcome") not in WITHOUT_DECISION
 
 
 def runs_side_by_side(process: Process, step_id: str) -> bool:

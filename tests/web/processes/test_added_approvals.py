@@ -10,11 +10,12 @@ import pytest
 from engine import SYSTEM, Actor, InboxFilter, NotAuthorized, TaskList, excluded_users
 from engine.validation import validate
 from tests.support.engine.bpmn import process
-from web.processes.instances.earlier_answers import _is_outdated_decision
+from web.processes.instances.earlier_answers import _from_first_difference, _is_outdated_decision
 from web.simulation.demo.english_pages import translate_page
 from workflows import install
 from workflows.core.typed_values.numbers import BAHT, parse_number
-from workflows.deadlines.conversation.queries import asked_of
+from workflows.deadlines.conversation.commands import withdraw_note
+from workflows.deadlines.conversation.queries import asked_of, task_notes
 from workflows.deadlines.conversation.time_requests import request_time
 from workflows.deadlines.due_dates.escalation_recipients import Ownership, find_recipients
 from workflows.deadlines.overview import Cause
@@ -271,6 +272,69 @@ def test_an_approver_is_told_when_a_return_voids_the_agreement_and_when_it_is_wi
     browser(product, GOVERNOR).post(f"/tasks/{second.id}/take-back")
 
     assert changes_told(product, HEAD, first) == ["restored", "returned"]
+
+
+def chain(product, key, *steps):
+    """Send a planner's request into steps that follow each other. A step is a role and where it returns, if it can."""
+    model = process(key).start().user_task("ask", groups=PLANNER, form="ask").end().file()
+    diagram = next(iter(model))
+    model |= {"ask.form": json.dumps({"id": "ask", "components": [COMMENT]}).encode()}
+    step_ids = ["ask"]
+    for role, back in steps:
+        return_to = "" if back is None else step_ids[back]
+        new = NewStep(role, role, approval=back is not None, return_to=return_to)
+        edit = insert_step(model, diagram, new, after=step_ids[-1])
+        model = edit.files
+        step_ids.append(edit.step)
+    product.engine.deploy(model)
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        case = start_case(uow, NewCase(key, key, "TH-52"))
+    (sent,) = product.engine.tasks(instance_id=case.id)
+    return sent, *answer(product, sent)
+
+
+def test_a_request_for_the_work_follows_the_case_to_the_next_approver_and_can_be_withdrawn(product):
+    sent, first = chain(product, "followed", ("nesdc", 0), ("central_team", 0))
+    planner, next_approver = browser(product, PLANNER), browser(product, "central_team@TH")
+    planner.post(f"/corrections/completed_task/{sent.id}", {"correction": "ยอดที่ถูกคือ 520,000"})
+
+    (second,) = answer(product, first)
+
+    assert "data-asked-back" in next_approver.get(f"/tasks/{second.id}").text
+    assert "data-return-lapsed" not in planner.get(f"/conversations/{first.id}").text
+    assert f"/tasks/{first.id}/take-back" in browser(product, "nesdc@TH").get(f"/tasks/{first.id}").text
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        withdraw_note(uow, task_notes(uow.session, second.id)[0].id, "ยอดเดิมถูกแล้ว")
+    assert "data-asked-back" not in next_approver.get(f"/tasks/{second.id}").text
+    assert changes_told(product, "nesdc@TH", first) == ["kept"]
+
+
+def test_an_approver_who_asks_for_their_agreement_back_gets_only_their_own_task(product):
+    _sent, first = chain(product, "second-thoughts", ("nesdc", 0), ("central_team", 0))
+    (second,) = answer(product, first)
+    product.engine.claim(second.id, product.holder("central_team@TH").actor)
+    browser(product, "nesdc@TH").post(f"/conversations/{second.id}/return-request", {"text": "ขอดูอีกครั้ง"})
+
+    browser(product, "central_team@TH").post(f"/conversations/{second.id}/return")
+
+    assert [task.id for task in product.engine.tasks(instance_id=first.instance_id)] == [first.id]
+
+
+def test_a_return_to_a_later_step_leaves_the_request_and_its_agreement_alone(product):
+    sent, first = chain(product, "partly", ("nesdc", 0), ("system_admin", None), ("central_team", 2))
+    (last,) = answer(product, *answer(product, first))
+    planner = browser(product, PLANNER)
+    assert "data-add-correction" in planner.get(f"/tasks/{sent.id}").text
+
+    answer(product, *answer(product, last, "return"))
+    planner.post(f"/corrections/completed_task/{sent.id}", {"correction": "ยอดผิด"})
+
+    assert changes_told(product, "nesdc@TH", first) == ["corrected"]
+
+
+def test_a_change_at_the_end_of_a_long_answer_is_shown():
+    before, now = _from_first_difference("ก" * 200 + " 250,000", "ก" * 200 + " 520,000")
+    assert (before, now) == (f"…{'ก' * 24} 250,000", f"…{'ก' * 24} 520,000")
 
 
 def test_a_paused_case_offers_no_work_and_says_why(product):

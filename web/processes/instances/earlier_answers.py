@@ -48,6 +48,7 @@ from workflows.processes.deploy_rules.paths import ProcessGraph
 from workflows.processes.rounds import is_decision, runs_side_by_side
 
 MAX_ENTRIES_SHOWN: Final = 50
+_CONTEXT_LENGTH: Final = 25  # the characters that are shown before a change
 _TASK_COMPLETED = "task_completed"
 _REPAIRED = "instance_repaired"
 
@@ -252,7 +253,16 @@ def _changed_answers(
             if is_file_answer(old) and is_file_answer(new) and old != new:
                 yield ChangedAnswer(value.label, before, _("another file"))
             elif before != now:
-                yield ChangedAnswer(value.label, before, now)
+                yield ChangedAnswer(value.label, *_from_first_difference(before, now))
+
+
+def _from_first_difference(before: str, now: str) -> tuple[str, str]:
+    """Leave out most of a long beginning that two texts share, because the page shows only their first line."""
+    differences = (index for index, (old, new) in enumerate(zip(before, now, strict=False)) if old != new)
+    shared = next(differences, min(len(before), len(now)))
+    if shared <= 2 * _CONTEXT_LENGTH:
+        return before, now
+    return f"…{before[shared - _CONTEXT_LENGTH :]}", f"…{now[shared - _CONTEXT_LENGTH :]}"
 
 
 def _is_outdated_decision(process: Process, entry: HistoryEntry, entries: Sequence[HistoryEntry]) -> bool:

@@ -31,9 +31,12 @@ from workflows.deadlines.conversation.permissions import (
     participant_in,
     responsible_for_note,
 )
-from workflows.deadlines.conversation.queries import addressable_sides, files_of, task_notes
+from workflows.deadlines.conversation.queries import addressable_sides, files_of, task_notes, unanswered_return_requests
+from workflows.notifications.kinds import RequestChange
 from workflows.organization.approvals.commands import Attachment
 from workflows.organization.positions.capacities import Directory, capacities_of
+from workflows.processes.tasks.approvals import takes_return_path
+from workflows.processes.tasks.approvers import notify_approvers
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -127,9 +130,17 @@ def withdraw_note(uow: UnitOfWork, note_id: int, reason: str) -> None:
     if note.is_withdrawn:
         raise NothingToWithdraw
     task = uow.tasks.get(str(note.task_id))
-    notify_of_withdrawal(uow, task, note)
-    settle_note(uow, task, note)
-    note_withdrawal(uow, ENTRY_KIND, note.id, reason)
+    notes = [note]
+    if note.kind == NoteKind.RETURN_REQUEST and note.awaits_answer and takes_return_path(uow, task, note.author):
+        # Every open approval has a copy of the request.
+        unanswered = unanswered_return_requests(uow.session, task.instance_id)
+        notes = [copy for copy in unanswered if copy.author == note.author]
+        notify_approvers(uow, task, RequestChange.KEPT)
+    for withdrawn in notes:
+        its_task = uow.tasks.get(str(withdrawn.task_id))
+        notify_of_withdrawal(uow, its_task, withdrawn)
+        settle_note(uow, its_task, withdrawn)
+        note_withdrawal(uow, ENTRY_KIND, withdrawn.id, reason)
 
 
 def settle_note(uow: UnitOfWork, task: Task, note: CaseNote) -> None:

@@ -92,6 +92,12 @@ def task_notes(session: Session, task_id: str) -> list[CaseNote]:
     return list(session.scalars(select(CaseNote).where(CaseNote.task_id == int(task_id)).order_by(CaseNote.id)))
 
 
+def unanswered_return_requests(session: Session, instance_id: str) -> list[CaseNote]:
+    """Return the requests to have work back that await an answer on any task of a case, oldest first."""
+    requests = select(CaseNote).filter_by(instance_id=int(instance_id), kind=NoteKind.RETURN_REQUEST)
+    return list(session.scalars(requests.where(AWAITS_ANSWER).order_by(CaseNote.id)))
+
+
 def thread_notes(session: Session, task: Task) -> list[CaseNote]:
     """Return the notes of a task and of its case's earlier tasks, oldest first, whoever may read them."""
     is_earlier = (TASKS.c.id < int(task.id)) & (TASKS.c.ended_at <= task.created_at)

@@ -17,8 +17,7 @@ from workflows.deadlines.conversation.commands import checked_text, lock_convers
 from workflows.deadlines.conversation.errors import ConversationClosed, NoteNotFound
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASK_SIDE, TASKS, Participant, office_of
-from workflows.deadlines.conversation.queries import task_notes
-from workflows.notifications.approvers import notify_approvers
+from workflows.deadlines.conversation.queries import task_notes, unanswered_return_requests
 from workflows.notifications.kinds import RequestChange
 from workflows.organization.positions.capacities import Directory
 from workflows.plans.process.completion import Submission, complete_task, why_not_complete
@@ -26,7 +25,8 @@ from workflows.plans.process.correction_notes.errors import OriginalNotFound
 from workflows.plans.process.correction_notes.originals import correctable_original
 from workflows.plans.process.take_back import take_back_task, try_take_back, why_not_take_back
 from workflows.plans.rules.correction_notes import OriginalKind
-from workflows.processes.tasks.approvals import RETURN, is_approval, open_approvals_of, return_answers
+from workflows.processes.tasks.approvals import RETURN, open_approvals_of, return_answers, takes_return_path
+from workflows.processes.tasks.approvers import notify_approvers
 
 # "The recipient gave the work back on request". The request's text stays out of the audit log, so it can be erased.
 GIVEN_BACK_REASON: Final = "ผู้รับงานส่งเรื่องคืนตามคำขอ"
@@ -84,7 +84,7 @@ def find_unreturnable_task(read: UnitOfWork, task: Task, request: CaseNote) -> s
 
     A parallel step counts too, because restoring the case's earlier state would undo that step.
     """
-    if is_approval(read, task) and (task.ended_at is None or not request.awaits_answer):
+    if takes_return_path(read, task, request.author) and (task.ended_at is None or not request.awaits_answer):
         return ""
     sent_id = _sent_task_id(read, task, request.author)
     refusal = read.reopenings.refusal(sent_id, SYSTEM, ignore_claims=True) if sent_id else None
@@ -98,7 +98,7 @@ def why_not_give_back(
 
     Reopening needs the asker's present permissions, so it does only what they could do after a release.
     """
-    if is_approval(read, task):
+    if takes_return_path(read, task, request.author):
         return why_not_complete(read, task, holder)
     asker = _asker(read, request)
     sent_id = _sent_task_id(read, task, asker.id)
@@ -129,7 +129,7 @@ def give_back(uow: UnitOfWork, task_id: str, request_id: int) -> None:
     asker = _asker(uow, request)
     sent_id = _sent_task_id(uow, task, asker.id)
     settle_note(uow, task, request)
-    if is_approval(uow, task):
+    if takes_return_path(uow, task, request.author):
         values, labels = return_answers(uow, task)
         complete_task(uow, task, Submission(values=values, outcome=RETURN, comment=GIVEN_BACK_REASON, labels=labels))
     else:
@@ -139,20 +139,39 @@ def give_back(uow: UnitOfWork, task_id: str, request_id: int) -> None:
     save_note(uow, uow.tasks.get(sent_id or task.id), note)
 
 
+def pass_on_return_requests(uow: UnitOfWork, decided: Task, outcome: str) -> None:
+    """Settle a case's open requests if an approval has returned the work, or else repeat them to the next approvals."""
+    unanswered = unanswered_return_requests(uow.session, decided.instance_id)
+    if outcome == RETURN:
+        for request in unanswered:
+            settle_note(uow, uow.tasks.get(str(request.task_id)), request)
+        return
+    request = next((note for note in unanswered if note.task_id == int(decided.id)), None)
+    sent_id = _sent_task_id(uow, decided, request.author) if request else ""
+    approvals = open_approvals_of(uow, uow.tasks.get(sent_id)) if sent_id else []
+    if request is None or not approvals:
+        return
+    settle_note(uow, decided, request)
+    asked_task_ids = {note.task_id for note in unanswered}
+    with uow.acting_as(_asker(uow, request)):
+        for approval in approvals:
+            if int(approval.id) not in asked_task_ids:
+                save_note(uow, approval, _new_request(request.text, request.side, request.shared_with or TASK_SIDE))
+
+
+def _new_request(text: str, side: str, shared_with: str) -> CaseNote:
+    return CaseNote(kind=NoteKind.RETURN_REQUEST, text=text, side=side, shared_with=shared_with, awaits_answer=True)
+
+
 def _save_request(uow: UnitOfWork, task: Task, writer: Participant, text: str) -> CaseNote:
     """Store a request, which replaces the task's earlier one, and tell those who have already agreed."""
-    note = CaseNote(
-        kind=NoteKind.RETURN_REQUEST,
-        text=checked_text(text),
-        side=writer.sides[0] if writer.sides else office_of(min(writer.positions)),
-        shared_with="" if writer.is_on_task_side else TASK_SIDE,
-        awaits_answer=True,
-    )
+    side = writer.sides[0] if writer.sides else office_of(min(writer.positions))
+    note = _new_request(checked_text(text), side, "" if writer.is_on_task_side else TASK_SIDE)
     saved = save_note(uow, task, note)
     for earlier in task_notes(uow.session, task.id):
         if earlier.kind == NoteKind.RETURN_REQUEST and earlier.awaits_answer and earlier.id != saved.id:
             settle_note(uow, task, earlier)
-    if saved is note and is_approval(uow, task):
+    if saved is note and takes_return_path(uow, task, writer.person):
         notify_approvers(uow, task, RequestChange.ASKED_BACK)
     return saved
 

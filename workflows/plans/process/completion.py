@@ -5,14 +5,16 @@ The answers themselves are checked while the engine completes the task, by the l
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
+from typing import Final
 
 from engine import Actor, EngineError, Task, TaskNotActive, UnitOfWork
 from workflows.core.database.read_cache import is_reading
 from workflows.core.errors import DomainError
-from workflows.notifications.approvers import notify_approvers
+from workflows.core.hooks import Hook
+from workflows.core.process_ids import SHIPPED
 from workflows.notifications.kinds import MessageKind, RequestChange, TaskRemoval
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.bodies import DecisionOutcome
@@ -27,8 +29,12 @@ from workflows.plans.handover.shown_content import (
     find_changes_since_shown,
     parse_shown_editions,
 )
+from workflows.processes.tasks.approvers import notify_approvers
 from workflows.processes.tasks.assignment import why_not_work_on
 from workflows.processes.tasks.drafts import Draft, DraftAnswers, drop_draft, mark_draft_unsent
+
+AFTER_DECISION: Final = Hook[Callable[[UnitOfWork, Task, str], None]]("after a decision in an office's own process")
+"""Gets the completed task and its outcome, once the process has run on."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -122,8 +128,11 @@ def _complete_in_engine(uow: UnitOfWork, task: Task, submission: Submission) -> 
     completed = uow.tasks.complete(
         task.id, submission.values, outcome=submission.outcome, comment=submission.comment, words=submission.labels
     )
-    if submission.outcome == DecisionOutcome.RETURN and not uow.replayed:
-        notify_approvers(uow, task, RequestChange.RETURNED)
+    if task.process_id not in SHIPPED and not uow.replayed:
+        if submission.outcome == DecisionOutcome.RETURN:
+            notify_approvers(uow, task, RequestChange.RETURNED)
+        if submission.outcome and (after_decision := AFTER_DECISION.find()):
+            after_decision(uow, completed, submission.outcome)
     return completed
 
 
@@ -145,6 +154,8 @@ def _leave_draft_to_author(uow: UnitOfWork, task: Task) -> None:
 
 def _unseen_changes(read: UnitOfWork, task: Task, actor: Actor, submission: Submission) -> Iterator[DomainError]:
     """Yield the errors about changed editions and newer drafts that the sender's page did not show."""
+    if submission.inputs is None and task.process_id not in SHIPPED:
+        return  # A program has no page. It completes only tasks of an office's own process, which sign nothing.
     session = read.session
     chosen = submission.chosen_edition
     decided = editions_shown_by_task(session, task)

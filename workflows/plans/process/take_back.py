@@ -14,7 +14,6 @@ from engine import Actor, EngineError, NotAuthorized, StateConflict, Task, TaskF
 from workflows.core.errors import DomainError
 from workflows.core.form_values import text
 from workflows.core.hooks import Hook
-from workflows.notifications.approvers import notify_approvers
 from workflows.notifications.kinds import RequestChange
 from workflows.organization.approvals.queries import waiting_request_about
 from workflows.organization.bodies import DecisionOutcome
@@ -26,6 +25,7 @@ from workflows.plans.process.irreversible_steps import is_final
 from workflows.plans.review.pinned_remarks import plan_keys_with_pins
 from workflows.processes.final_steps import Dependent, FinalReason, built_on
 from workflows.processes.tasks.answers import completion_details, submitted_variables
+from workflows.processes.tasks.approvers import notify_approvers
 from workflows.processes.tasks.drafts import draft_authors, save_draft
 
 Variables = Mapping[str, object]

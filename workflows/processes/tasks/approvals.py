@@ -1,7 +1,7 @@
 """Finds the approvals in a case of an office's own process, whether the step dialog added them or a person drew them.
 
-An approval is a task whose form can return the work, and to which the diagram can lead back afterwards. A request is
-any other task that was completed before it.
+An approval is a task whose form can return the work. Its request is the task to which the return leads, unless that is
+an approval too.
 """
 
 from __future__ import annotations
@@ -10,31 +10,34 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from engine import Process, Task, TaskState, UnitOfWork, walk_from
+from engine import Task, TaskFilter, TaskState, UnitOfWork
 from workflows.core.form_values import mapping, rows, text
 from workflows.core.process_ids import SHIPPED
 from workflows.processes.deploy_rules.form_rules import is_outcome_field
+from workflows.processes.tasks.return_paths import returns_to
 
 RETURN: Final = "return"
-_MAX_OPEN_TASKS: Final = 100
+_MAX_TASKS: Final = 100
 
 
 def open_approvals_of(read: UnitOfWork, request: Task) -> list[Task]:
-    """Return the open approvals that follow a completed request."""
-    if request.process_id in SHIPPED or request.state is not TaskState.COMPLETED or is_approval(read, request):
+    """Return the open approvals that can give a completed request back to its sender."""
+    if request.process_id in SHIPPED or request.state is not TaskState.COMPLETED or _is_approval(read, request):
         return []
-    open_tasks = read.tasks.open_in(request.instance_id, limit=_MAX_OPEN_TASKS)
+    open_tasks = read.tasks.open_in(request.instance_id, limit=_MAX_TASKS)
     later_tasks = (task for task in open_tasks if request.ended_at and task.created_at >= request.ended_at)
-    return [task for task in later_tasks if is_approval(read, task)]
+    return [task for task in later_tasks if _gives_back(read, task, request)]
 
 
-def is_approval(read: UnitOfWork, task: Task) -> bool:
-    """Return whether a task is an approval in an office's own process."""
-    return (
-        task.process_id not in SHIPPED
-        and _can_be_reached_again(read.deployments.process(task.definition_id), task.element_id)
-        and bool(_returning_field(read, task))
-    )
+def takes_return_path(read: UnitOfWork, task: Task, asker_id: str) -> bool:
+    """Return whether a task gives work back to a person by the diagram's return path, and not by reopening theirs.
+
+    A person who has completed nothing in the case asks for the request of a colleague in the same position.
+    """
+    if not _is_approval(read, task):
+        return False
+    completed = read.tasks.find(TaskFilter(instance_id=task.instance_id, completed_by=asker_id), limit=_MAX_TASKS)
+    return not completed or any(_gives_back(read, task, sent) and not _is_approval(read, sent) for sent in completed)
 
 
 def return_answers(read: UnitOfWork, approval: Task) -> tuple[dict[str, object], dict[str, str]]:
@@ -44,16 +47,13 @@ def return_answers(read: UnitOfWork, approval: Task) -> tuple[dict[str, object],
     return {text(field, "key"): RETURN, reason_key: None}, {RETURN: _labels_by_outcome(field)[RETURN]}
 
 
-def _can_be_reached_again(process: Process, element_id: str) -> bool:
-    """Return whether a step, or a sub-process around it, lies on a loop."""
-    element = process.elements.get(element_id)
-    if element is None:
-        return False
+def _is_approval(read: UnitOfWork, task: Task) -> bool:
+    return task.process_id not in SHIPPED and bool(_returning_field(read, task))
 
-    def following(step_id: str) -> list[str]:
-        return [process.flows[flow_id].target for flow_id in process.elements[step_id].outgoing]
 
-    return element_id in walk_from(following(element_id), following) or _can_be_reached_again(process, element.scope)
+def _gives_back(read: UnitOfWork, task: Task, request: Task) -> bool:
+    process = read.deployments.process(task.definition_id)
+    return returns_to(process, task.element_id, request.element_id) and _is_approval(read, task)
 
 
 def _returning_field(read: UnitOfWork, task: Task) -> Mapping[str, object]:

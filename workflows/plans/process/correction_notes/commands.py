@@ -12,7 +12,6 @@ from engine import Task, UnitOfWork, find_task_by
 from workflows.core.database.entry_notes.commands import add_note
 from workflows.core.database.entry_notes.models import NoteAction
 from workflows.core.process_ids import SHIPPED
-from workflows.notifications.approvers import notify_approvers
 from workflows.notifications.kinds import RequestChange
 from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, require_valid
 from workflows.organization.approvals.models import ApprovalRequest
@@ -23,6 +22,7 @@ from workflows.plans.process.correction_notes.originals import PAPER_CORRECTION,
 from workflows.plans.rules.correction_notes import CORRECTION_ADDED, OriginalKind, corrections_for
 from workflows.plans.tracking.decision_notifications import notify_correction_note
 from workflows.processes.tasks.approvals import open_approvals_of
+from workflows.processes.tasks.approvers import notify_approvers
 
 MAX_CORRECTION_LENGTH: Final = 500
 MAX_NUMBER_LENGTH: Final = 100
