@@ -11,7 +11,6 @@ from web.administration.operations import models as operations
 from web.administration.privacy import models as privacy
 from web.core.http import models as core
 from web.organization.accounts import models as accounts
-from web.processes.tasks import models as tasks
 from workflows.administration.service_accounts import models as service_accounts
 from workflows.budget.action_plans.ministries import models as ministries
 from workflows.budget.action_plans.screening import models as screening
@@ -37,6 +36,7 @@ from workflows.plans.content import models as content
 from workflows.plans.data_requests import models as data_requests
 from workflows.plans.seals import models as seals
 from workflows.processes.drafts import models as processes
+from workflows.processes.tasks import models as tasks
 from workflows.simulation.test_runs import models as trials
 
 MODEL_MODULES: Final = (

@@ -47,6 +47,7 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
     with reading() as read:
         task = visible_task(read, current_user, task_id)
     form = ReassignForm(instance=task.id)
+    name = ""
     try:
         with reading() as read:
             _ensure_reassignable(read, task)

@@ -143,8 +143,8 @@ def pass_on_return_requests(uow: UnitOfWork, decided: Task, outcome: str) -> Non
     """Settle a case's open requests if an approval has returned the work, or else repeat them to the next approvals."""
     unanswered = unanswered_return_requests(uow.session, decided.instance_id)
     if outcome == RETURN:
-        for request in unanswered:
-            settle_note(uow, uow.tasks.get(str(request.task_id)), request)
+        for note in unanswered:
+            settle_note(uow, uow.tasks.get(str(note.task_id)), note)
         return
     request = next((note for note in unanswered if note.task_id == int(decided.id)), None)
     sent_id = _sent_task_id(uow, decided, request.author) if request else ""
