@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Final
 
 from engine import Instance, InstanceState, UnitOfWork
@@ -25,8 +25,23 @@ def lock_running_tree(uow: UnitOfWork, instance_id: str) -> list[Instance]:
 def lock_active_tree(uow: UnitOfWork, instance_id: str) -> list[Instance]:
     """Return `lock_running_tree`, or nothing if the instance has ended or an administrator has paused a part of it."""
     tree = lock_running_tree(uow, instance_id)
-    is_active = all(instance.state is InstanceState.ACTIVE for instance in tree)
-    return tree if tree and tree[0].id == instance_id and is_active else []
+    return tree if is_active_tree(uow, instance_id) else []
+
+
+def is_active_tree(read: UnitOfWork, instance_id: str) -> bool:
+    """Return whether an instance is running, and neither it nor any instance below it is paused."""
+    instance = read.instances.get_many([instance_id])[instance_id]
+    if instance.state is not InstanceState.ACTIVE:
+        return False
+    paused = read.instances.find(root_id=instance.root_id, state=InstanceState.SUSPENDED, limit=_MAX_CALLED)
+    caller_ids = _caller_ids(paused)
+    while caller_ids and instance_id not in caller_ids:
+        caller_ids = _caller_ids(read.instances.get_many(caller_ids).values())
+    return not caller_ids
+
+
+def _caller_ids(instances: Iterable[Instance]) -> set[str]:
+    return {instance.parent_id for instance in instances if instance.parent_id is not None}
 
 
 def cancel_tree(uow: UnitOfWork, tree: Sequence[Instance], reason: str) -> None:

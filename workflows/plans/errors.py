@@ -71,11 +71,11 @@ class YearOutsidePeriod(CycleRefused):
 
 
 class CycleNotJoinable(CycleRefused):
-    """Expected a cycle that is under way, but it is closed or paused."""
+    """Expected a cycle that is under way, but it is paused or has ended."""
 
     code = "cycle_not_joinable"
     status = HTTPStatus.CONFLICT
-    user_message = N_("This cycle is closed or paused. Units can join only a cycle that is under way.")
+    user_message = N_("This cycle is paused or has ended. Units can join only a cycle that is under way.")
 
 
 class NoUnitMissing(CycleRefused):

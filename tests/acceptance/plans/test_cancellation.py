@@ -12,10 +12,11 @@ from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS
 from tests.support.plans.approval_steps import announce, approve, screen, stuck
 from workflows.organization.positions.capacities import Directory
 from workflows.organization.roles import CYCLE_MANAGER
+from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.errors import CancellationTooLate, ClusterInputSent, CycleRefused, NotCancellable
 from workflows.plans.models import Cycle, CycleDue, Document, PlanStep
-from workflows.plans.process.cancellation import cancel_cycle, cancel_plan
-from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
+from workflows.plans.process.cancellation import cancel_cycle, cancel_plan, why_not_cancel_cycle, why_not_cancel_plan
+from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates, review_instance_id
 from workflows.plans.queries.board import board
 from workflows.plans.schedule.cycles import get_cycle
 
@@ -26,6 +27,18 @@ def cancel(story, unit=None, position=CYCLE_MANAGER):
     with pytest.MonkeyPatch.context() as patch, story.engine.unit_of_work(NESDC) as uow:
         patch.setattr(Directory, "groups_of", lambda *_arguments: {position})
         (cancel_plan if unit else cancel_cycle)(uow, story.key(unit), REASON)
+
+
+def assert_refused(story, unit, error):
+    """Check that the page's question and the command give the same reason."""
+    with story.engine.reading() as read:
+        if unit:
+            refusal = why_not_cancel_plan(read, get_document(read.session, story.key(unit)))
+        else:
+            refusal = why_not_cancel_cycle(read, get_cycle(read.session, story.cycle))
+    assert isinstance(refusal, error)
+    with pytest.raises(error):
+        cancel(story, unit)
 
 
 def start_again(story, code):
@@ -57,8 +70,7 @@ def test_the_review_and_the_cycle_finish_without_a_cancelled_plan(story):
 
     assert (story.open("TH-52"), story.open(), stuck(story)) == ([], ["regional_review"], [])
     assert board_row(story, "TH-52").overall_status == "cancelled"
-    with pytest.raises(NotCancellable):
-        cancel(story, "TH-52")
+    assert_refused(story, "TH-52", NotCancellable)
     approve(story)
     announce(story, "TH-50")
     assert cycle_state(story) == "closed"
@@ -96,8 +108,12 @@ def test_signatures_circulars_and_cluster_input_prevent_a_cancellation(story):
         "NU1": ClusterInputSent,
     }
     for unit, error in refusals.items():
-        with pytest.raises(error):
-            cancel(story, unit)
+        assert_refused(story, unit, error)
+
+    with story.engine.unit_of_work() as uow:
+        uow.instances.suspend(review_instance_id(uow, get_cycle(uow.session, story.cycle)))
+    for unit in (None, "TH-52"):
+        assert_refused(story, unit, NotCancellable)
 
 
 def test_only_its_manager_cancels_a_cycle_which_can_then_have_other_units(story):
@@ -111,6 +127,7 @@ def test_only_its_manager_cancels_a_cycle_which_can_then_have_other_units(story)
     story.begin_cycle(2570, "TH-52")
     story.to_circular()
     assert (story.open("TH-50"), story.open("TH-52")) == ([], ["decide_review"])
+    assert_refused(story, "TH-52", CancellationTooLate)  # The only plan is cancelled with its cycle, which is issued.
 
 
 @pytest.mark.both_databases

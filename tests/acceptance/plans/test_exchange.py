@@ -46,8 +46,9 @@ from workflows.plans.content.offers.answering import OfferReply, record_offer_an
 from workflows.plans.content.offers.follow_up import ProposalsOfMovedPlans
 from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import ClusterInput, FileRead, IssuedFile, PackageKind, PaperRecord, ReceivedFile
+from workflows.plans.models import ClusterInput, Cycle, FileRead, IssuedFile, PackageKind, PaperRecord, ReceivedFile
 from workflows.plans.models.exchange import MAX_EMAIL_ATTACHMENT_BYTES
+from workflows.plans.paper_records.exchange.calls import cut_off_day
 from workflows.plans.paper_records.exchange.errors import NothingToIssue
 from workflows.plans.paper_records.exchange.issuing import Dispatch, issue_file
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
@@ -548,6 +549,18 @@ def test_a_call_sets_the_dates_and_later_files_show_a_return_and_its_revision_as
     lampang.do(request, 0)
     lampang.office.start_after("consultation")
     assert "Disagreement that ends: Requested twice" in cluster.receive(lampang.issue("edition:NU1:1"))
+
+    with lampang.office.engine.unit_of_work() as uow:
+        uow.session.execute(update(Cycle).values(state="closed"))
+    with cluster.office.engine.unit_of_work(cluster.office.actor("planner")) as uow:
+        later = dt.date(2027, 1, 21)
+        reissue_due(uow, cluster.office.cycle, step="cluster_inputs", due=later, reason="ตามมติ", order_ref="2/2569")
+    lampang.receive(cluster.issue("call:NU1:0"))
+    with lampang.office.engine.reading() as read:
+        assert (
+            cut_off_day(read.session, get_document(read.session, lampang.office.key), "TH-52")
+            == dates["cluster_inputs"]
+        )
 
 
 def test_a_file_shows_its_size_and_can_be_timestamped_on_its_way(pair):

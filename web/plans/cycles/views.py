@@ -33,10 +33,10 @@ from workflows.core.errors import DomainError
 from workflows.organization.authority import may_perform
 from workflows.plans import commands
 from workflows.plans.commands import CYCLE_PROCESS
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document
-from workflows.plans.process.cancellation import why_too_late_for_cycle, why_too_late_for_plan
-from workflows.plans.process.join_open_cycle import missing_units
+from workflows.plans.errors import NoUnitMissing, PlanNotFound
+from workflows.plans.models import Cycle, Document
+from workflows.plans.process.cancellation import why_not_cancel_cycle, why_not_cancel_plan
+from workflows.plans.process.join_open_cycle import why_not_join
 from workflows.plans.queries import (
     ACTIVE,
     Board,
@@ -92,16 +92,16 @@ def offers_cancellation(units: Sequence[str]) -> bool:
 
 @blueprint.app_template_global()
 def cycle_cancellation_refusal(cycle_id: int) -> DomainError | None:
-    """Return why it is too late to cancel a cycle."""
+    """Return why a cycle cannot be cancelled now."""
     with current_or_new_reading() as read:
-        return why_too_late_for_cycle(read, cycle_id)
+        return why_not_cancel_cycle(read, read.session.get_one(Cycle, cycle_id))
 
 
 @blueprint.app_template_global()
 def plan_cancellation_refusal(plan: Document) -> DomainError | None:
-    """Return why it is too late to cancel a plan."""
+    """Return why a plan cannot be cancelled now."""
     with current_or_new_reading() as read:
-        return why_too_late_for_plan(read, plan)
+        return why_not_cancel_plan(read, plan)
 
 
 @blueprint.app_template_global()
@@ -215,11 +215,15 @@ def cycle_header_context(read: Reading, code: str) -> dict[str, object]:
     """Return the template context for the header of every cycle page."""
     page = cycle_page(read.session, code, now=read.now, working_days=directory().working_days)
     cycle = get_cycle(read.session, code)
+    is_manager = may_manage(read, code)
+    join_refusal = why_not_join(read, cycle) if is_manager else None
     return {
         "page": page,
         "cycle": page.summary,
         "now": read.now,
-        "may_join": may_manage(read, code) and bool(missing_units(read.session, cycle, read.now)),
+        # Nobody looks for the action in a cycle that has all units, so it needs no explanation.
+        "shows_joining": is_manager and not isinstance(join_refusal, NoUnitMissing),
+        "join_refusal": join_refusal,
         "cycle_id": cycle.id,
         "projects_url": url_for("ranking.cycle_projects", cycle_id=cycle.id)
         if is_action_key(code)

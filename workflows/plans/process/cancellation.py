@@ -16,7 +16,7 @@ from engine import Instance, NotAuthorized, UnitOfWork
 from workflows.core.errors import DomainError
 from workflows.core.hooks import Hook
 from workflows.organization.bodies import DecisionOutcome
-from workflows.organization.instance_trees import cancel_tree, lock_active_tree
+from workflows.organization.instance_trees import cancel_tree, is_active_tree, lock_running_tree
 from workflows.organization.positions.capacities import Directory
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.errors import (
@@ -41,18 +41,25 @@ HAS_OBJECTIONS: Final = Hook[Callable[[Session, Collection[int]], bool]]("plans_
 """Returns whether a governor has objected to an agency's plan within one of these action plans."""
 
 
-def why_too_late_for_cycle(read: UnitOfWork, cycle_id: int) -> DomainError | None:
-    """Return why the work in a running cycle no longer allows its cancellation."""
-    return _why_too_late(read, Document.cycle_id == cycle_id, PlanStep.cycle_id == cycle_id)
+def why_not_cancel_cycle(read: UnitOfWork, cycle: Cycle) -> DomainError | None:
+    """Return why a cycle cannot be cancelled now, or None if it can."""
+    if not _is_under_way(read, cycle.process_instance_id):
+        return NotCancellable()
+    return _why_too_late(read, Document.cycle_id == cycle.id, PlanStep.cycle_id == cycle.id)
 
 
-def why_too_late_for_plan(read: UnitOfWork, plan: Document) -> DomainError | None:
-    """Return why the work on a running plan no longer allows its cancellation."""
-    if refusal := _why_too_late(read, Document.id == plan.id, PlanStep.document_id == plan.id):
-        return refusal
-    return (
-        ClusterInputSent() if _has_cluster_input(read.session, plan) and not is_only_plan(read.session, plan) else None
-    )
+def why_not_cancel_plan(read: UnitOfWork, plan: Document) -> DomainError | None:
+    """Return why a plan cannot be cancelled now, or None if it can. A cycle's only plan is cancelled with the cycle."""
+    cycle = read.session.get_one(Cycle, plan.cycle_id)
+    if is_only_plan(read.session, plan):
+        return why_not_cancel_cycle(read, cycle)
+    if not _is_under_way(read, plan.process_instance_id):
+        return NotCancellable()
+    if refusal := why_not_start_plans(read, cycle):  # The plan must be able to start again.
+        return refusal if isinstance(refusal, CycleOutdated) else NotCancellable()
+    if too_late := _why_too_late(read, Document.id == plan.id, PlanStep.document_id == plan.id):
+        return too_late
+    return ClusterInputSent() if _has_cluster_input(read.session, plan) else None
 
 
 def cancel_cycle(uow: UnitOfWork, code: str, reason: str) -> None:
@@ -66,10 +73,10 @@ def cancel_cycle(uow: UnitOfWork, code: str, reason: str) -> None:
     """
     cycle = get_cycle(uow.session, code)
     _check_request(uow, participating_units(uow.session, cycle), reason)
-    tree = _lock_or_refuse(uow, cycle.process_instance_id)
+    tree = _lock_tree(uow, cycle.process_instance_id)
     reviews = lock_separate_reviews(uow, cycle)
     _lock_plans(uow.session, Document.cycle_id == cycle.id)
-    if refusal := why_too_late_for_cycle(uow, cycle.id):
+    if refusal := why_not_cancel_cycle(uow, cycle):
         raise refusal
     for plan in mark_cycle_cancelled(uow, cycle, reason):
         notify_plan_cancelled(uow.session, plan, reason=reason, actor=uow.actor, now=uow.now)
@@ -94,18 +101,16 @@ def cancel_plan(uow: UnitOfWork, plan_key: str, reason: str) -> None:
     plan = get_document(session, plan_key)
     cycle = session.get_one(Cycle, plan.cycle_id)
     _check_request(uow, {plan.unit, *participating_units(session, cycle)}, reason)
-    if plan.is_registered:
+    if plan.is_registered:  # Its cycle has no process to lock.
         raise NotCancellable
     uow.instances.hold(str(cycle.process_instance_id))
     if is_only_plan(session, plan):
         cancel_cycle(uow, cycle.code, reason)
         return
-    tree = _lock_or_refuse(uow, plan.process_instance_id)
-    if refusal := why_not_start_plans(uow, cycle):  # The plan must be able to start again.
-        raise refusal if isinstance(refusal, CycleOutdated) else NotCancellable
+    tree = _lock_tree(uow, plan.process_instance_id)
     _lock_plans(session, Document.id == plan.id)
-    if too_late := why_too_late_for_plan(uow, plan):
-        raise too_late
+    if refusal := why_not_cancel_plan(uow, plan):
+        raise refusal
     plan.review_stage = ReviewStage.FINAL
     mark_plan_cancelled(uow, plan, reason)
     notify_plan_cancelled(session, plan, reason=reason, actor=uow.actor, now=uow.now)
@@ -127,11 +132,12 @@ def _check_request(uow: UnitOfWork, units: Collection[str], reason: str) -> None
         raise ReasonRequired("Expected a reason for the cancellation, but there is none.")
 
 
-def _lock_or_refuse(uow: UnitOfWork, instance_id: int | None) -> Sequence[Instance]:
-    tree = lock_active_tree(uow, str(instance_id)) if instance_id is not None else []
-    if not tree:
-        raise NotCancellable
-    return tree
+def _is_under_way(read: UnitOfWork, instance_id: int | None) -> bool:
+    return instance_id is not None and is_active_tree(read, str(instance_id))
+
+
+def _lock_tree(uow: UnitOfWork, instance_id: int | None) -> Sequence[Instance]:
+    return lock_running_tree(uow, str(instance_id)) if instance_id is not None else []
 
 
 def _lock_plans(session: Session, of_plans: ColumnElement[bool]) -> None:

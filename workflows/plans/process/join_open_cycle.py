@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import InstanceState, TaskFilter
+from engine import Instance, InstanceState, TaskFilter
 from workflows.core.calendar import end_of
 from workflows.core.form_values import as_day, day, rows, text
 from workflows.organization.geography import NATION, clusters, provinces
@@ -86,19 +86,23 @@ def missing_units(session: Session, cycle: Cycle, now: dt.datetime) -> set[str]:
 
 def why_not_start_plans(read: UnitOfWork, cycle: Cycle) -> CycleRefused | CycleOutdated | None:
     """Return why a cycle cannot start further plans, or None if it can. A closed one can restart cancelled plans."""
-    instance = read.instances.get(str(cycle.process_instance_id))
-    if read.instances.find(process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code, state="suspended", limit=1):
+    if cycle.process_instance_id is None:
         return CycleNotJoinable(cycle=cycle.code)
-    review_id = review_instance_id(read, cycle)
+    instance_id = str(cycle.process_instance_id)
+    instance = read.instances.get_many([instance_id])[instance_id]
+    reviews = read.instances.find(process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code)
+    if any(review.state is InstanceState.SUSPENDED for review in reviews):
+        return CycleNotJoinable(cycle=cycle.code)
+    review = next((review for review in reviews if review.state is InstanceState.ACTIVE), None)
     if cycle.state == CycleState.CLOSED:
-        can_reopen = instance.state is InstanceState.COMPLETED and review_id is None
+        can_reopen = instance.state is InstanceState.COMPLETED and review is None
         return None if can_reopen and restartable_plans(read.session, cycle) else CycleNotJoinable(cycle=cycle.code)
     if instance.state is not InstanceState.ACTIVE:
         return CycleNotJoinable(cycle=cycle.code)
     if cycle.state != CycleState.ISSUED:
         return None
-    cycle_knows_joining = _has_element(read, instance.id, "units_joined")
-    review_knows_joining = review_id is None or _has_element(read, review_id, "plans_joined")
+    cycle_knows_joining = _has_element(read, instance, "units_joined")
+    review_knows_joining = review is None or _has_element(read, review, "plans_joined")
     return None if cycle_knows_joining and review_knows_joining else CycleOutdated(cycle=cycle.code)
 
 
@@ -219,8 +223,8 @@ def review_instance_id(read: UnitOfWork, cycle: Cycle) -> str | None:
     return instances[0].id if instances else None
 
 
-def _has_element(read: UnitOfWork, instance_id: str, element: str) -> bool:
-    return element in read.deployments.process(read.instances.get(instance_id).definition_id).elements
+def _has_element(read: UnitOfWork, instance: Instance, element: str) -> bool:
+    return element in read.deployments.process(instance.definition_id).elements
 
 
 def _unit_steps(cycle: Cycle) -> list[CalendarStep]:

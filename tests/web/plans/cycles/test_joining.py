@@ -54,6 +54,13 @@ def test_a_second_cycle_of_the_year_leads_to_joining_with_dates_from_today(produ
     assert product.open(f"{CYCLE}/TH-58") == ["cluster_input", "work_plan"]
     assert (due(product, "TH-58"), due(product, "TH-52")) == (product.day(7), before)
 
+    assert board.xpath("//a[@href=$address]", address=ADDRESS)
+    with product.engine.unit_of_work() as uow:
+        uow.instances.suspend(str(get_cycle(uow.session, CYCLE).process_instance_id))
+    paused = clerks.read(NESDC, f"/cycles/{CYCLE}")
+    assert not paused.xpath("//a[@href=$address]", address=ADDRESS)
+    assert len(paused.find_class("menu-refusal")) == 2
+
 
 def test_a_region_joins_by_one_tick_and_only_what_was_shown_is_added(product: Product) -> None:
     clerks = FormUsers(product)

@@ -17,6 +17,7 @@ from workflows.plans.models import Cycle, Document
 from workflows.plans.paper_records.exchange.package import CUT_OFF_STEP, CallEntry, DateEntry, IssueEntry
 from workflows.plans.rules.steps import calendar_steps_for
 from workflows.plans.schedule.cycles import find_cycle_due
+from workflows.plans.schedule.rescheduling import why_not_reschedule
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -57,8 +58,10 @@ def cut_off_day(session: Session, cluster: Document, unit: str) -> dt.date | Non
 
 
 def date_changes(session: Session, province: Document, call: CallEntry) -> list[DateChange]:
-    """Return the steps that both calendars have, but with different dates."""
+    """Return the steps that both calendars have, but with different dates, if the province's dates can still move."""
     cycle = session.get_one(Cycle, province.cycle_id)
+    if why_not_reschedule(cycle):
+        return []
     return [
         DateChange(entry.step, row.unit, day_of(row.due), entry.due)
         for entry in call.dates
