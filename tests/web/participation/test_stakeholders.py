@@ -16,6 +16,7 @@ from tests.support.pages.edit_forms import assert_keeps_a_colleagues_value
 from tests.support.participation.stakeholders import HEAD, NAN_LIST, fill_register
 from tests.support.plans.paper_records import LoneOffice, ago
 from web.participation.stakeholders.labels import KINDS
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.imports.models import StoredImport
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.organization.directory.vacancies import count_vacancies
@@ -221,7 +222,7 @@ def test_add_edit_remove_and_list_again(office):
     submit(office, entry, name=YOUTH)
     assert submit(office, f"{URL}/new", name="สภาเด็กและเยาวชน จ.น่าน", sector="civil").status_code == 422
     assert page(office, f"{URL}?kind=youth").xpath("//*[@data-register]//a/text()") == [YOUTH]
-    submit(office, entry, "/remove", reason="ยุบแล้ว")
+    submit(office, entry, "/remove", reason="ก" * MAX_REASON_LENGTH)
     assert YOUTH not in entries(office)
     assert YOUTH in office.client.get(f"{URL}?removed=1").text
     submit(office, entry, sector="civil")

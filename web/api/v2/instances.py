@@ -23,6 +23,7 @@ from web.api.v2.search import definition_fields, instance_fields, search_respons
 from web.api.v2.visibility import checked_tenant, get_visible_record
 from web.api.v2.waiting import deadline_after, reserve_result_waiter
 from web.core.composition import reading
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization import custom_cases
 
 _LATEST_VERSION: Final = -1
@@ -97,7 +98,7 @@ def get_instance(key: str) -> Response:
 @requires("operate")
 def cancel_instance(key: str) -> Response:
     """Cancel an instance and the instances that it called."""
-    reason = read_body("reason").text("reason", MAX_NAME) or f"API: {caller().name}"
+    reason = read_body("reason").text("reason", MAX_REASON_LENGTH) or f"API: {caller().name}"
     transact_as_caller(lambda uow: uow.instances.cancel(_find(uow, key).record.id, reason=reason))
     return no_content()
 

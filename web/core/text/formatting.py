@@ -26,7 +26,7 @@ from web.core.text.years import install_years, uses_common_era
 from workflows.core import calendar, fiscal_years
 from workflows.core.calendar import BANGKOK, end_of, was_overdue_on_arrival
 from workflows.core.fiscal_years import buddhist_year
-from workflows.core.form_values import has_marker
+from workflows.core.form_values import MAX_REASON_LENGTH, has_marker
 from workflows.core.money import format_baht
 from workflows.core.numbers import format_number, without_exponent
 
@@ -356,6 +356,7 @@ def install_formatting(app: Flask) -> None:
     )
     app.jinja_env.globals.update(
         told_too_long=too_long_message,
+        max_reason_length=MAX_REASON_LENGTH,
         month_names=month_names,
         due_chip=due_chip,
         came_late_words=describe_received_overdue,

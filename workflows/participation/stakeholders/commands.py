@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from engine import NotFound, UnitOfWork
 from workflows.core.database.command_context import Context
+from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.thai import tidy
 from workflows.organization.models import Position, PositionAppointment, Unit
 from workflows.organization.structure.office_listener import announce_offices
@@ -110,8 +111,7 @@ def edit(uow: UnitOfWork, unit: str, code: str, values: Mapping[str, str], *, sh
 def remove(uow: Context, unit: str, code: str, *, reason: str) -> None:
     """Stop inviting an organisation and erase its contact details. Its staff, tasks and history stay."""
     register, office = lock_entry(uow, unit, code)
-    validate({"reason": reason}, register.province)
-    if not reason.strip():
+    if not reason.strip() or len(reason) > MAX_REASON_LENGTH:
         raise InvalidStakeholder(field="reason")
     register.write(uow, office, dict.fromkeys(("sector", *CONTACT_FIELDS), ""), reason=reason)
 

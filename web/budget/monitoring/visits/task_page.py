@@ -63,7 +63,7 @@ class CheckWidget:
         }
         messages = {
             "verdict": _("Choose the result of the check."),
-            "finding": _("Say what was found, in at most 4,000 characters."),
+            "finding": _("Say what was found, in at most 5,000 characters."),
         }
         invalid = list(tasks.invalid_answers(self.checks, state.value))
         state.notes = {self.name(check.key, part): messages[part] for check, part in invalid}

@@ -49,7 +49,6 @@ from workflows.budget.monitoring.year_end.settlement import Settlement, Settleme
 from workflows.budget.project_changes.compensation import compensation_options
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
-from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.money import format_baht
 from workflows.core.typed_values.numbers import parse_baht
 from workflows.imports.readers.values.amounts import is_blank_cell
@@ -233,7 +232,6 @@ def _render_year_end(read: Reading, frame: YearFrame, form: YearEndForm) -> str:
     projects = project_rows(read.session, frame.access.projects(year), position, frame.progress(read))
     return render_template(
         "monitoring/year_end/show.html",
-        max_reason_length=MAX_REASON_LENGTH,
         frame=frame,
         tab="year_end.show",
         form=form,
