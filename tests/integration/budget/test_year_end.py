@@ -65,6 +65,12 @@ def test_only_free_money_is_released_and_its_use_is_case_5(office):
     assert office.money("lapsed") == {"paving": MILLION, "weir": MILLION}
     office.approve(change)
     assert office.money("lapsed")["fair"] == MILLION
+    with pytest.raises(errors.YearEndRecorded):
+        office.run(release_leftover, {PAVING: 0}, "แจ้งผิด")
+    office.run(reverse_year_end, "บันทึกผิด")
+    office.spend({uid: (budget, 0) for uid, budget in office.money().items()})
+    with pytest.raises(errors.BudgetUsedUp):
+        office.run(release_leftover, {PAVING: 0}, "แจ้งผิด")
 
 
 def test_the_tasks_follow_the_year_until_it_closes(office):

@@ -175,8 +175,7 @@ def test_rights_of_another_office_stay_when_a_colleague_does_the_rest(staffed_en
 
     with staffed_engine.reading() as read:
         acted = {one.position for one in capacities_of(read.session, planner, NOW + DAY) if one.order is not None}
-        (absence,) = absences_of(read.session, head)
-        assert uncovered_positions(read.session, absence, NOW + DAY) == ["auditor@TH"]
+        assert uncovered_positions(read.session, head, planner, NOW + DAY) == ["auditor@TH"]
     assert acted == {HEAD, "province_committee@TH-52"}
 
 

@@ -32,7 +32,7 @@ class OpenForm:
 def assert_keeps_a_colleagues_value(browser, page, name, theirs, mine, *, containing="", also=None):
     """Save `theirs` into one input, and check what two older copies of the form do. Afterwards `mine` is saved.
 
-    `also` fills in other inputs that the form needs, such as a reason.
+    `also` fills in other inputs that the form needs, such as a reason. The result is the page that showed the conflict.
     """
     first, untouched, edited = (OpenForm(browser, page, name, containing=containing) for _copy in range(3))
     also = also or {}
@@ -51,3 +51,4 @@ def assert_keeps_a_colleagues_value(browser, page, name, theirs, mine, *, contai
 
     assert again.send().status_code in {302, 303}
     assert OpenForm(browser, page, name, containing=containing)[name] != saved
+    return refused

@@ -309,7 +309,11 @@ def test_a_project_proposed_twice_is_marked_on_both_pages(office):
 )
 def test_an_older_request_form_keeps_a_colleagues_value(office, name, theirs, mine):
     do(office, propose_from_plan, ["weir"])
-    assert_keeps_a_colleagues_value(office.browser("planner"), url(office, "proposals/weir"), name, theirs, mine)
+    page = url(office, "proposals/weir")
+    refused = assert_keeps_a_colleagues_value(office.browser("planner"), page, name, theirs, mine)
+    assert found(refused, "//*[@data-error-summary]//a/@href") == [f"#{name}"]
+    assert found(refused, f"//*[@id='{name}'][@aria-invalid]")
+    assert found(refused, f"//*[@id='{name}-error']")
 
 
 def test_an_older_list_does_not_replace_a_colleagues_ministry(office):

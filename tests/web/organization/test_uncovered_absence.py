@@ -3,6 +3,7 @@
 from lxml.html import fromstring
 
 from workflows.organization.delegation.absences import absences_of
+from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from workflows.organization.positions.appointments import appoint
 
 HEAD, STRATEGY = "province_office_head@TH-52", "province_strategy@TH-52"
@@ -28,3 +29,19 @@ def test_an_uncovered_position_is_confirmed_first_and_stays_visible(product):
     assert saved.status_code == 303
     for _reload in range(2):
         assert WARNING in fromstring(browser.get("/away").text).xpath("string(//*[@data-uncovered-positions])")
+
+    deputy = product.holder(HEAD).actor.id
+    with product.engine.unit_of_work() as uow:
+        issue_acting_order(
+            uow.session,
+            deputy,
+            "auditor@TH",
+            kind=ActingKind.IN_PLACE,
+            number="1/2569",
+            dated=None,
+            start=uow.now,
+            actor=uow.actor,
+            now=uow.now,
+        )
+    later_absence = browser.post("/away", typed | {"v:start:day": "9", "v:end:day": "10"})
+    assert later_absence.status_code == 303, "The standing order covers the position, so the form asks nothing."

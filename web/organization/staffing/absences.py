@@ -146,9 +146,11 @@ class AbsenceForm(Form):
     def questions(self, read: Reading, /) -> list[str]:
         """Say before saving which positions stay uncovered. The command refuses a substitute who can cover none."""
         start = max(start_of_day(self.start), read.now)
-        covered = coverable_positions(read.session, current_user.person_id, self.substitute, start)
-        held = positions_held_by(read.session, current_user.person_id, start)
-        uncovered = [position for position in held if position not in covered] if covered else []
+        person_id = current_user.person_id
+        coverable = coverable_positions(read.session, person_id, self.substitute, start)
+        if not coverable:
+            return super().questions(read)
+        uncovered = uncovered_positions(read.session, person_id, self.substitute, start, about_to_cover=coverable)
         return [*super().questions(read), *([_uncovered_message(read, uncovered)] if uncovered else [])]
 
     @override
@@ -345,8 +347,9 @@ def _uncovered_messages(read: Reading, absences: Sequence[Absence]) -> dict[int,
     messages = {}
     for absence in absences:
         start = max(absence.valid_from, read.now)
-        is_over = absence.valid_to is not None and absence.valid_to <= start
-        if not is_over and (positions := uncovered_positions(read.session, absence, start)):
+        if absence.valid_to is not None and absence.valid_to <= start:
+            continue
+        if positions := uncovered_positions(read.session, absence.person_id, absence.substitute_id, start):
             messages[absence.id] = _uncovered_message(read, positions)
     return messages
 

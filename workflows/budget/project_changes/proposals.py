@@ -22,10 +22,10 @@ from workflows.budget.ledger.permissions import BudgetAccess, readable_year
 from workflows.budget.ledger.years import activities_of
 from workflows.budget.project_changes.approval_routes import approval_route_for, classify_change
 from workflows.budget.project_changes.compensation import LapsedContract, checked_compensation
-from workflows.budget.project_changes.errors import ChangePending, FormOutdated, NothingChanged, SkipUnexplained
+from workflows.budget.project_changes.errors import FormOutdated, NothingChanged, SkipUnexplained
 from workflows.budget.project_changes.fund_sources import trace_sources
 from workflows.budget.project_changes.projects import find_project, take_project_snapshot
-from workflows.budget.project_changes.queries import pending_changes, standby_projects
+from workflows.budget.project_changes.queries import pending_changes, standby_projects, why_not_change_project
 from workflows.budget.project_changes.values import (
     ActivityState,
     Brief,
@@ -86,15 +86,12 @@ def requesting_position(year: BudgetYear, access: BudgetAccess) -> str:
 def why_not_request_change(
     access: BudgetAccess, year: BudgetYear, pending_id: int | None = None
 ) -> DomainError | NotAuthorized | None:
-    """Return why a user cannot request a change. `pending_id` is the pending change of the project in question.
-
-    A project has one pending change at most, so that no body decides on values that another change replaces.
-    """
+    """Return why a user cannot request a change. `pending_id` is the pending change of the project in question."""
     if not requesting_position(year, access):
         return NotAuthorized(
             "Only the planning office or a project's owner may request a change.", act="change_project"
         )
-    return ChangePending(change_id=pending_id) if pending_id else None
+    return why_not_change_project(pending_id)
 
 
 def possible_owner_offices(session: Session, unit: str) -> dict[str, str]:
@@ -142,11 +139,11 @@ def build_change_proposal(session: Session, access: BudgetAccess, request: Chang
 
 
 def ensure_not_pending(session: Session, year_id: int, differences: Sequence[ProjectDifference]) -> None:
-    """Allow one pending change per project, so that no body decides on values that another change replaces."""
+    """Raise `ChangePending` if one of these projects has a pending change."""
     pending = pending_changes(session, year_id)
     for difference in differences:
-        if difference.after.uid in pending:
-            raise ChangePending(change_id=pending[difference.after.uid])
+        if refusal := why_not_change_project(pending.get(difference.after.uid)):
+            raise refusal
 
 
 class _ProposalBuilder:

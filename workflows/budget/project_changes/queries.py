@@ -17,6 +17,7 @@ from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.states import ProjectState, ScreeningOutcome
+from workflows.budget.project_changes.errors import ChangePending
 from workflows.budget.project_changes.models import ChangeDecision, ChangedProject, ProjectChange
 from workflows.budget.project_changes.values import ChangeState, ProjectDifference
 from workflows.core.database.ids import is_valid_id
@@ -87,6 +88,11 @@ def pending_changes(session: Session, year_id: int) -> dict[str, int]:
     query = select(ChangedProject.uid, ChangedProject.change_id).join(ProjectChange)
     query = query.where(ProjectChange.year_id == year_id, ProjectChange.state == ChangeState.PENDING)
     return {row.uid: row.change_id for row in session.execute(query)}
+
+
+def why_not_change_project(pending_id: int | None) -> ChangePending | None:
+    """Refuse to change a project that has a pending change, so that no body decides on values that another replaces."""
+    return ChangePending(change_id=pending_id) if pending_id else None
 
 
 def change_decisions_by_step(session: Session, change_id: int) -> dict[str, ChangeDecision]:

@@ -228,10 +228,15 @@ def positions_held_by(session: Session, person_id: str, at: dt.datetime) -> list
     return [holder.position for holder in capacities_of(session, person_id, at) if holder.order is None]
 
 
-def uncovered_positions(session: Session, absence: Absence, at: dt.datetime) -> list[str]:
-    """Return the positions of an absent person in which neither their substitute acts, nor anybody by an order."""
-    held = positions_held_by(session, absence.person_id, at)
-    covered = {holder.position for holder in capacities_of(session, absence.substitute_id, at)}
+def uncovered_positions(
+    session: Session, person_id: str, substitute_id: str, at: dt.datetime, *, about_to_cover: Collection[str] = ()
+) -> list[str]:
+    """Return the positions of an absent person in which neither their substitute acts, nor anybody by an order.
+
+    For an absence that is not recorded yet, `about_to_cover` holds the positions that it will give the substitute.
+    """
+    held = positions_held_by(session, person_id, at)
+    covered = {*about_to_cover, *(holder.position for holder in capacities_of(session, substitute_id, at))}
     covered |= {order.position for order in orders_without_absence(session, held, at) if order.valid_from <= at}
     return [position for position in held if position not in covered]
 

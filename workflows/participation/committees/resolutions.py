@@ -109,9 +109,11 @@ def correct_vote(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, v
     corrected = replace(resolution, quorum=count_quorum(meeting.rules, seats, item.recused), votes=votes)
     item.result = dump_payload(corrected)
     item.chair = item.chair or meeting.chair
+    if not corrected.quorum.is_met:
+        raise errors.OutcomeWouldChange(field="in_favour")
     try:
         _check_procedure(meeting, item, votes)
-    except (errors.NoQuorum, errors.NotCarried) as error:
+    except errors.NotCarried as error:
         raise errors.OutcomeWouldChange(field="in_favour") from error
     if (after := _vote_record(item)) != before:
         attest(uow.session, "vote_corrected", {"item": item.id, "before": before, "after": after}, by=uow.actor)
@@ -195,9 +197,8 @@ def _lock_task(uow: UnitOfWork, pending_item: PendingItem | None) -> Task | None
 
 
 def _check_procedure(meeting: Meeting, item: AgendaItem, votes: Votes | None) -> None:
-    """Raise an error unless the item has a quorum, a chair who takes part and a valid vote."""
-    if not (quorum := meeting.quorum(item)).is_met:
-        raise errors.NoQuorum
+    """Raise an error unless the item has a chair who takes part and a valid vote."""
+    quorum = meeting.quorum(item)
     if (item.chair or meeting.chair) not in quorum.voters:
         raise errors.NoChair(field="chair")
     if votes:

@@ -28,7 +28,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, aliased
 
-from workflows.core.calendar import day_of, is_late_in_sql, late_from, urgency_sort_key, was_overdue_on_arrival
+from workflows.core.calendar import day_of, is_late_in_sql, late_from, urgency_sort_key
 from workflows.core.fiscal_years import fiscal_year_start
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.edition_status import last_outcomes
@@ -124,11 +124,6 @@ class Pending:
     groups: tuple[str, ...] = ()
     count: int = 1  # the number of open tasks in the stage
     element_id: str = ""
-
-    @property
-    def came_late(self) -> bool:
-        """Whether the due date had already passed when the wait began."""
-        return was_overdue_on_arrival(self.due, self.since)
 
     @property
     def counted_from(self) -> dt.datetime | None:
@@ -231,7 +226,7 @@ def _due_of(step: ColumnElement[str] | str) -> ScalarSelect[dt.datetime]:
 def _most_urgent_tasks_query(*, by_step: bool) -> Executable:
     """Select the most urgent open task (see `urgency_sort_key`) of each plan and stage, using the step index."""
     is_open = (PlanStep.cycle_id.in_(bindparam("cycles")), PlanStep.state == StepState.OPEN)
-    due_if_late = case(((PlanStep.due < bindparam("now")) & (PlanStep.opened_at <= PlanStep.due), PlanStep.due))
+    due_if_late = case((is_late_in_sql(PlanStep.due, PlanStep.opened_at, bindparam("now")), PlanStep.due))
     keys = ["cycle_id", "document_id", "stage", *(["element_id"] if by_step else [])]
     columns = [getattr(PlanStep, name) for name in keys]
     stages = (

@@ -18,6 +18,7 @@ from web.core.http.uploads import describe_file_refusal
 from web.core.inputs import ByKey, Code, Many
 from web.core.record_forms import Checkbox, Choice, FileField, Form, Text, Upload, conflict_message
 from web.core.record_forms.field_set import Submission
+from web.core.task_forms import FormError
 from web.core.text.translated_names import translated
 from workflows.budget.action_plans.proposals import editing
 from workflows.core.errors import DomainError
@@ -68,6 +69,7 @@ class ProposalForm(Form):
     def __init__(self, shown: Request, topics: Iterable[str]) -> None:
         super().__init__({name: getattr(shown, name) for name in editing.FIELDS})
         self.shown = shown
+        self.works_error = ""  # The `fact_fields` macro renders that select, so the form has no field for it.
         self.evidence: dict[str, EvidenceFields] = {}
         # A page that was opened before the rules' results changed can send further topics.
         for topic in dict.fromkeys([*topics, "", *list(self.sent_notes)[: editing.MAX_EVIDENCE]]):
@@ -85,6 +87,11 @@ class ProposalForm(Form):
     @override
     def html_id(self) -> str:
         return "request"
+
+    @property
+    @override
+    def errors(self) -> tuple[FormError, ...]:
+        return (*super().errors, *([FormError("works", self.works_error)] if self.works_error else []))
 
     @property
     def shown_json(self) -> str:
@@ -139,7 +146,7 @@ class ProposalForm(Form):
     def _show_conflict(self, key: str, stored: str) -> None:
         """Show a colleague's value, and count it as seen, so that the next save replaces it."""
         if key == "works":
-            self.add_error(key, conflict_message(translated(PROJECT_INPUTS["works"].choices.get(stored, ""))))
+            self.works_error = conflict_message(translated(PROJECT_INPUTS["works"].choices.get(stored, "")))
             self.shown = replace(self.shown, facts=replace(self.shown.facts, works=Works(stored) if stored else None))
         else:
             self.add_error(key, conflict_message(stored))

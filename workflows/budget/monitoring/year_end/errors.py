@@ -26,6 +26,13 @@ class YearEndRecorded(DomainError):
     user_message = N_("The year end is recorded. Change its list, or withdraw it first.")
 
 
+class BudgetUsedUp(DomainError):
+    """The year's whole budget is paid or returned, although no year end is recorded."""
+
+    code = "leftover_budget_used_up"
+    user_message = N_("This year's whole budget is paid or returned, so no money is left to release or recover.")
+
+
 class YearNotEnded(DomainError):
     """Nothing is carried over before the fiscal year ends."""
 

@@ -12,13 +12,13 @@ from workflows.budget.ledger.errors import FundsInUse
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.monitoring.year_end.errors import (
+    BudgetUsedUp,
     FiguresDisagree,
     ProjectHasNoLeftover,
     ProjectIsShort,
     YearEndRecorded,
 )
-from workflows.budget.project_changes.errors import ChangePending
-from workflows.budget.project_changes.queries import pending_changes
+from workflows.budget.project_changes.queries import pending_changes, why_not_change_project
 from workflows.core.database.entry_notes.errors import NothingToWithdraw
 from workflows.core.errors import DomainError
 
@@ -42,10 +42,11 @@ class LeftoverRules:
             if missing_money(money):
                 return ProjectIsShort()
             return FiguresDisagree() if money.disputes else ProjectHasNoLeftover()
-        if position.settled:
+        if position.has_year_end:
             return YearEndRecorded()
-        change_id = self._pending_changes.get(project.uid)
-        return ChangePending(change_id=change_id) if change_id else None
+        if position.balanced and not position.leftover:
+            return BudgetUsedUp()
+        return why_not_change_project(self._pending_changes.get(project.uid))
 
     def why_not_release(self, project: YearProject) -> DomainError | NotAuthorized | None:
         """Return why the user cannot release money. A project that is short can only recover what it has released."""
