@@ -13,7 +13,7 @@ from flask import Flask, current_app
 from web.core.composition import Reading
 from web.core.search.everyday_names import in_official_words
 from web.core.search.matches import Match, SearchResultGroup, merge_copies
-from web.core.search.rewriting import alternatives, basic_terms, mistypings, significant_terms
+from web.core.search.rewriting import alternatives, basic_terms, significant_terms
 from web.core.search.shortening import shortened_terms
 from web.core.search.sources import GROUPS, Result, SearchRequest, SearchSource
 from web.core.search.spelling import Speller
@@ -130,7 +130,7 @@ def _search_with_fallbacks(
     if is_useful and not _may_be_accidental(search, groups):
         return search, groups
     tried = {search.terms.words}
-    for terms in mistypings(query, search.terms, speller) if is_useful else alternatives(query, speller):
+    for terms in speller.corrections(search.terms) if is_useful else alternatives(query, speller):
         if terms.words in tried or not terms.long_words:
             continue
         tried.add(terms.words)

@@ -41,25 +41,21 @@ def basic_terms(query: str) -> SearchTerms:
 
 
 def alternatives(query: str, speller: Speller) -> Iterator[SearchTerms]:
-    """Yield the search with abbreviations expanded, corrected, reduced to basic words, and in the other layout."""
+    """Yield the search with abbreviations expanded, corrected, in the other layout, and reduced to basic words."""
     expanded = significant_terms(expand_abbreviations(query))
     yield expanded
     # Other Thai is corrected before it is split, because the pieces of a misspelt word are often words too.
     if query.isascii() or speller.joins_known_words(expanded):
         yield basic_terms(query)
     for corrected in speller.corrections(expanded):
-        yield corrected
-        yield basic_terms(corrected.text)
-    yield basic_terms(query)
+        if corrected.words != expanded.words:
+            yield corrected
+            yield basic_terms(corrected.text)
+    # The pieces of a word that was typed in the wrong layout can match a long text by accident.
     if any(map(str.isalpha, query)):
         yield SearchTerms.parse(in_other_layout(query))
+    yield basic_terms(query)
     yield from speller.corrections(SearchTerms.parse(_THAI_PHRASE.sub(_split_at_long_words, expanded.text)))
-
-
-def mistypings(query: str, terms: SearchTerms, speller: Speller) -> Iterator[SearchTerms]:
-    """Yield what a search may have meant if it has matched only by accident: its corrections, then the other layout."""
-    yield from speller.corrections(terms)
-    yield SearchTerms.parse(in_other_layout(query))
 
 
 def _split_at_long_words(thai_match: re.Match[str]) -> str:
