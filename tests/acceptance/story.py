@@ -66,7 +66,8 @@ class Story:
         """Open a cycle whose criteria are still to be drafted."""
         chosen = [unit for unit in UNITS if unit.unit in units]
         with self.engine.unit_of_work(NESDC) as uow:
-            new = NewCycle(fiscal_year=year, kind=kind, plan_from=2566, plan_to=2570, units=chosen)
+            first_year = 2566 if year <= 2570 else 2571
+            new = NewCycle(fiscal_year=year, kind=kind, plan_from=first_year, plan_to=first_year + 4, units=chosen)
             return commands.open_cycle(uow, new)
 
     def key(self, unit: str | None) -> str:

@@ -150,8 +150,10 @@ def test_a_calendar_that_forgets_a_step_is_refused_by_name(session: Session, cyc
 def test_a_cycle_is_opened_once(session: Session, cycle: Cycle) -> None:
     again = NewCycle(fiscal_year=2570, kind=CycleKind.REVISION, plan_from=2566, plan_to=2570, units=UNITS)
 
-    with pytest.raises(CycleRefused, match=cycle.code):
+    with pytest.raises(CycleRefused) as refused:
         create_cycle(session, again, actor=PLANNER, now=NOW)
+
+    assert refused.value.facts["code"] == cycle.code
 
 
 def test_plans_are_started_with_their_cluster_only_when_it_is_in_the_cycle(

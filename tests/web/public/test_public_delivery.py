@@ -171,7 +171,7 @@ def test_the_preview_shows_captions_as_the_public_reads_them(office):
 
 def fund_by_sheet(product, _uid):
     with product.engine.unit_of_work(product.holder("province_strategy@TH-52").actor) as uow:
-        register_sheet(uow, "TH-52", 2571, [SHEET[0], [WEIR, None, "เถิน", 10_800_000, 0, 0, 0]])
+        register_sheet(uow, "TH-52", 2571, [SHEET[0], [WEIR, None, "เถิน", 10_800_000, None, None, None]])
 
 
 def fund_by_action_plan(product, uid):

@@ -118,7 +118,7 @@ def test_content_is_sealed_with_its_edition_and_a_change_begins_the_next(story: 
 
 @pytest.mark.both_databases
 def test_last_years_plan_keeps_its_ids_and_a_clusters_copy_names_its_origin(story: Story) -> None:
-    story.open_cycle(LAMPANG, "NU1")
+    story.open_cycle(LAMPANG, "NU1", year=2569)
     do, of_cluster = doing(story), doing(story, "NU1")
     issue = do(commands.add, Issue(name="น้ำ")).item
     years = (YearValue(year=2023, target=Decimal(5), actual=Decimal(4)),)
@@ -144,7 +144,7 @@ def test_last_years_plan_keeps_its_ids_and_a_clusters_copy_names_its_origin(stor
         do(commands.add, Project())
 
     last = do(queries.edition_content).content
-    story.open_cycle(LAMPANG, year=2571)
+    story.open_cycle(LAMPANG, year=2570)
     do(plans.begin_edition)
     with pytest.raises(PlanNotFound):
         do(queries.edition_content)

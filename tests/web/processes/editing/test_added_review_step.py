@@ -54,6 +54,6 @@ def test_the_checker_sees_the_added_field_and_his_reason_stays_his(tmp_path: Pat
         checker = names_of_people(read.session, [product.holder("governor@TH-52").actor.id]).popitem()[1]
     product.close()
 
-    assert ("วงเงินรวม" in shown, "600,000,000" in shown, "ถึงผู้พิจารณา" in shown) == (True, True, False)
+    assert ("วงเงินรวม" in shown, "600,000,000" in shown, "ถึงผู้พิจารณา" in shown) == (True, True, True)
     assert [one for one in ("ส่งกลับมาให้แก้ไข", checker, "ตรวจวงเงิน", "ลดวงเงิน") if one not in told] == []
     assert [one.text_content().strip() for one in hers.xpath("//textarea[@name='v:comment']")] == [""]

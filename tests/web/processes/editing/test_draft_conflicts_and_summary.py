@@ -70,7 +70,7 @@ def test_the_last_who_could_approve_is_warned_wherever_one_edits(
     admin: Browser, second: Browser, draft: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     administrators = {"admin", "wanida"}  # this office has a directory of its own, without positions
-    monkeypatch.setattr("web.processes.drafts.approvers.approvers", lambda _session, _now: administrators)
+    monkeypatch.setattr("workflows.processes.drafts.approvers.approvers", lambda _session, _now: administrators)
 
     def warned(browser: Browser, place: str) -> bool:
         answer = browser.get(draft + place)

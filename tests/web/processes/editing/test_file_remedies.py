@@ -151,6 +151,8 @@ def test_no_rule_is_without_an_example() -> None:
     assert rules(FixAction.NONE) == {
         "too_many_problems",
         "too_many_warnings",
+        "condition_never_holds",
+        "correction_without_fields",
         "own_request",
         "not_by_unknown_step",
         "step_with_basis_gone",
