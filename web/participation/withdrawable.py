@@ -27,7 +27,7 @@ def _agreement(read: Reading, partnership_id: int) -> Entry:
         action=_("Cancel the agreement"),
         name=partnership.title,
         url=url_for("partnerships.show", partnership_id=partnership_id),
-        done=_("The record is saved."),
+        done=_("The agreement is cancelled."),
         withdraw=lambda uow, reason: commands.withdraw(uow, partnership_id, reason),
         consequences=[
             _("Use this for an abandoned proposal or a wrong entry. It leaves all totals, and this is final.")
@@ -46,7 +46,7 @@ def _delivery(read: Reading, delivery_id: int) -> Entry:
         action=_("Withdraw this delivery"),
         name=" · ".join(filter(None, (partnership.title, long_date(delivery.delivered_on), amount))),
         url=url_for("partnerships.show", partnership_id=partnership_id),
-        done=_("The record is saved."),
+        done=_("The entry is withdrawn."),
         withdraw=lambda uow, reason: deliveries.withdraw_delivery(uow, partnership_id, delivery_id, reason),
         consequences=[_("The delivery no longer counts in any total.")],
     )

@@ -9,7 +9,7 @@ from unittest.mock import Mock
 import pytest
 from sqlalchemy import select, update
 
-from engine import NotAuthorized, events
+from engine import SYSTEM, NotAuthorized, events
 from tests.support.deadlines.conversation import AGENCY, GOVERNOR, HEAD, NESDC, PLANNER, act, give_task
 from tests.support.plans.editions import at_once
 from tests.support.product import Product
@@ -132,6 +132,17 @@ def test_time_is_granted_locally_and_its_texts_stay_out_of_the_audit_log_and_mes
         assert (day_of(deadline.due), deadline.original_due) == (LATER, task.due_at)
         facts = read.session.scalars(select(Notification.facts)).all()
         assert "Private" not in repr([deadline, read.history.of_instance(task.instance_id), facts])
+
+
+def test_a_superior_who_takes_the_task_over_is_no_longer_asked_for_time(product):
+    task = give_task(product, PLANNER)
+    request = act(product, PLANNER, request_time, task.id, LATER, Cause.DISASTER)
+    assert asked(product, HEAD) == [request]
+
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        uow.tasks.assign(task.id, product.holder(HEAD).actor.id)
+
+    assert asked(product, HEAD) == []
 
 
 def test_only_the_governor_passes_the_latest_safe_date(product, monkeypatch):

@@ -1,13 +1,17 @@
 """The summary stays true when sheets are partial, old, or write zero as a dash."""
 
 from contextlib import closing
+from types import SimpleNamespace
 
 import pytest
 from lxml import html
 
 from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.ledger import MILLION
+from tests.support.budget.progress import report
 from tests.support.budget.progress_files import FIRST, fair, imported, sheet, submit, upload, weir
 from tests.support.files.pdf_text import bare, bare_text_of
+from workflows.budget.monitoring.reports.recording import Spending
 from workflows.budget.monitoring.reports.status import reported_statuses
 from workflows.budget.monitoring.year_end.commands import settle_year
 from workflows.core.calendar import day_of
@@ -70,6 +74,16 @@ def test_a_column_of_dashes_is_zero_but_erases_no_payment_unasked(office):
     assert find(office, "//*[@data-amount]/text()")[:3] == ["0.00", "2.35", "0.15"]
     imported(office, sheet(2, weir(), fair()))
     assert submit(office, upload(office, sheet(3, weir("-"), fair()))) != 303
+
+
+def test_the_result_of_an_import_says_that_a_report_contradicts_it(office):
+    url = activities(office, 1, ROAD)
+    assert find(office, "//*[@data-disputed]", url) == []
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        year = SimpleNamespace(id=1, projects={"road": 1})
+        report(uow, year, "road", spending={1: Spending(5 * MILLION, MILLION // 2)})
+
+    assert "1 โครงการ" in find(office, "string(//*[@data-disputed])", url)
 
 
 def test_an_old_report_is_no_delay(office):

@@ -66,7 +66,7 @@ def _contract(read: Reading, version_id: int) -> Entry:
         action=change if version.first_id else _("Withdraw this contract"),
         name=" · ".join(filter(None, (project.name, version.number, value))),
         url=url_for("budget.project", year_id=year_id, project_id=project_id, _anchor="contracts"),
-        done=_("The record is saved."),
+        done=_("The entry is withdrawn."),
         withdraw=lambda uow, reason: withdraw_contract_version(uow, project_id, version_id, reason),
         consequences=[
             _("The figures of every year will be as if this had never been entered."),
@@ -82,7 +82,7 @@ def _year_end(read: Reading, year_id: int) -> Entry:
         action=_("Withdraw the year end"),
         name=_("Budget for fiscal year %(year)s", year=format_year(frame.year.fiscal_year)),
         url=url_for("year_end.show", year_id=year_id),
-        done=_("The record is saved."),
+        done=_("The entry is withdrawn."),
         withdraw=lambda uow, reason: reverse_year_end(uow, year_id, reason),
         consequences=[
             _("This withdraws every carry-over and lapse, so that you can start again. The history keeps them."),
@@ -100,7 +100,7 @@ def _leftover(read: Reading, project_id: int) -> Entry:
         action=_("Withdraw the release of leftover money"),
         name=readable_project(read.session, frame.year, project_id, frame.access).name,
         url=url_for("budget.project", year_id=year_id, project_id=project_id),
-        done=_("The record is saved."),
+        done=_("The entry is withdrawn."),
         withdraw=lambda uow, reason: withdraw_leftover(uow, year_id, project_id, reason),
         consequences=release_reminder(read.session, year_id),
         figures=partial(project_figures, year_id, project_id, day_of(read.now)),

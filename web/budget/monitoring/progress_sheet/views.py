@@ -38,6 +38,7 @@ from web.core.text.imports.spreadsheets import describe_import_finding, describe
 from web.imports import flow, pages
 from web.imports.importer import ImportPage, TableImporter
 from web.imports.pages import reasons_workbook
+from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.models import YearEnd
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.years import FISCAL_YEARS, find_year
@@ -245,10 +246,10 @@ class SheetImporter(TableImporter):
         imports.apply_sheet(uow, stored, self._read_answers(uow, stored)[1])
 
     @override
-    def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
-        return ImportPage(
-            "monitoring/progress_sheet/result.html", {"outcome": outcome_of(stored), **_findings_context(stored)}
-        )
+    def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
+        disputed = load_year_position(read.session, self.year_id).disputed_projects if self.year_id else ()
+        context = {"outcome": outcome_of(stored), "disputed_count": len(disputed), **_findings_context(stored)}
+        return ImportPage("monitoring/progress_sheet/result.html", context)
 
     @override
     def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:

@@ -62,7 +62,7 @@ _REASONS: Final[Mapping[UnreadableReason, tuple[LazyString, LazyString]]] = {
     ),
     UnreadableReason.SPENDING_REPORT: (
         _l("“%(file)s” is the Comptroller General's spending report for all provinces."),
-        _l("Import it on the Spending tab under Monitoring, or preview it with “saanphaen read spending”."),
+        _l("Open a fiscal year, choose “Comptroller General's figures” under “More”, and import it there."),
     ),
     UnreadableReason.INVALID_SPENDING: (
         _l("“%(file)s” cannot be used as the Comptroller General's spending report."),
