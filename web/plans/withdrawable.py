@@ -11,13 +11,14 @@ from sqlalchemy import select
 
 from web.core.composition import Reading, directory
 from web.core.withdrawals.kinds import Entry, Withdrawable
+from web.plans.projects.call.page import find_open_call
 from web.plans.projects.cluster_offers.access import open_proposal
 from web.plans.working_copy import plan_to_write, plan_url_arguments
 from workflows.plans.content.assignments.assign_parts import withdraw_assignment
 from workflows.plans.content.models import ContentAssignment, Offer
 from workflows.plans.content.offers.permissions import acting_side, may_withdraw
 from workflows.plans.content.offers.queries import is_from_office
-from workflows.plans.content.offers.record import Position
+from workflows.plans.content.offers.record import Position, Proposal
 from workflows.plans.content.offers.sending import OFFER_ENTRY, withdraw
 from workflows.plans.content.ownership.withdrawals import ASSIGNMENT_ENTRY
 from workflows.plans.content.queries import working_copy
@@ -49,7 +50,7 @@ def _offer(read: Reading, offer_id: int) -> Entry:
     holder = read.session.get_one(Document, offer.document_id)
     cycle = plan_url_arguments(holder.plan_key)["cycle"]
     unit = holder.unit if is_from_office(holder, offer.province) else offer.province
-    space, _office, proposal = open_proposal(read, cycle, unit, offer_id)
+    space, office, proposal = open_proposal(read, cycle, unit, offer_id)
     if not may_withdraw(proposal, acting_side(read, space.document, proposal, current_user.actor)):
         abort(403)
     plan_key = space.key
@@ -65,9 +66,20 @@ def _offer(read: Reading, offer_id: int) -> Entry:
         consequences=[
             _("It stays in the receiver's plan until the receiver answers again. The receiver is notified.")
             if proposal.acceptance and not proposal.is_removed
-            else _("The receiver will no longer consider this proposal. No plan changes.")
+            else _("The receiver will no longer consider this proposal. No plan changes."),
+            *(_ways_to_resend(read, proposal) if office else ()),
         ],
     )
+
+
+def _ways_to_resend(read: Reading, proposal: Proposal) -> list[str]:
+    """Tell an office how it can send an undecided proposal again after withdrawing it."""
+    call = find_open_call(read, proposal.holder) if proposal.is_undecided and not proposal.acceptance else None
+    if call is None:
+        return []
+    if call.rights.may_resend:
+        return [_("Your office can send it again until the planners close the call.")]
+    return [_("To send this proposal again, ask a planner to invite your office again.")]
 
 
 WITHDRAWABLE: Final = (Withdrawable(ASSIGNMENT_ENTRY, _assignment), Withdrawable(OFFER_ENTRY, _offer))

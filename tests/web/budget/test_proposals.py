@@ -235,6 +235,7 @@ def test_a_photo_that_is_evidence_is_an_image_only_if_a_chapter_shows_it(office)
 )
 def test_a_list_is_imported_without_a_development_plan_and_linked_later(bare, money):
     bare.open_action_plan()
+    assert found(bare.browser("agency").get(url(bare)), "//*[@data-not-asked]")
     planner = bare.browser("planner")
     import_list(bare, planner, ("ชื่อโครงการ", "หน่วยงาน", *money), (WEIR, FARMING.name, *money.values()))
     register_plan(bare)

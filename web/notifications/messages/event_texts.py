@@ -189,6 +189,8 @@ def _describe_proposal_act(facts: Mapping[str, object]) -> str:
     }
     if text(facts, "scope") == Scope.REVISION_ONLY:
         return str(_("The revision of “%(name)s” was declined. The accepted version stays in the plan.", **values))
+    if text(facts, "scope") == Scope.PAPER:
+        return _describe_paper_act(facts, values)
     sentences: dict[str, LazyString | str] = {
         "return": _l("“%(name)s” has been returned for revision.", **values),
         "refer": _l("“%(name)s” has been referred to another funder: %(into)s", **values),
@@ -206,6 +208,15 @@ def _describe_proposal_act(facts: Mapping[str, object]) -> str:
             else _l("The province has changed what its plan includes of “%(name)s”.", **values),
         }
     return str(sentences.get(text(facts, "act"), ""))
+
+
+def _describe_paper_act(facts: Mapping[str, object], values: Mapping[str, str]) -> str:
+    """Return the sentence for an act that the planners entered for an office."""
+    if text(facts, "act") == "withdraw":
+        return str(_("The planners have recorded that %(sender)s has withdrawn “%(name)s”.", **values))
+    if (count := number(facts, "count") or 1) > 1:
+        return str(_("The planners have entered %(count)s proposals for %(sender)s.", count=count, **values))
+    return str(_("The planners have entered “%(name)s” as a proposal of %(sender)s.", **values))
 
 
 def describe_content_comment(facts: Mapping[str, object], _unit: str) -> str:

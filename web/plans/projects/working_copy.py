@@ -18,11 +18,12 @@ from web.core.permissions.visibility import sight
 from web.plans.projects.blueprint import blueprint
 from web.plans.working_copy import Workspace, load_workspace, plan_url_arguments, resolve_plan_access
 from workflows.plans.content.models import ContentAssignment, Offer
+from workflows.plans.content.offers.permissions import office_among
 from workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
 from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
 from workflows.plans.models import Document
-from workflows.plans.states import FINAL_STATES, is_intake_key
+from workflows.plans.states import FINAL_STATES, intake_key, is_intake_key
 
 _MAX_PLANS: Final = 5
 
@@ -38,6 +39,15 @@ class AssignedOffice:
     def may_add_to_set(self, uid: str) -> bool:
         """Return whether the office may put projects into a set."""
         return self.writes is not None and uid in self.writes.subtree_uids
+
+
+@dataclass(frozen=True, slots=True)
+class OfficeLists:
+    """The ways in which the user's office contributes projects to a plan."""
+
+    has_parts: bool  # whether parts of the draft are assigned to it
+    has_proposals: bool  # whether it is invited or has sent proposals
+    can_be_invited: bool
 
 
 def load_project_workspace(
@@ -91,6 +101,20 @@ def require_writable_plan_share(
     return get_writable_plan_and_share(
         read, resolve_plan_access(read, cycle, unit)[0].plan_key, lock=lock, actor=current_user.actor
     )
+
+
+@blueprint.app_template_global()
+def office_lists(plan: Document) -> OfficeLists | None:
+    """Return where the user's office finds its projects in a plan, or None if the user is in none of its offices."""
+    if not (office := office_among(current_user.actor.groups, plan)):
+        return None
+    assigned = select(ContentAssignment).join(Document).where(ContentAssignment.position.in_(current_user.actor.groups))
+    has_parts = assigned.where(Document.id == plan.id).exists()
+    is_invited = assigned.where(Document.plan_key == intake_key(plan.plan_key)).exists()
+    has_proposed = select(Offer).filter_by(document_id=plan.id, province=office).exists()
+    with current_or_new_reading() as read:
+        is_writer, is_sender = read.session.execute(select(has_parts, is_invited | has_proposed)).one()
+    return OfficeLists(is_writer, is_sender, plan.can_call_for_projects and plan.state not in FINAL_STATES)
 
 
 @blueprint.app_template_global()

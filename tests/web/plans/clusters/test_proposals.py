@@ -101,8 +101,11 @@ def test_a_return_and_each_disagreement_give_tasks_that_end_with_their_cause(pro
     assert lampang.send(f"{lampang.offers}/{third}/withdraw", {"reason": "ส่งผิด"})[0] == 303
     assert (tasks(product), cluster.reads("//@data-group | //@data-position")) == ([], ["waiting", "withdrawn"])
     assert "ส่งผิด" in cluster.told()
+    controls = "//@data-ticks | //@data-tick-all | //*[@data-decline]/@href"
+    assert cluster.reads(controls) == [f"{cluster.offers}/{third}#answer"]
     assert [cluster.answer(third, outcome)[0] for outcome in ("taken", "declined")] == [409, 303]
     assert (disagreements(lampang), cluster.content().money()) == (["funded_by_nobody"], {})
+    assert cluster.reads(controls) == []
     assert lampang.send(f"{lampang.offers}/{third}/funder?funder=province", {})[0] == 303
     assert (tasks(product), lampang.reads("//@data-funding")) == ([], ["sender"])
 
@@ -207,6 +210,8 @@ def test_a_province_answers_offices_together_and_each_sees_only_its_own(product,
     assert agency.post(url.removesuffix(str(fire)) + str(market), {"reason": "ถอนแทน"}).status_code == 404
     assert agency.post(url, {"reason": "ได้งบกรมแล้ว"}).status_code == 303
     assert fetch_texts(lampang.browser, PROPOSALS, "//*[@data-group='waiting']//@data-proposal") == [str(fire)]
+    assert fetch_texts(lampang.browser, PROPOSALS, "//@data-tick-all") == []
+    assert len(fetch_texts(lampang.browser, PROPOSALS, "//*[@data-ticks]//input[@name='uid']")) == 2
 
 
 def test_declining_keeps_an_accepted_version_and_is_final_for_an_office(product, lampang):

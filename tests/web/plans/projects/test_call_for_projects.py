@@ -34,6 +34,7 @@ from workflows.plans.states import intake_key
 
 CALL = f"{LAMPANG}/call"
 PROPOSALS = f"{LAMPANG}/proposals"
+PROJECTS_TAB = f"{LAMPANG}?tab=projects"
 INTAKE = f"/plans/{intake_key(PLAN)}"
 OFFICE = "TH-52-AGRI"
 
@@ -49,11 +50,13 @@ def test_a_proposal_counts_only_once_it_is_accepted_and_keeps_its_issue(drafting
     engine, actor = drafting.engine, drafting.holder(AGRI).actor
     planner, office = drafting.browser(PLANNER), drafting.browser(actor.id)
     assert office.get(CALL).status_code == 403
+    assert find_elements(office.get(PROJECTS_TAB), "//*[@data-not-invited]")
     assert AGRI in find_elements(planner.get(f"{CALL}/invite"), "//input[@checked]/@value")
     invitation = {"offices": AGRI, "due:day": "20", "due:month": "3", "due:year": "2569"}
     assert [planner.post(f"{CALL}/invite", invitation).status_code for _attempt in range(2)] == [303, 303]
     (task,) = engine.tasks(process_id="project-call")
     assert f'"{PROPOSALS}"' in office.get(f"/tasks/{task.id}").text
+    assert find_elements(office.get(PROJECTS_TAB), "//*[@class='empty']//a/@href") == [PROPOSALS]
     assert office.get(f"{CALL}?page=2").location == f"{PROPOSALS}?drafts=2"
     plan(drafting, Item(uid="water", body=Issue(name="น้ำ")))
 
@@ -100,6 +103,39 @@ def test_an_office_sends_and_finishes_in_one_step_and_finds_each_project_in_one_
     listed = office.get(PROPOSALS)
     assert find_elements(listed, "//@data-draft-project") == uids[:1]
     assert texts_at(listed, "//*[@data-proposal]//a") == ["สระ"]
+
+    def withdraw_latest(sender):
+        with engine.unit_of_work(sender) as uow:
+            offer_id = uow.session.scalar(select(func.max(Offer.id)).filter_by(uid=uids[1]))
+            withdraw(uow, PLAN, offer_id)
+        return f"{LAMPANG}/offers/{offer_id}"
+
+    def confirmation(page):
+        (url,) = find_elements(office.get(page), "//a/@href[contains(., 'cluster_offer')]")
+        return texts_at(office.get(url), "//main")[0]
+
+    page = withdraw_latest(actor)
+    resend = "//input[@name='uid']/@value | //@data-needs-invitation"
+    assert find_elements(office.get(page), resend) == uids[1:]
+    assert office.post(CALL, {"uid": uids[1]}).status_code == 303
+    assert "ฉบับแก้ไข" not in texts_at(planner.get(PROPOSALS), "//*[@data-group='waiting']")[0]
+    while_open = confirmation(page)
+
+    with engine.unit_of_work() as uow:
+        close_call(uow, PLAN)
+    once_closed = confirmation(page)
+    withdraw_latest(actor)
+    assert find_elements(office.get(page), resend) == [""]
+    (remedy,) = texts_at(office.get(page), "//*[@data-needs-invitation]")
+    assert (remedy in while_open, remedy in once_closed) == (False, True)
+    assert office.post(CALL, {"uid": uids[1]}).status_code == 422
+
+    assert planner.post(CALL, {"uid": uids[1]}).status_code == 303
+    withdraw_latest(drafting.holder("province_strategy@TH-52").actor)
+    with engine.reading() as read:
+        notices = [notice.facts for notice in list_notifications(read.session, actor.id) if "offer" in notice.facts]
+    assert sorted((facts["act"], facts["scope"]) for facts in notices) == [("revise", "paper"), ("withdraw", "paper")]
+    assert texts_at(office.get("/notifications"), "//main")[0].count("“สระ”") == 2
 
 
 def test_an_office_sees_only_its_drafts_and_can_only_revise_after_the_call(drafting):

@@ -57,6 +57,8 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     assert html.fromstring(office.get("/tasks").text).xpath("//*[@data-own-projects]/a/@href") == [PROJECTS]
     assert f'"{PROJECTS}"' in office.get(f"/tasks/{tasks[0].id}").text
     assert html.fromstring(office.get("/projects").text).xpath("//*[@data-own-projects]/a/@href") == [PROJECTS]
+    tab = office.get(PROJECTS.replace("/projects", "?tab=projects"))
+    assert html.fromstring(tab.text).xpath("//*[@class='empty']//a/@href") == [PROJECTS]
     told, all_told = (
         set(html.fromstring(one.get(f"{LAMPANG}/content/i").text).xpath("//@data-finding")) for one in (office, planner)
     )

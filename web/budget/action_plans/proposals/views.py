@@ -11,6 +11,7 @@ from typing import Final
 from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, fold
@@ -47,9 +48,11 @@ from workflows.plans.content.annual.requests import request_of, requested_amount
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
 from workflows.plans.content.linking.planned_projects import find_drafted_plan
 from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.offers.permissions import office_among
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.projects.summaries import summary_of
 from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.states import FINAL_STATES
 
 PROPOSALS_PER_PAGE: Final = 100
 
@@ -105,7 +108,10 @@ def _list_page(document_id: int, form: BulkChangeForm) -> str:
         try:
             workspace, office = load_proposal_workspace(read, document_id)
         except NotAuthorized:
-            return render_template("action_plans/proposals/not_shared.html", document=document)
+            may_ask = document.state not in FINAL_STATES and bool(office_among(current_user.actor.groups, document))
+            return render_template(
+                "action_plans/proposals/not_shared.html", document=document, may_ask_planners=may_ask
+            )
         summaries = workspace.whole.map_projects(summary_of)
         amounts = workspace.whole.map_projects(requested_amount)
         requests = {project.uid: request_of(project.body) for project in workspace.content.every(Project)}

@@ -53,6 +53,7 @@ def _call_context(
     return {
         "project_call": call,
         "drafts": drafts,
+        "sendable_uids": {draft.project.uid for draft in drafts if call.may_send(draft)},
         "draft_page": offset_page("drafts", len(drafts), size=DRAFTS_PER_PAGE),
         "draft_summaries": call.content.map_projects(summary_of),
         "sending": sending or SendingForm(proposing_offices(read.session, call.plan) if drafts else {}),

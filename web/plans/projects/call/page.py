@@ -14,9 +14,9 @@ from web.plans.plan_page.page import may_draft, require_visible_plan
 from web.plans.projects.blueprint import blueprint
 from web.plans.working_copy import plan_url_arguments
 from workflows.organization.roles import split_group
-from workflows.plans.content.call.drafts import Draft, list_drafts
+from workflows.plans.content.call.drafts import Draft, list_drafts, why_not_send
 from workflows.plans.content.call.intake import find_intake, get_calling_plan
-from workflows.plans.content.call.invitations import invitations_of, proposing_task
+from workflows.plans.content.call.invitations import SendingRights, invitations_of, sending_rights
 from workflows.plans.content.call.process import INVITATION
 from workflows.plans.content.call.status import CallStatus, find_call_status
 from workflows.plans.content.objects.rows import load_plan_frame
@@ -62,14 +62,25 @@ class CallView:
         return list_drafts(self.read.session, self.plan, self.content, office) if self.intake else []
 
     @cached_property
+    def rights(self) -> SendingRights:
+        """What the user may send."""
+        if self.intake is None:
+            return SendingRights(may_add=False, may_resend=False)
+        return sending_rights(self.read, self.intake, self.position)
+
+    @property
     def task(self) -> Task | None:
         """The office's open task."""
-        return proposing_task(self.read, self.intake, self.position) if self.intake and self.position else None
+        return self.rights.task
 
     @property
     def may_add(self) -> bool:
         """Whether the user may draft and send new proposals."""
-        return self.intake is not None and (not self.position or self.task is not None)
+        return self.rights.may_add
+
+    def may_send(self, draft: Draft) -> bool:
+        """Return whether the user may send a draft now."""
+        return why_not_send(draft, self.rights) is None
 
     def draft_of(self, uid: str) -> Draft | None:
         """Return the draft from which a proposal was sent, if it still exists."""

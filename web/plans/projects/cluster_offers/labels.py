@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 
 from workflows.plans.content.objects.funders import Funder
 from workflows.plans.content.offers.events import Act, Disagreement, Requested, Side
-from workflows.plans.content.offers.queries import OfferState
+from workflows.plans.content.offers.queries import OfferState, OfferWithState
 from workflows.plans.content.offers.record import Funding, Position, Proposal
 
 POSITION_LABELS: Final[Mapping[Position, LazyString]] = {
@@ -88,6 +88,17 @@ def answer_label(proposal: Proposal) -> LazyString:
     """Name the current answer. A declined revision leaves the accepted version in the plan."""
     is_revision = proposal.state is OfferState.DECLINED and proposal.has_unaccepted_revision
     return _l("Revision declined") if is_revision else ANSWER_LABELS[proposal.state]
+
+
+def revision_label(proposal: Proposal, revision: OfferWithState) -> LazyString:
+    """Name the sending of a later revision, which may repeat the one before it."""
+    return _l("Proposal sent again") if proposal.is_repeat(revision) else POSITION_LABELS[Position.REVISED]
+
+
+def position_label(proposal: Proposal) -> LazyString:
+    """Name the sender's position."""
+    is_revised = proposal.position is Position.REVISED
+    return revision_label(proposal, proposal.current) if is_revised else POSITION_LABELS[proposal.position]
 
 
 def proposal_url(proposal: Proposal, side: Side) -> str:

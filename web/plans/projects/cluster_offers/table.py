@@ -18,6 +18,7 @@ from workflows.organization.units import unit_names
 from workflows.plans.content.models import ProposalEvent
 from workflows.plans.content.objects.kinds import Issue
 from workflows.plans.content.objects.rows import read_file
+from workflows.plans.content.offers.answering import joint_outcomes
 from workflows.plans.content.offers.events import Act, Side
 from workflows.plans.content.offers.funding import PlanRequests, accepted_amounts
 from workflows.plans.content.offers.issues import issues_by_proposal
@@ -89,8 +90,13 @@ def table_context(
     rows_by_group: dict[str, list[Proposal]] = {}
     for proposal in shown:
         rows_by_group.setdefault(groups[proposal], []).append(proposal)
+    may_answer = side is Side.RECEIVER and workspace.may_write
+    outcomes = {proposal: joint_outcomes(proposal) for proposal in shown if may_answer}
     return {
         "side": side,
+        "may_answer": may_answer,
+        "tickable": {proposal for proposal, codes in outcomes.items() if codes},
+        "joint_outcomes": {code for codes in outcomes.values() for code in codes},
         "filters": query,
         "issues": {issue.uid: issue.body.name for issue in workspace.content.every(Issue)},
         "rows": shown,

@@ -26,7 +26,7 @@ from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.access import open_proposal
 from web.plans.projects.cluster_offers.duplicates import duplicates_of
 from web.plans.projects.cluster_offers.forms import ExplanationForm, OfferForm, ReplyForm
-from web.plans.projects.cluster_offers.labels import answer_label, proposal_url
+from web.plans.projects.cluster_offers.labels import answer_label, position_label, proposal_url, revision_label
 from web.plans.projects.cluster_offers.page import (
     OFFER_LABELS,
     offers_title,
@@ -61,7 +61,9 @@ _SEARCH_LOCK: Final = threading.Lock()
 
 blueprint.add_app_template_global(answer_label)
 blueprint.add_app_template_global(offers_title)
+blueprint.add_app_template_global(position_label)
 blueprint.add_app_template_global(proposal_url)
+blueprint.add_app_template_global(revision_label)
 blueprint.record_once(
     lambda state: state.app.jinja_env.globals.update(offer_words=OFFER_LABELS, funder_labels=FUNDER_LABELS)
 )

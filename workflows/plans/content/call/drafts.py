@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork
 from workflows.organization.units import units_below
 from workflows.plans.content.call.errors import CallClosed, ProposedByAnother, SenderUnknown
-from workflows.plans.content.call.invitations import proposing_task
+from workflows.plans.content.call.invitations import SendingRights, sending_rights
 from workflows.plans.content.models import ContentFile, Offer
 from workflows.plans.content.new_plan.copying import detach_with_parts
 from workflows.plans.content.objects.kinds import Body, Project
@@ -52,6 +52,13 @@ class Draft:
         return self.is_unsent or is_withdrawn or not self.is_proposed
 
 
+def why_not_send(draft: Draft, rights: SendingRights) -> CallClosed | None:
+    """Return why an office cannot send a draft now."""
+    proposal = draft.proposal
+    is_withdrawn = proposal is not None and (proposal.sender, proposal.state) == (draft.office, OfferState.WITHDRAWN)
+    return None if rights.may_add or draft.is_proposed or (rights.may_resend and is_withdrawn) else CallClosed()
+
+
 def proposing_offices(session: Session, plan: Document) -> dict[str, str]:
     """Return the names of the offices in whose name a project can be proposed, by code."""
     offices = sorted(units_below(session, [plan.unit]), key=lambda office: office.name_order)
@@ -82,7 +89,7 @@ def send_drafts(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, defaul
 
     Raises:
         PlanNotFound: There is no such draft, or it belongs to another office.
-        CallClosed: An office sends a new proposal without an open task.
+        CallClosed: An office sends a new proposal without an open task, or a withdrawn one after the call has closed.
         SenderUnknown: A draft has no office.
         ProposedByAnother: A draft has changed hands, and its former office's proposal still stands.
     """
@@ -92,14 +99,14 @@ def send_drafts(uow: UnitOfWork, plan_key: str, uids: Collection[str], *, defaul
     with edit_working_copy_or_share(uow, intake_key(plan_key)) as copy:
         drafts = {draft.project.uid: draft for draft in list_drafts(uow.session, plan, copy.content())}
         offices = {} if copy.share else proposing_offices(uow.session, plan)
-        is_open = copy.share is None or proposing_task(uow, copy.document, min(copy.share.parts)) is not None
+        rights = sending_rights(uow, copy.document, min(copy.share.parts) if copy.share else "")
         for uid in dict.fromkeys(uids):
             if uid not in drafts or not copy.can_edit(uid):
                 raise PlanNotFound(f"Expected a draft {uid!r} for {plan_key}, but there is none.", uid=uid)
             draft = drafts[uid]
             sender = draft.office or default_office
-            if not (is_open or draft.is_proposed):
-                raise CallClosed
+            if refusal := why_not_send(draft, rights):
+                raise refusal
             if not draft.office:
                 if sender not in offices:
                     raise SenderUnknown(field="default_office")

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
 
@@ -35,6 +35,15 @@ _CLOSED_REASON: Final = "ปิดรับข้อเสนอโครงก�
 _INVITED_AGAIN_REASON: Final = "เจ้าหน้าที่แผนเชิญให้เสนอโครงการใหม่"
 
 
+@dataclass(frozen=True, slots=True)
+class SendingRights:
+    """What a sender may send besides revisions, which need no invitation."""
+
+    may_add: bool  # whether it may send new and declined proposals
+    may_resend: bool  # whether it may send the proposals that it has withdrawn
+    task: Task | None = None  # an office's open task
+
+
 def invitable_offices(read: UnitOfWork, plan: Document) -> dict[str, str]:
     """Return the names of the province's agencies, districts and local governments that have staff, by position."""
     names = {
@@ -52,10 +61,16 @@ def invitations_of(session: Session, intake: Document) -> Sequence[ContentAssign
     return session.scalars(query.where(ContentAssignment.position != NO_POSITION)).all()
 
 
-def proposing_task(read: UnitOfWork, intake: Document, position: str) -> Task | None:
-    """Return the open task that lets a position send new proposals."""
+def sending_rights(read: UnitOfWork, intake: Document, position: str) -> SendingRights:
+    """Return the rights of an office's position, or those of the planners if `position` is empty.
+
+    An office adds proposals until it finishes its task. It can send a withdrawn one again until the call closes.
+    """
+    if not position:
+        return SendingRights(may_add=True, may_resend=True)
     invitation = read.session.get(ContentAssignment, (intake.id, position))
-    return INVITATION.open_task(read, invitation, PROPOSE_PROJECTS) if invitation else None
+    task = INVITATION.open_task(read, invitation, PROPOSE_PROJECTS) if invitation else None
+    return SendingRights(may_add=task is not None, may_resend=invitation is not None, task=task)
 
 
 def invite(uow: UnitOfWork, plan_key: str, positions: Collection[str], *, due: dt.date, note: str = "") -> None:

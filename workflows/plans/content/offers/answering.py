@@ -172,6 +172,16 @@ def possible_outcomes(proposal: Proposal) -> list[str]:
     return [OfferState.DECLINED] if proposal.current.is_deferred else [OfferState.RETURNED, OfferState.DECLINED]
 
 
+def joint_outcomes(proposal: Proposal) -> list[str]:
+    """Return the answers that a proposal can share with others.
+
+    A merge needs choices of its own. A withdrawn proposal is answered alone, because most answers would fail for it.
+    """
+    if proposal.position is Position.WITHDRAWN:
+        return []
+    return [outcome for outcome in possible_outcomes(proposal) if outcome != OfferState.MERGED]
+
+
 def _checked_reply(uow: UnitOfWork, plan: Document, reply: OfferReply) -> OfferReply:
     """Return the reply with cleaned texts, and without the values that belong to other outcomes."""
     if reply.outcome not in _ACT_BY_OUTCOME:

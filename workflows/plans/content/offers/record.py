@@ -176,6 +176,12 @@ class Proposal:
         """Return the revision that an event concerns."""
         return next(revision for revision in self.revisions if revision.row.id == event.offer_id)
 
+    def is_repeat(self, revision: OfferWithState) -> bool:
+        """Return whether a revision has the same project, note and provinces as the one before it."""
+        terms = [(listed.row.sha256, listed.row.note, listed.row.provinces) for listed in self.revisions]
+        index = self.revisions.index(revision)
+        return index > 0 and terms[index] == terms[index - 1]
+
     @cached_property
     def _last_position(self) -> ProposalEvent | None:
         """The sender's latest position, unless the receiver knew it and then copied the project from an edition."""

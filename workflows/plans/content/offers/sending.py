@@ -15,7 +15,7 @@ from sqlalchemy import update
 from engine import NotAuthorized
 from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.organization.geography import cluster_of, province_of, provinces_overlapping
-from workflows.plans.content.models import Offer
+from workflows.plans.content.models import Offer, ProposalEvent
 from workflows.plans.content.new_plan.copying import detach_with_parts
 from workflows.plans.content.objects.funders import Funder, paid_by
 from workflows.plans.content.objects.kinds import Project
@@ -123,7 +123,8 @@ def propose_to_province(
 ) -> list[Offer]:
     """Propose or revise offices' projects, and return the new revisions. Unchanged projects are skipped.
 
-    The caller checks that the plan takes proposals and that each office owns its projects in `source`.
+    The caller checks that the plan takes proposals and that each office owns its projects in `source`. The planners
+    are notified of what an office sends, and an office of what the planners enter for it.
 
     Raises:
         NotAuthorized: The actor is neither in the office nor a writer of the plan, who enters paper proposals.
@@ -154,8 +155,10 @@ def propose_to_province(
             is_changed = proposal is not None and proposal.current.row.sha256 != row.sha256
             if proposal is None or is_changed or not _is_already_offered(proposal, row.note, row.provinces):
                 rows.append(row)
-        _store_revisions(uow, rows, proposals, Scope.PAPER if is_on_paper else Scope.WHOLE)
-        if rows and not is_on_paper:
+        events = _store_revisions(uow, rows, proposals, Scope.PAPER if is_on_paper else Scope.WHOLE)
+        if rows and is_on_paper:
+            notify_of_offers(session, plan, rows, now=uow.now, event=events[0], to_office=True)
+        elif rows:
             notify_of_offers(session, plan, rows, now=uow.now)
         revisions += rows
     reconcile(uow, plan)
@@ -190,6 +193,8 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int, reason: str = "") ->
     reconcile(uow, cluster)
     if proposal.receiver == cluster.unit:
         notify_of_offers(uow.session, cluster, [row], now=uow.now, event=event)
+    if scope is Scope.PAPER:
+        notify_of_offers(uow.session, cluster, [row], now=uow.now, event=event, to_office=True)
     if cluster is province:
         return
     if offered.addendum is not None:
@@ -295,20 +300,21 @@ def _store_revisions(
     scope: Scope = Scope.WHOLE,
     *,
     issue: str = "",
-) -> None:
-    """Store one sender's new revisions with their events. `proposals` are its earlier ones, by uid."""
+) -> list[ProposalEvent]:
+    """Store one sender's new revisions, and return their events. `proposals` are its earlier ones, by uid."""
     if sum(len(proposal.revisions) for proposal in proposals.values()) + len(rows) > MAX_OFFERS:
         raise TooManyOffers(most=MAX_OFFERS)
     for row in rows:
         row.sent_by = uow.actor.id
     uow.session.add_all(rows)
     uow.session.flush()
+    events = []
     for row in rows:
         is_revision = row.uid in proposals and proposals[row.uid].last(Side.SENDER, *POSITION_ACTS)
         issue_name = issue or (proposals[row.uid].issue_name if is_revision else "")
-        add_event(
-            uow, row, Side.SENDER, Act.REVISE if is_revision else Act.PROPOSE, scope=scope, target_name=issue_name
-        )
+        act = Act.REVISE if is_revision else Act.PROPOSE
+        events.append(add_event(uow, row, Side.SENDER, act, scope=scope, target_name=issue_name))
+    return events
 
 
 def _is_already_offered(proposal: Proposal, note: str, served_provinces: str) -> bool:

@@ -51,17 +51,19 @@ def notify_of_offers(
     into_from: str = "",
     name: str = "",
     event: ProposalEvent | None = None,
+    to_office: bool = False,
 ) -> None:
     """Notify the writers of a plan of the current state of offers that were sent together.
 
     `fate` is what happened to the offer after it was answered, such as its removal; the answer's reason does not apply
     to that and is omitted. `into_from` is the source province of the project into which the offer was merged.
     `event` is the act to report, if it is not a new offer. An office, and not the writers, hears of its own answers.
-    `name` replaces the name of the first offer.
+    `name` replaces the name of the first offer. With `to_office`, the office hears of an act that the planners entered
+    for it.
     """
     first = offers[0]
     has_office = document.level == PlanLevel.PROVINCE and first.province != document.unit
-    is_for_office = has_office and bool(fate or (event and event.side == "receiver"))
+    is_for_office = has_office and bool(to_office or fate or (event and event.side == "receiver"))
     position = position_of(session, first.province) if is_for_office else planner_group_of(document)
     facts = {
         "business_key": document.plan_key,
