@@ -34,7 +34,7 @@ pytestmark = pytest.mark.timeout(900)
 
 RESTORED = "restored"
 LEAST_RESTORED = 46
-# The features' own commands complete these tasks, and keep no snapshot.
+# The features' own commands complete these tasks, and keep no snapshot or have built on it since.
 COMPLETED_ELSEWHERE = ("call_meeting", "revise_partnership", "record_agreement", "follow_commitment")
 WRITTEN_TABLE = re.compile(r'(?:INSERT INTO|^UPDATE|DELETE FROM) "?(\w+)')
 HISTORY_TABLES = {

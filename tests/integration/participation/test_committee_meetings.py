@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 from sqlalchemy import delete
 
-from engine import NotAuthorized
+from engine import NotAuthorized, TaskFollowed
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession, office_with_matters
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from web.organization.accounts.models import Account
@@ -27,6 +27,7 @@ from workflows.participation.committees.resolutions import Attendance, Notes, re
 from workflows.participation.committees.seats import save_committee
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import Decision
+from workflows.plans.process.take_back import take_back_task
 from workflows.simulation.replay.participation.committees import hold_meeting
 
 PLAN, CHANGE, EVALUATION, FREE = "ร่าง", "คำขอ", "ประเมิน", "งานประจำปี"
@@ -36,6 +37,11 @@ PLAN, CHANGE, EVALUATION, FREE = "ร่าง", "คำขอ", "ประเ�
 def office(database_url, tmp_path):
     with closing(office_with_matters(database_url, tmp_path)) as opened:
         yield opened
+
+
+def take_back(office, task_id):
+    with office.engine.unit_of_work(office.actor("secretary")) as uow:
+        take_back_task(uow, task_id, "ส่งเร็วไป")
 
 
 def test_resolutions_complete_their_tasks_and_signed_minutes_are_final(office):
@@ -58,15 +64,22 @@ def test_resolutions_complete_their_tasks_and_signed_minutes_are_final(office):
     assert office.rows(Evaluation)[0].recorded_by == "secretary"
     with pytest.raises(errors.WrongStage):
         sitting.do(meetings.cancel, "ยกเลิก")
+    take_back(office, sitting.do(meetings.close))
+    assert (sitting.meeting.stage, sitting.waiting) == ("called", [])
     sitting.do(meetings.close)
     assert sitting.waiting == [FREE]
     sitting.sign("return", comment="เพิ่มข้ออภิปราย")
     sitting.do(save_notes, sitting.item(PLAN).id, Notes("อภิปราย", recused=[2]))
     assert sitting.item(PLAN).recused == []
-    sitting.do(meetings.close)
+    take_back(office, sitting.do(meetings.close))
+    assert sitting.meeting.requested_correction == "เพิ่มข้ออภิปราย"
+    submission = sitting.do(meetings.close)
+    assert sitting.meeting.requested_correction == ""
     with pytest.raises(NotAuthorized):
         sitting.sign(by="secretary")
     sitting.sign()
+    with pytest.raises(TaskFollowed):
+        take_back(office, submission)
     assert (sitting.meeting.stage, sitting.meeting.signed_by) == ("signed", "governor")
     with pytest.raises(errors.WrongStage):
         sitting.do(save_notes, sitting.item(PLAN).id, Notes("แก้ไข"))
@@ -117,8 +130,10 @@ def test_recusals_and_attendance_count_for_each_item(office):
 @pytest.mark.both_databases
 def test_postponing_and_cancelling(office):
     sitting, later = MeetingInSession(office), replace(TODAY, day=ADOPTED + dt.timedelta(days=7))
-    with pytest.raises(errors.ShortNotice):
-        sitting.do(meetings.reschedule, replace(TODAY, reason=""))
+    sitting.do(meetings.reschedule, replace(TODAY, place="ห้อง 2", reason=""))
+    assert sitting.meeting.reason == TODAY.reason
+    with pytest.raises(errors.InvalidEntry):
+        sitting.do(meetings.reschedule, replace(later, reason=""))
     with pytest.raises(errors.InvalidNumber):
         MeetingInSession(office, "๐๑/๒๕๖๙")
     sitting.do(meetings.reschedule, later)
@@ -131,6 +146,13 @@ def test_postponing_and_cancelling(office):
     assert (sitting.meeting.stage, sitting.meeting.reason, len(sitting.waiting)) == ("cancelled", "น้ำท่วม", 4)
     again = MeetingInSession(office, secretary_signs=True)
     assert again.waiting == []
+    submission = again.do(meetings.close)
+    following = MeetingInSession(office, "2/2569", secretary_signs=True)
+    with pytest.raises(TaskFollowed) as refused:
+        take_back(office, submission)
+    assert refused.value.facts["kind"] == "record_used"
+    following.do(meetings.cancel, "ยกเลิก")
+    take_back(office, submission)
     again.do(meetings.close)
     again.sign(by="secretary")
 

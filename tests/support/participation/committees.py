@@ -65,7 +65,7 @@ class MeetingInSession:
 
     def do(self, command, *arguments, by="secretary"):
         with self.office.engine.unit_of_work(self.office.actor(by)) as uow:
-            command(uow, self.id, *arguments)
+            return command(uow, self.id, *arguments)
 
     def item(self, word):
         (item,) = self.office.rows(AgendaItem, AgendaItem.meeting_id == self.id, AgendaItem.title.contains(word))

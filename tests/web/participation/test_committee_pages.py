@@ -59,6 +59,12 @@ def fields(response):
     return dict(html.fromstring(response.text).xpath("//main//form")[0].form_values())
 
 
+def english_browser(office, person):
+    browser = office.browser(person)
+    browser.post("/preferences/language", {"language": "en"})
+    return browser
+
+
 def test_the_pack_holds_the_documents_of_every_item(office):
     office.upload("annex.pdf", FileRole.ATTACHMENT)
     office.upload("signatures.pdf", FileRole.ATTENDANCE)
@@ -170,16 +176,25 @@ def test_the_notice_is_a_letter_on_the_letterhead(office):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         head = dict.fromkeys(TEXT_FIELDS, "") | {"prefix": "นน 0017.2/", "address": "ถนนน่าน-พะเยา"}
         change_letterhead(uow, get_document(uow.session, office.key), head, None)
-    sitting, browser = MeetingInSession(office), office.browser("secretary")
+    sitting, browser = MeetingInSession(office), english_browser(office, "secretary")
     url = f"/meetings/{sitting.id}/notice?format=docx"
     notice = docx_text(browser.get(url).data)
     for expected in ("ที่ นน ๐๐๑๗.๒/ว", "ถนนน่าน-พะเยา", "วันอังคารที่ ๒๔ พฤศจิกายน ๒๕๖๙", "นายวิชัย คำปัน", "งานประจำปี"):
         assert expected in notice
     cancel = f"/take-back/meeting/{sitting.id}"
-    assert cancel in browser.get(f"/meetings/{sitting.id}/schedule").text
+    schedule = browser.get(f"/meetings/{sitting.id}/schedule")
+    assert cancel in schedule.text
+    assert not fields(schedule).get("v:reason")
+    postponement = fields(schedule) | {"v:day:day": "30", "v:reason": "ประธานติดราชการ"}
+    page = browser.post(f"/meetings/{sitting.id}/schedule", postponement, follow_redirects=True).text
+    assert "Notice of postponement with the agenda" in page
+    assert "Reason for short notice or postponement:" in page
     assert "data-consequences" in browser.get(cancel).text
     assert browser.post(cancel, {"reason": "เนื่องจากน้ำท่วม"}).status_code == 303
     assert "ขอยกเลิกการประชุมดังกล่าว เนื่องจากน้ำท่วม" in docx_text(browser.get(url).data)
+    page = browser.get(f"/meetings/{sitting.id}").text
+    assert "Notice of cancellation" in page
+    assert "Reason for cancelling the meeting:" in page
 
 
 def test_returned_minutes_are_corrected_while_the_resolution_holds(office):
@@ -269,14 +284,15 @@ def test_an_older_agenda_does_not_remove_an_item_with_a_colleagues_notes(office)
     assert OpenForm(browser, f"/meetings/{meeting_id}", "item").send({"act": "remove"}).status_code == 303
     older = OpenForm(browser, f"/meetings/{meeting_id}", "item")
     with office.engine.unit_of_work(office.actor("secretary")) as uow:
+        agenda.add_free_item(uow, meeting_id, "เรื่องที่คงไว้")
         meetings.call(uow, meeting_id)
         record_attendance(uow, meeting_id, Attendance([1, 2, 3, 4], {}))
         save_notes(uow, meeting_id, int(older["item"]), Notes("ข้อความของเพื่อน"))
 
     assert older.send({"act": "remove"}).status_code == 409
-    assert [item.discussion for item in office.rows(AgendaItem)] == ["ข้อความของเพื่อน"]
+    assert [item.discussion for item in office.rows(AgendaItem)] == ["ข้อความของเพื่อน", ""]
     assert older.send({"act": "remove", "seen": None}).status_code == 303
-    assert not office.rows(AgendaItem)
+    assert [item.title for item in office.rows(AgendaItem)] == ["เรื่องที่คงไว้"]
 
 
 def test_minutes_are_reprinted_as_they_were_signed(office, monkeypatch):
@@ -305,7 +321,7 @@ def test_minutes_are_reprinted_as_they_were_signed(office, monkeypatch):
         assert expected in printed()
 
 
-def test_a_meeting_without_an_agenda_says_why_it_offers_no_notice(office):
+def test_a_notice_needs_an_agenda_and_is_withdrawn_until_the_meeting_begins(office):
     browser = office.browser("secretary")
     schedule = meetings.Schedule(TODAY.day + dt.timedelta(days=30), dt.time(9), "ศาลากลาง")
     with office.engine.unit_of_work(office.actor("secretary")) as uow:
@@ -321,3 +337,29 @@ def test_a_meeting_without_an_agenda_says_why_it_offers_no_notice(office):
     assert task_page.xpath("//button[@disabled][@data-shortcut]")
     assert browser.post(url, {"act": "add", "title": "เรื่องอื่น", "section": "4"}).status_code == 303
     assert html.fromstring(browser.get(url).text).xpath("//button[@value='call']")
+
+    issued = html.fromstring(browser.post(url, {"act": "call"}, follow_redirects=True).text)
+    removal = {"act": "remove", "item": str(office.rows(AgendaItem)[0].id)}
+    assert issued.xpath("//*[@data-removal-refusal]")
+    assert issued.xpath("//button[@value='remove']") == []
+    assert browser.post(url, removal).status_code == 409
+    (undo,) = issued.xpath("//a[@data-undo]/@href")
+    assert "/take-back" in browser.get(f"/tasks/{task.id}").text
+    assert browser.post(undo, {"reason": "ออกเร็วไป"}).status_code == 303
+    assert [(one.stage, one.called_on) for one in office.rows(Meeting)] == [("draft", None)]
+
+    browser = english_browser(office, "secretary")
+    new = "/participation/TH-55/meetings/new"
+    today = {"v:day:day": str(TODAY.day.day), "v:day:month": str(TODAY.day.month)}
+    refused = browser.post(new, fields(browser.get(new)) | today)
+    assert "fill in “Reason for short notice or postponement”" in refused.text
+
+    browser.post(url, {"act": "call"})
+    office.clock.advance(days=30)
+    with office.engine.unit_of_work(office.actor("secretary")) as uow:
+        record_attendance(uow, meeting.id, Attendance([1, 2, 3, 4], {}))
+    browser = english_browser(office, "secretary")
+    assert browser.post(undo, {"reason": "ออกเร็วไป"}).status_code == 409
+    submitted = browser.post(url, {"act": "close"}, follow_redirects=True).text
+    assert "The minutes are submitted. Items without a resolution: 1." in submitted
+    assert "data-undo" in submitted

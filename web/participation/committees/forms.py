@@ -37,7 +37,7 @@ from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.structure.calendar_areas import proposed_due_day
 from workflows.participation.committees.agenda import MAX_TEXT
 from workflows.participation.committees.meetings import Schedule, next_number
-from workflows.participation.committees.models import OPEN_STAGES, AgendaSection, Committee, Meeting
+from workflows.participation.committees.models import OPEN_STAGES, AgendaSection, Committee, Meeting, MeetingStage
 from workflows.participation.committees.permissions import writable_meeting
 from workflows.participation.committees.quorum_and_votes import Rules
 from workflows.participation.committees.seats import (
@@ -79,12 +79,12 @@ class NewMeetingForm(ScheduleFields):
 
 
 class RescheduleForm(ScheduleFields, EditForm[Meeting]):
-    """Postpones or moves a meeting."""
+    """Postpones or moves a meeting. Once the notice is issued, a change does not start with the earlier reason."""
 
     merges = False  # A place is booked for a day and a time.
 
     def __init__(self, meeting: Meeting) -> None:
-        super().__init__(meeting)
+        super().__init__(meeting, {"reason": ""} if meeting.stage == MeetingStage.CALLED else None)
         self.omit("number")
 
     @override

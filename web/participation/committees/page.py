@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
+from markupsafe import Markup
 from werkzeug.wrappers import Response
 
 from engine import Task
@@ -52,9 +53,13 @@ def render(template: str, unit: str, **values: object) -> str:
     return render_template(f"committees/{template}.html", **shared, **values)
 
 
-def redirect_after_save(meeting_id: int, message: str = "") -> Response:
-    """Report a change and return to the meeting's page."""
-    flash(message or _("The meeting is saved."), "done")
+def redirect_after_save(meeting_id: int, message: str = "", withdrawable_task_id: str | None = None) -> Response:
+    """Report a change and return to the meeting's page. The message links to the withdrawal of a completed task."""
+    message = message or _("The meeting is saved.")
+    if withdrawable_task_id:
+        undo_url = url_for("tasks.ask_take_back", task_id=withdrawable_task_id)
+        message = Markup('{} <a href="{}" data-undo>{}</a>').format(message, undo_url, _("Withdraw the completed task"))
+    flash(message, "done")
     return redirect(url_for("committees.show", meeting_id=meeting_id), 303)
 
 
@@ -76,7 +81,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     context = {
         "id": meeting.id,
         "day": meeting.day,
-        "correction": meeting.correction,
+        "correction": meeting.requested_correction,
         "is_own_work": is_own_work,
         "is_held": bool(meeting.chair),
         "refusal": None if task.ended_at else why_not_complete(meeting, action, day_of(read.now)),

@@ -164,9 +164,11 @@ def change(meeting_id: int) -> tuple[str, int] | Response:
         with reading() as read:
             meeting = load_meeting(read, meeting_id, write=True)
         return submit_form(meeting)
+    if action.act == "call":
+        return _issue_notice(meeting_id)
     item_id = action.item or 0
     with unit_of_work() as uow:
-        meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
+        writable_meeting(uow, meeting_id, *OPEN_STAGES)
         match action.act:
             case "up":
                 agenda.move_up(uow, meeting_id, item_id)
@@ -174,12 +176,9 @@ def change(meeting_id: int) -> tuple[str, int] | Response:
                 agenda.remove_item(uow, meeting_id, item_id, seen=action.seen)
             case "pack":
                 agenda.order_pack(uow, meeting_id)
-            case "call":
-                meetings.call(uow, meeting_id)
             case _:
                 abort(422)
-        is_called = action.act == "call" and MEETING.open_task(uow, meeting, HOLD) is not None
-    return redirect_after_save(meeting_id, _("Download the notice and send it to the members.") if is_called else "")
+    return redirect_after_save(meeting_id)
 
 
 @blueprint.route(f"{_MEETING}/schedule", methods=_GET_AND_POST)
@@ -227,11 +226,31 @@ def _add_items(meeting: Meeting) -> tuple[str, int] | Response:
     return _meeting_page(meeting.id, agenda_form=form), form.status
 
 
+def _issue_notice(meeting_id: int) -> Response:
+    with unit_of_work() as uow:
+        task_id = meetings.call(uow, meeting_id)
+        # An office may have added a step, such as an approval, before the notice is sent.
+        may_send = MEETING.open_task(uow, uow.session.get_one(Meeting, meeting_id), HOLD) is not None
+    message = _("The notice is issued. Download it and send it to the members.") if may_send else ""
+    return redirect_after_save(meeting_id, message, task_id)
+
+
 def _close(meeting: Meeting) -> tuple[str, int] | Response:
     form = forms.ClosingForm()
-    if form.submit(lambda uow: meetings.close(uow, meeting.id, form.ends)):
-        return redirect_after_save(meeting.id)
+
+    def close(uow: UnitOfWork) -> tuple[str, str | None]:
+        task_id = meetings.close(uow, meeting.id, form.ends)
+        return _submitted_message(uow.session.get_one(Meeting, meeting.id)), task_id
+
+    if closed := form.submit(close):
+        return redirect_after_save(meeting.id, *closed.result)
     return _meeting_page(meeting.id, closing_form=form), form.status
+
+
+def _submitted_message(meeting: Meeting) -> str:
+    if unresolved_count := sum(not item.outcome for item in meeting.items):
+        return str(_("The minutes are submitted. Items without a resolution: %(count)s.", count=unresolved_count))
+    return str(_("The minutes are submitted."))
 
 
 def _cancel(meeting: Meeting) -> tuple[str, int] | Response:

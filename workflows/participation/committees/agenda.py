@@ -88,7 +88,7 @@ def add_free_item(
 
 
 def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int, *, seen: str | None = None) -> None:
-    """Remove an item from the agenda, unless its resolution has completed a task.
+    """Remove an item from the agenda, or raise what `why_not_remove_item` returns.
 
     `seen` is the hash of the item's notes when the user loaded the page. The removal is refused if the hash has changed
     since.

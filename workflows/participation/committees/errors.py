@@ -68,12 +68,31 @@ class EmptyAgenda(InvalidAgenda):
     user_message = N_("The agenda is empty. Add an item before you issue the notice.")
 
 
+class LastItem(InvalidAgenda):
+    """The agenda of an issued notice would become empty."""
+
+    code = "meeting_last_item"
+    status = HTTPStatus.CONFLICT
+    user_message = N_(
+        "The notice is issued, so the only item cannot be removed. Add another item first, or cancel the meeting."
+    )
+
+
 class ShortNotice(DomainError):
     """The notice period is too short."""
 
     code = "meeting_short_notice"
     user_message = N_(
         "The notice period is too short. Choose a later date or give a reason under “Postpone or cancel”."
+    )
+
+
+class ShortNoticeUnexplained(ShortNotice):
+    """The entered day gives short notice, but no reason was entered with it."""
+
+    code = "meeting_short_notice_unexplained"
+    user_message = N_(
+        "The notice period is too short. Choose a later date or fill in “Reason for short notice or postponement”."
     )
 
 

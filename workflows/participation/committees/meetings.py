@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from sqlalchemy import select
@@ -32,7 +32,7 @@ from workflows.participation.committees.errors import (
 from workflows.participation.committees.minutes_signer import minutes_signer_position
 from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, MeetingStage
 from workflows.participation.committees.permissions import secretary_position, writable_meeting
-from workflows.participation.committees.possible_actions import why_not_rearrange, why_notice_is_short
+from workflows.participation.committees.possible_actions import why_not_rearrange, why_not_schedule
 from workflows.participation.committees.process import CALL, HOLD, MEETING, lock_meeting_at_step
 from workflows.participation.committees.quorum_and_votes import Presence
 from workflows.participation.committees.seats import MAX_LINE_LENGTH, committee_name, copy_seats, refresh_holders
@@ -94,7 +94,11 @@ def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) ->
 
 
 def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
-    """Change the time or place. After the notice, another day needs a reason and clears the attendance."""
+    """Change the time or place.
+
+    After the notice, another day needs a new reason and clears the attendance. On the same day, the reason that the
+    notice gave stays unless the schedule has a new one.
+    """
     meeting = _lock_unresolved_meeting(uow, meeting_id)
     is_moved = schedule.day != meeting.day
     if meeting.stage == MeetingStage.CALLED and is_moved:
@@ -106,6 +110,8 @@ def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
         for member in meeting.members:
             member.presence = Presence.ABSENT
             member.representative = ""
+    elif meeting.stage == MeetingStage.CALLED and not schedule.reason.strip():
+        schedule = replace(schedule, reason=meeting.reason)
     _apply_schedule(uow, meeting, schedule)
     if is_moved:
         refresh_holders(uow.session, meeting)
@@ -123,26 +129,34 @@ def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
     note_withdrawal(uow, MEETING_ENTRY, meeting.id, reason)
 
 
-def call(uow: UnitOfWork, meeting_id: int) -> None:
-    """Issue the notice of the meeting and queue its pack."""
+def call(uow: UnitOfWork, meeting_id: int) -> str | None:
+    """Issue the notice of the meeting and queue its pack. Return the task's ID if it can be withdrawn."""
     if why_not_rearrange(lock_meeting_at_step(uow, meeting_id, CALL)) is None:
         order_pack(uow, meeting_id)
-    _complete_step(uow, meeting_id, CALL)
+    return _complete_step(uow, meeting_id, CALL)
 
 
-def close(uow: UnitOfWork, meeting_id: int, ends: dt.time | None = None) -> None:
-    """Submit the minutes, with the closing time if given. Undecided items become pending again."""
+def close(uow: UnitOfWork, meeting_id: int, ends: dt.time | None = None) -> str | None:
+    """Submit the minutes, with the closing time if given. Return the task's ID if it can be withdrawn.
+
+    Undecided items become pending again.
+    """
     if ends is not None:
         meeting = lock_meeting_at_step(uow, meeting_id, HOLD)
         if ends <= meeting.starts:
             raise InvalidClosingTime(field="ends")
         meeting.ends = ends
-    _complete_step(uow, meeting_id, HOLD)
+    return _complete_step(uow, meeting_id, HOLD)
 
 
-def _complete_step(uow: UnitOfWork, meeting_id: int, action: Action) -> None:
+def _complete_step(uow: UnitOfWork, meeting_id: int, action: Action) -> str | None:
+    """Complete the task of an action so that it can be withdrawn, like a task that is completed on its own page."""
     meeting = lock_meeting_at_step(uow, meeting_id, action)
-    MEETING.complete(uow, meeting, action, {"signer": minutes_signer_position(uow, meeting)})
+    task = MEETING.open_task(uow, meeting, action)
+    assert task is not None
+    with uow.reopenings.keeping(task.id) as journal:
+        MEETING.complete(uow, meeting, action, {"signer": minutes_signer_position(uow, meeting)})
+    return task.id if journal.is_reversible else None
 
 
 def _due_days(uow: UnitOfWork, meeting: Meeting) -> dict[str, str]:
@@ -183,4 +197,4 @@ def _apply_schedule(uow: UnitOfWork, meeting: Meeting, schedule: Schedule) -> No
     meeting.starts = schedule.starts
     meeting.place = validate_text(schedule.place, "place", MAX_LINE_LENGTH, required=True)
     meeting.reason = validate_text(schedule.reason, "reason", MAX_REASON_LENGTH)
-    ensure_possible(why_notice_is_short(meeting, meeting.called_on or day_of(uow.now)))
+    ensure_possible(why_not_schedule(meeting, day_of(uow.now)))

@@ -173,7 +173,7 @@ class Meeting(Base):
     postponed_from: Mapped[Day | None]
     chair: Mapped[int] = mapped_column(default=0)  # a seat number, or 0 until attendance is recorded
     guests: Mapped[Txt] = mapped_column(default="")
-    correction: Mapped[Txt] = mapped_column(default="")  # why the minutes were returned
+    correction: Mapped[Txt] = mapped_column(default="")  # why the minutes were last returned, until they are final
     recorded_by: Mapped[Txt] = mapped_column(default="")
     signed_by: Mapped[Txt] = mapped_column(default="")
     signed_at: Mapped[Moment | None]
@@ -194,6 +194,11 @@ class Meeting(Base):
     def has_resolved(self) -> bool:
         """Whether any item has a resolution."""
         return any(item.outcome for item in self.items)
+
+    @property
+    def requested_correction(self) -> str:
+        """Why the minutes were returned, or an empty string once they are submitted again."""
+        return self.correction if self.stage in OPEN_STAGES else ""
 
     @property
     def agenda_mark(self) -> str:

@@ -11,7 +11,7 @@ from typing import Final
 
 from workflows.core.errors import DomainError
 from workflows.participation.committees import errors
-from workflows.participation.committees.models import OPEN_STAGES, AgendaItem, Meeting
+from workflows.participation.committees.models import OPEN_STAGES, AgendaItem, Meeting, MeetingStage
 from workflows.participation.committees.pending_items import FREE_ITEM_PREFIX
 
 MAX_ITEMS: Final = 100
@@ -33,20 +33,29 @@ def why_not_add_item(meeting: Meeting) -> DomainError | None:
 
 
 def why_not_remove_item(meeting: Meeting, item: AgendaItem) -> DomainError | None:
-    """Refuse to remove an item whose resolution has completed a task."""
-    has_completed_task = item.outcome and not item.source.startswith(FREE_ITEM_PREFIX)
-    return why_not_edit(meeting) or (errors.WrongStage() if has_completed_task else None)
+    """Refuse to remove an item whose resolution has completed a task, or the only item of an issued notice."""
+    if item.outcome and not item.source.startswith(FREE_ITEM_PREFIX):
+        return errors.WrongStage()
+    if meeting.stage == MeetingStage.CALLED and len(meeting.items) == 1:
+        return errors.LastItem()
+    return why_not_edit(meeting)
 
 
 def why_not_issue_notice(meeting: Meeting, today: dt.date) -> DomainError | None:
     """Refuse a notice that has no agenda or comes too late."""
-    return why_notice_is_short(meeting, today) if meeting.items else errors.EmptyAgenda()
+    if not meeting.items:
+        return errors.EmptyAgenda()
+    return errors.ShortNotice(field="reason") if _lacks_reason_for_short_notice(meeting, today) else None
 
 
-def why_notice_is_short(meeting: Meeting, called_on: dt.date) -> DomainError | None:
-    """Refuse a notice period that is shorter than the committee's rules allow, unless the meeting gives a reason."""
-    is_short = (meeting.day - called_on).days < meeting.rules.notice_days
-    return errors.ShortNotice(field="reason") if is_short and not meeting.reason else None
+def why_not_schedule(meeting: Meeting, today: dt.date) -> DomainError | None:
+    """Refuse a newly entered schedule that gives short notice without a reason."""
+    lacks_reason = _lacks_reason_for_short_notice(meeting, meeting.called_on or today)
+    return errors.ShortNoticeUnexplained(field="reason") if lacks_reason else None
+
+
+def _lacks_reason_for_short_notice(meeting: Meeting, called_on: dt.date) -> bool:
+    return (meeting.day - called_on).days < meeting.rules.notice_days and not meeting.reason
 
 
 def why_not_record_attendance(meeting: Meeting, today: dt.date, *, is_in_session: bool) -> DomainError | None:

@@ -1,7 +1,7 @@
 """Connects the process `committee-meeting` to the `Meeting` record.
 
 `CONTRACT` names the actions (call, hold and sign) and the order that any edited diagram must keep. `MEETING` updates
-the meeting's stage when the task of an action is opened or completed.
+the meeting's stage when the task of an action is opened, completed or withdrawn.
 """
 
 from __future__ import annotations
@@ -9,7 +9,8 @@ from __future__ import annotations
 import datetime as dt
 from typing import Final
 
-from sqlalchemy.orm import Session
+from sqlalchemy import select
+from sqlalchemy.orm import Session, aliased
 
 import engine
 from engine import InstanceState, UnitOfWork
@@ -22,12 +23,13 @@ from workflows.organization.assignees import COMMITTEE_MEETING
 from workflows.participation.committees.agenda import validate_text
 from workflows.participation.committees.errors import WrongStage
 from workflows.participation.committees.minutes_format import current_format
-from workflows.participation.committees.models import OPEN_STAGES, Meeting, MeetingStage, digest
+from workflows.participation.committees.models import OPEN_STAGES, AgendaItem, Meeting, MeetingStage, digest
 from workflows.participation.committees.permissions import lock_meeting, writable_meeting
 from workflows.participation.committees.possible_actions import why_not_issue_notice, why_not_submit_minutes
 from workflows.participation.committees.seats import refresh_holders
 from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, Contract, Ground, Reason, Required
+from workflows.processes.final_steps import Dependent, built_on
 
 CALL: Final = Action("meeting.call", "call_meeting")
 HOLD: Final = Action("meeting.hold", "record_committee_meeting")
@@ -77,6 +79,15 @@ def _issue_notice(acting: ActorContext, meeting: Meeting, _event: engine.events.
     refresh_holders(acting.session, meeting)
 
 
+def _withdraw_notice(_acting: ActorContext, meeting: Meeting, _event: engine.events.TaskReopened) -> None:
+    """Undo the notice, unless the meeting has begun or has been postponed since."""
+    if meeting.chair or meeting.postponed_from:
+        raise built_on(Dependent.RECORD)
+    meeting.called_on = None
+    for item in meeting.items:
+        item.revised = False
+
+
 def _convene(_acting: ActorContext, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
     _reopen(meeting, MeetingStage.CALLED)
 
@@ -85,7 +96,20 @@ def _submit_minutes(acting: ActorContext, meeting: Meeting, _event: engine.event
     ensure_possible(why_not_submit_minutes(meeting))
     meeting.stage = MeetingStage.SIGNING
     meeting.recorded_by = acting.actor.id
-    meeting.correction = ""
+
+
+def _withdraw_minutes(acting: ActorContext, meeting: Meeting, _event: engine.events.TaskReopened) -> None:
+    """Undo the submission, unless a later meeting has taken up an item that this one left undecided."""
+    undecided = aliased(AgendaItem)
+    later_items = (
+        select(AgendaItem.id)
+        .join(Meeting, Meeting.id == AgendaItem.meeting_id)
+        .join(undecided, (undecided.source == AgendaItem.source) & (undecided.id < AgendaItem.id))
+        .where(undecided.meeting_id == meeting.id, undecided.outcome == "", Meeting.stage != MeetingStage.CANCELLED)
+    )
+    if acting.session.scalar(later_items.limit(1)) is not None:
+        raise built_on(Dependent.RECORD)
+    meeting.recorded_by = ""
 
 
 def _await_signature(_acting: ActorContext, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
@@ -136,6 +160,7 @@ def _reopen(meeting: Meeting, stage: MeetingStage) -> None:
 
 def _finalise_minutes(acting: ActorContext, meeting: Meeting, entry_kind: str) -> None:
     """Store the format and hash of the final minutes, and write the hash to the audit log."""
+    meeting.correction = ""
     items = [(meeting.item_hash(item), item.result) for item in meeting.items]
     meeting.minutes_format = dump_payload(current_format(acting.session, meeting))
     meeting.sha256 = digest(meeting.agenda_mark, meeting.attendance_hash, meeting.ends, items)
@@ -146,8 +171,8 @@ MEETING: Final[Binding[Meeting]] = Binding(
     CONTRACT,
     Meeting.instance_id,
     {
-        CALL: ActionEffects(opened=_prepare, completed=_issue_notice),
-        HOLD: ActionEffects(opened=_convene, completed=_submit_minutes),
+        CALL: ActionEffects(opened=_prepare, completed=_issue_notice, undone=_withdraw_notice),
+        HOLD: ActionEffects(opened=_convene, completed=_submit_minutes, undone=_withdraw_minutes),
         SIGN: ActionEffects(opened=_await_signature, completed=_sign),
         # None stands for any step that an administrator added to the diagram.
         None: ActionEffects(undone=_undo_custom_step),
