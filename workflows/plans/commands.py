@@ -14,8 +14,10 @@ from contextlib import nullcontext
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.core.errors import ensure_possible
 from workflows.core.files.kinds import KIND_OF_TYPE
 from workflows.core.files.names import clean_name
 from workflows.core.files.store import StoredFile
@@ -37,6 +39,7 @@ from workflows.plans.review.national_review import plans_of_cycle
 from workflows.plans.review.postponements import complete_task_after_last_remark
 from workflows.plans.rules.plan_types import remark_concerns_plan
 from workflows.plans.schedule import cycles
+from workflows.plans.schedule.contract import ADOPT_CRITERIA, DRAFT_CRITERIA, PLANNING_CYCLE
 from workflows.plans.schedule.cycle_permissions import as_cycle_manager, ensure_served
 from workflows.plans.schedule.cycles import NewCycle, get_cycle
 from workflows.plans.schedule.local_calendar import proposed_calendar
@@ -46,6 +49,7 @@ from workflows.plans.schedule.rescheduling import (
     find_following_tasks,
     find_moved_tasks,
     why_not_reschedule,
+    why_not_reschedule_plan,
 )
 from workflows.plans.signing.document_evidence import auditing_plan_files
 from workflows.plans.states import (
@@ -133,6 +137,19 @@ def open_cycle(uow: UnitOfWork, new_cycle: NewCycle, *, calendar: object = None,
     return cycle.code
 
 
+def was_opened_as_announced(read: UnitOfWork, cycle: Cycle) -> bool | None:
+    """Return whether a cycle was opened with announced criteria, or None if its history does not say."""
+    instance_id = str(cycle.process_instance_id or "")
+    instance = read.instances.get_many([instance_id]).get(instance_id) if instance_id else None
+    if instance is None:
+        return None
+    process = read.deployments.process(instance.definition_id)
+    actions = {PLANNING_CYCLE.action_at(process, step) for step in read.history.entered(instance.id)}
+    if DRAFT_CRITERIA in actions:
+        return False
+    return True if ADOPT_CRITERIA in actions else None
+
+
 def is_intake_closed(uow: UnitOfWork, cycle: Cycle) -> bool:
     """Return whether plans still need national review although no batch or review is open for them."""
     if cycle.state != CycleState.ISSUED:
@@ -206,11 +223,14 @@ def reissue_due(
         ReasonRequired: There is no reason or no order.
         CalendarRefused: The cycle has no such step.
         CalendarNotBinding: The cycle has no circular yet, or has ended.
+        CancelledPlanRescheduled: The unit's plan is cancelled. An earlier rescheduling can still be withdrawn.
     """
     session = uow.session
     cycle = get_cycle(session, cycle_code)
-    if refusal := why_not_reschedule(cycle):
-        raise refusal
+    ensure_possible(why_not_reschedule(cycle))
+    if unit and withdraws is None:
+        plan_state = session.scalar(select(Document.state).filter_by(cycle_id=cycle.id, unit=unit))
+        ensure_possible(why_not_reschedule_plan(plan_state))
     rescheduling = cycles.reschedule_step(
         session,
         cycle,

@@ -86,6 +86,15 @@ class NoUnitMissing(CycleRefused):
     user_message = N_("All provinces and clusters are in this cycle.")
 
 
+class CancelledPlanRescheduled(DomainError):
+    """Expected a unit whose plan is under way, but its plan is cancelled."""
+
+    code = "cancelled_plan_rescheduled"
+    status = HTTPStatus.CONFLICT
+    fields = ("unit",)
+    user_message = N_("This unit's plan is cancelled, so its dates cannot be rescheduled. Choose another unit.")
+
+
 class CalendarNotBinding(DomainError):
     """Expected a cycle whose circular is issued, but it is being prepared or has ended."""
 

@@ -21,7 +21,7 @@ from web.core.text.imports.undo import dependency_sentences
 from web.core.text.labels import BODIES, closed_up, label
 from web.core.text.periods import period_label
 from web.core.text.translated_names import translated
-from web.core.text.years import format_year
+from web.core.text.years import format_year, official_years
 from workflows.core.errors import DomainError
 from workflows.core.form_values import as_day
 from workflows.imports.undo import ImportInUse
@@ -29,6 +29,7 @@ from workflows.imports.undo import ImportInUse
 INVALID_INPUT_ERRORS: Final = (ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded)
 """The errors that the engine raises for answers that it cannot accept."""
 _PLACEHOLDER: Final = re.compile(r"%\((\w+)\)s")
+_PLAN_PERIOD: Final = "%(first_year)s–%(last_year)s"
 
 
 def specific_error_message(error: DomainError | EngineError) -> str:
@@ -59,7 +60,15 @@ def specific_error_message(error: DomainError | EngineError) -> str:
         facts["step"] = facts["missing_step"]
     if error.code == "data_period_mismatch" and "nearest" in facts:
         facts["nearest"] = period_label(str(facts["nearest"]), str(facts["kind"]))
-    return _PLACEHOLDER.sub(lambda found: _format_fact(found[1], facts), user_message(error))
+    return _PLACEHOLDER.sub(lambda found: _format_fact(found[1], facts), _with_both_eras(user_message(error), facts))
+
+
+def _with_both_eras(message: str, facts: Mapping[str, object]) -> str:
+    """Add the Buddhist Era to a plan's period in English, because a form shows its years as typed, in either era."""
+    if _PLAN_PERIOD not in message or "first_year" not in facts:
+        return message
+    official = official_years(str(facts["first_year"]), str(facts["last_year"]))
+    return message.replace(_PLAN_PERIOD, f"{_PLAN_PERIOD} ({official})") if official else message
 
 
 def _format_fact(name: str, facts: Mapping[str, object]) -> str:

@@ -168,6 +168,8 @@ def _form_defaults(read: Reading, source_code: str) -> CycleDefaults:
     year = max(last.fiscal_year, fiscal_year(read.now) if own_unit() else 0) + 1
     if last.state == CycleState.CANCELLED:  # The same cycle starts again.
         values = _default_values(last.fiscal_year, CycleKind(last.kind), last.plan_from, last.plan_to)
+        if (was_announced := commands.was_opened_as_announced(read, row)) is not None:
+            criteria = {"criteria": ANNOUNCED if was_announced else DRAFTED}
     elif year <= last.plan_to:
         values = _default_values(year, CycleKind.REVISION, last.plan_from, last.plan_to)
     else:

@@ -35,7 +35,12 @@ from workflows.plans.models import Cycle
 from workflows.plans.process.action_preview import rescheduling_effects
 from workflows.plans.queries import CyclePage, cycle_page
 from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.schedule.rescheduling import ReschedulingPreview, preview, why_not_reschedule
+from workflows.plans.schedule.rescheduling import (
+    ReschedulingPreview,
+    preview,
+    why_not_reschedule,
+    why_not_reschedule_plan,
+)
 
 
 class ReschedulingQuery(Query):
@@ -125,7 +130,9 @@ def _form(page: CyclePage, initial: Mapping[str, object] | None = None) -> Resch
         for due in page.calendar
         if not due.unit
     }
-    units = {unit.unit: translated(unit.title) for unit in page.units}
+    units = {
+        unit.unit: translated(unit.title) for unit in page.units if why_not_reschedule_plan(unit.plan_state) is None
+    }
     form = ReschedulingForm(initial)
     form.change("step", choices=steps)
     form.change("unit", choices={ALL_UNITS: _("all units without a date of their own"), **units})

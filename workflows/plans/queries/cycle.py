@@ -64,6 +64,7 @@ class UnitOfPage:
     unit: str
     title: str
     level: str
+    plan_state: str | None = None  # None until the circular creates the plan
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,7 +172,12 @@ def cycle_page(session: Session, code: str, *, now: dt.datetime, working_days: W
         PlanNotFound: No cycle has this code.
     """
     cycle = get_cycle(session, code)
-    units = session.scalars(select(CycleUnit).where(CycleUnit.cycle_id == cycle.id).order_by(CycleUnit.unit)).all()
+    units = session.execute(
+        select(CycleUnit, Document.state)
+        .outerjoin(Document, (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit))
+        .where(CycleUnit.cycle_id == cycle.id)
+        .order_by(CycleUnit.unit)
+    ).all()
     criteria = session.scalars(
         select(Decision)
         .where(Decision.cycle_id == cycle.id, Decision.subject == DecisionSubject.CRITERIA)
@@ -191,7 +197,7 @@ def cycle_page(session: Session, code: str, *, now: dt.datetime, working_days: W
         calendar=_calendar(session, cycle),
         decisions=decision_views(list(criteria), skipped_steps),
         open_steps=tuple(step_view(session, step, "TH", now=now, working_days=working_days) for step in waiting),
-        units=tuple(UnitOfPage(unit.unit, _title(unit), unit.level) for unit in units),
+        units=tuple(UnitOfPage(unit.unit, _title(unit), unit.level, plan_state) for unit, plan_state in units),
         batch_number=cycle.bundle,
     )
 

@@ -17,11 +17,11 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import CalendarPeriod, end_of, period_due_moment, read_calendar
 from workflows.core.hooks import Hook
 from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.errors import CalendarNotBinding, CalendarRefused, DateUnchanged
+from workflows.plans.errors import CalendarNotBinding, CalendarRefused, CancelledPlanRescheduled, DateUnchanged
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
 from workflows.plans.rules.steps import calendar_steps_for
 from workflows.plans.schedule.cycles import find_cycle_due
-from workflows.plans.states import CycleState, StepState
+from workflows.plans.states import CycleState, DocumentState, StepState
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
 
@@ -77,6 +77,11 @@ DATE_REISSUED: Final = Hook[Callable[[Session, ReissuedDate, dt.datetime], None]
 def why_not_reschedule(cycle: Cycle) -> CalendarNotBinding | None:
     """Return why the dates of a cycle cannot be rescheduled now, or None if they can."""
     return None if cycle.state == CycleState.ISSUED else CalendarNotBinding(cycle=cycle.code)
+
+
+def why_not_reschedule_plan(plan_state: str | None) -> CancelledPlanRescheduled | None:
+    """Return why a unit whose plan has this state cannot get a date of its own, or None if it can."""
+    return CancelledPlanRescheduled() if plan_state == DocumentState.CANCELLED else None
 
 
 def find_following_tasks(session: Session, cycle: Cycle, step: str, unit: str = "") -> list[FollowingTask]:

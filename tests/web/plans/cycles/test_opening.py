@@ -15,10 +15,11 @@ from workflows import install
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.appointments import end_appointment
 from workflows.organization.units import units_below
-from workflows.plans.commands import criteria_recorder_groups
+from workflows.plans.commands import criteria_recorder_groups, was_opened_as_announced
 from workflows.plans.errors import YearOutsidePeriod
+from workflows.plans.process.cancellation import cancel_cycle
 from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.schedule.cycles import NewCycle, create_cycle, why_not_open
+from workflows.plans.schedule.cycles import NewCycle, create_cycle, get_cycle, why_not_open
 from workflows.plans.states import CycleKind
 
 
@@ -78,6 +79,8 @@ def test_a_cycle_is_opened_after_it_was_told_what_will_happen(product: Product) 
     again = browser.post("/cycles/new", new_cycle(act="open"))
     assert again.status_code == 422
     assert "มีรอบประเภทนี้ของปีงบประมาณนี้แล้ว" in again.text
+    with product.engine.reading() as read:
+        assert was_opened_as_announced(read, get_cycle(read.session, "FY2572-REV")) is False
 
 
 @pytest.mark.parametrize(
@@ -116,6 +119,9 @@ def test_a_cycle_whose_criteria_are_announced_begins_its_plans_with_one_task(pro
     product.act("FY2572-REV", "adopt_criteria", {**letter, "calendar": usual_calendar(today)})
 
     assert product.open("FY2572-REV/TH-52") == ["decide_review"]
+    with product.engine.unit_of_work(product.holder(NESDC).actor) as uow:
+        cancel_cycle(uow, "FY2572-REV", "เปิดผิดปี")
+    assert 'value="announced" checked' in browser.get("/cycles/new?from=FY2572-REV").text
 
 
 def test_where_the_national_desk_is_empty_the_provinces_record_what_is_announced(product: Product) -> None:
@@ -172,7 +178,15 @@ def test_a_revision_lies_within_the_period_of_its_plan(product: Product, year: i
 
 
 def test_a_revision_outside_its_period_is_refused_at_its_year(product: Product) -> None:
-    refused = desk(product).post("/cycles/new", new_cycle(act="open") | {"v:fiscal_year": "2572", "v:plan_to": "2571"})
+    browser = desk(product)
+    typed = new_cycle(act="open") | {"v:fiscal_year": "2572", "v:plan_to": "2571"}
+
+    refused = browser.post("/cycles/new", typed)
 
     assert refused.status_code == 422
     assert "แผนที่จะทบทวนครอบคลุม พ.ศ. 2571–2571" in refused.text
+    browser.post("/preferences/language", {"language": "en"})
+    assert (
+        "covers 2028–2029 (B.E. 2571–2572)."
+        in browser.post("/cycles/new", typed | {"v:fiscal_year": "2577", "v:plan_to": "2572"}).text
+    )

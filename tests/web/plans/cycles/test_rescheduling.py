@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import re
 from html import unescape
 
@@ -11,8 +12,11 @@ from lxml import html
 from engine import SYSTEM
 from tests.support.deadlines.calendar_forms import REISSUE, shown_effects, wanted
 from tests.support.pages.form_users import text_at_xpath
-from tests.support.product import Product
+from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import CYCLE, cell, desk
+from workflows.plans.commands import reissue_due
+from workflows.plans.errors import CancelledPlanRescheduled
+from workflows.plans.process.cancellation import cancel_plan
 from workflows.plans.schedule.cycles import close as close_cycle
 from workflows.plans.schedule.cycles import get_cycle
 
@@ -57,6 +61,14 @@ def test_one_unit_may_get_its_own_date(product: Product) -> None:
     assert product.task(f"{CYCLE}/TH-52", "work_plan").due_at != before
     neighbour = product.browser("demo-th51-planner").get(f"/cycles/{CYCLE}/calendar").text
     assert "เฉพาะจังหวัดลำปาง" not in neighbour
+
+    manager = product.holder(NESDC).actor
+    with product.engine.unit_of_work(manager) as uow:
+        cancel_plan(uow, f"{CYCLE}/TH-52", "เปิดผิดปี")
+    offered = html.fromstring(browser.get(REISSUE).text).xpath("//*[@name='v:unit']/descendant-or-self::*/@value")
+    assert ("TH-50" in offered, "TH-52" in offered) == (True, False)
+    with pytest.raises(CancelledPlanRescheduled), product.engine.unit_of_work(manager) as uow:
+        reissue_due(uow, CYCLE, step="work_plan", due=dt.date(2026, 4, 1), reason="ก", order_ref="ข", unit="TH-52")
 
 
 @pytest.mark.parametrize(
