@@ -157,10 +157,11 @@ class TaskRemoval(StrEnum):
 
 
 class RequestChange(StrEnum):
-    """What happened to a request after the recipient had agreed to it."""
+    """What happened to a request after the recipient had agreed to it, or had asked to have it back."""
 
     ASKED_BACK = "asked_back"  # its sender wants to change it
     KEPT = "kept"  # its sender no longer wants to change it
+    NOT_GIVEN_BACK = "not_given_back"  # it was approved although its sender wanted to change it
     RETURNED = "returned"  # it went back for changes
     RESTORED = "restored"  # its return was withdrawn
     CORRECTED = "corrected"  # it got a correction note

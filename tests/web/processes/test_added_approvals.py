@@ -2,6 +2,7 @@
 
 import datetime as dt
 import json
+import re
 from decimal import Decimal
 from types import SimpleNamespace
 
@@ -28,6 +29,7 @@ from workflows.organization.directory.position_holders import CachedPositions, O
 from workflows.organization.directory.vacancies import units_with_too_few_people
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from workflows.organization.positions.appointments import appoint
+from workflows.organization.safeguards.excluded_people import excluded_people
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.official_letters.added_fields import format_answer, require_known_added_fields
 from workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
@@ -202,8 +204,10 @@ def test_a_request_for_the_work_is_shown_before_and_after_completion(product):
     planner = browser(product, PLANNER)
     planner.post(f"/conversations/{task.id}/return-request", {"text": "ยอดผิด"})
 
-    assert "data-asked-back" in browser(product, HEAD).get(f"/tasks/{task.id}").text
-    answer(product, task)
+    checking = browser(product, HEAD).post(f"/tasks/{task.id}/complete", {"v:outcome": "approve", "check_answers": "1"})
+    assert (checking.status_code, "data-asked-back" in checking.text, "ยอดผิด" in checking.text) == (200, True, True)
+    answer(product, task, confirms=True)
+    assert changes_told(product, PLANNER, task) == ["not_given_back"]
     assert "data-return-lapsed" in planner.get(f"/conversations/{task.id}").text
 
 
@@ -250,6 +254,7 @@ def test_a_changed_request_goes_back_by_the_return_path_and_is_approved_again(pr
     assert changes_told(product, HEAD, first) == ["returned", "asked_back"]
     assert "ไม่นับ" in browser(product, HEAD).get("/notifications").text
     (again,) = product.engine.tasks(instance_id=first.instance_id)
+    assert "ไม่นับแล้ว" in planner.get(f"/tasks/{again.id}?detail=all").text
     assert [task.candidate_groups for task in answer(product, again)] == [(HEAD,), (GOVERNOR,)]
 
 
@@ -298,8 +303,9 @@ def test_a_request_for_the_work_follows_the_case_to_the_next_approver_and_can_be
     planner, next_approver = browser(product, PLANNER), browser(product, "central_team@TH")
     planner.post(f"/corrections/completed_task/{sent.id}", {"correction": "ยอดที่ถูกคือ 520,000"})
 
-    (second,) = answer(product, first)
+    (second,) = answer(product, first, confirms=True)
 
+    assert "520,000" in planner.get(f"/tasks/{sent.id}").text
     assert "data-asked-back" in next_approver.get(f"/tasks/{second.id}").text
     assert "data-return-lapsed" not in planner.get(f"/conversations/{first.id}").text
     assert f"/tasks/{first.id}/take-back" in browser(product, "nesdc@TH").get(f"/tasks/{first.id}").text
@@ -330,6 +336,37 @@ def test_a_return_to_a_later_step_leaves_the_request_and_its_agreement_alone(pro
     planner.post(f"/corrections/completed_task/{sent.id}", {"correction": "ยอดผิด"})
 
     assert changes_told(product, "nesdc@TH", first) == ["corrected"]
+
+
+def test_an_approver_reads_the_start_of_a_long_request_in_order_and_sees_what_is_missing(product):
+    fields = [{"type": "textarea", "key": key, "label": key.upper()} for key in ("why", "amount", "comment")]
+    product.engine.deploy(
+        files("long", PLANNER, [HEAD]) | {"ask.form": json.dumps({"id": "ask", "components": fields}).encode()}
+    )
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        case = start_case(uow, NewCase("long", "long", "TH-52"))
+    (sent,) = product.engine.tasks(instance_id=case.id)
+    browser(product, PLANNER).post(f"/tasks/{sent.id}/complete", {"v:why": "ก" * 800})
+    (task,) = product.engine.tasks(instance_id=case.id)
+
+    above_buttons = browser(product, HEAD).get(f"/tasks/{task.id}").text.partition('value="approve"')[0]
+
+    assert re.findall(r"([A-Z]+): <strong>(.{1,7})", above_buttons) == [("WHY", "ก" * 7), ("AMOUNT", "ไม่ระบุ")]
+
+
+def test_a_requester_stays_excluded_when_a_colleague_sends_the_request_again(product):
+    (first,) = request(product, "resent", PLANNER, [HEAD])
+    (sent,) = product.engine.tasks(instance_id=first.instance_id, state="completed")
+    colleague_id = product.holder("deputy_governor@TH-52").actor.id
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        appoint(uow.session, colleague_id, PLANNER, start=uow.now, actor=SYSTEM, now=uow.now)
+    colleague = product.browser(colleague_id, PLANNER)
+    assert colleague.post(f"/tasks/{sent.id}/take-back").status_code == 303
+    assert colleague.post(f"/tasks/{sent.id}/complete", {"v:comment": "95,000"}).status_code == 303
+
+    with product.engine.reading() as read:
+        (task,) = read.tasks.open_in(sent.instance_id, limit=2)
+        assert set(excluded_people(read.session, task)) == {sent.completed_by, colleague_id}
 
 
 def test_a_change_at_the_end_of_a_long_answer_is_shown():

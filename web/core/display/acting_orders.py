@@ -110,8 +110,8 @@ def no_signer_message(task: str, position: str, *, has_excluded: bool = False) -
             )
         )
     message = _(
-        "“%(task)s” is waiting for %(position)s, and nobody at work may sign it: they are away, or have written the "
-        "plan.",
+        "“%(task)s” is waiting for %(position)s, and nobody at work may sign it: they are away, or have taken part "
+        "in the work.",
         task=task,
         position=position,
     )

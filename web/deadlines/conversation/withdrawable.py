@@ -12,15 +12,16 @@ from web.core.composition import Reading
 from web.core.withdrawals.kinds import Entry, Withdrawable
 from web.deadlines.conversation.entries import describe_notes
 from workflows.deadlines.conversation.commands import withdraw_note
-from workflows.deadlines.conversation.models import ENTRY_KIND
+from workflows.deadlines.conversation.models import ENTRY_KIND, NoteKind
 from workflows.deadlines.conversation.queries import readable_note
 
 
 def _load_note(read: Reading, note_id: int) -> Entry:
     task, note = readable_note(read, note_id, current_user.person_id, current_user.actor.groups)
     (shown,) = describe_notes(read, task, [note])
+    is_return_request = note.kind == NoteKind.RETURN_REQUEST and note.awaits_answer
     return Entry(
-        action=_("Withdraw this note"),
+        action=_("Withdraw the request to have it back") if is_return_request else _("Withdraw this note"),
         name=" · ".join([shown.text, *(name for _file, name in shown.files)]),
         url=url_for("conversation.note", note_id=note.answers_id or note_id),
         done=_("The note has been withdrawn."),

@@ -30,6 +30,9 @@ _REMOVAL_TEXTS: Final[Mapping[str, LazyString]] = {
     TaskRemoval.RELEASED: _l("%(task)s was released to its group. Claim it again if you want to continue."),
     RequestChange.ASKED_BACK: _l("You agreed at %(task)s, and the sender has now asked to have the request back."),
     RequestChange.KEPT: _l("The sender no longer asks to have the request back, so your agreement at %(task)s stands."),
+    RequestChange.NOT_GIVEN_BACK: _l(
+        "You asked to have %(task)s back, but it was approved as you sent it. You can still add a correction."
+    ),
     RequestChange.RETURNED: _l(
         "You agreed at %(task)s, but the request has gone back for changes, so your agreement no longer counts."
     ),

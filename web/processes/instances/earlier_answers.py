@@ -32,10 +32,10 @@ from web.processes.text.expressions.instance_data import (
     format_known_value,
     known_values_of_bundle,
 )
-from web.processes.text.expressions.known_values import KnownValues
+from web.processes.text.expressions.known_values import KnownValue, KnownValues
 from web.processes.text.repairs import describe_applied_repair
 from workflows.core.form_values import mapping
-from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
 from workflows.deadlines.conversation.form_files import is_file_answer
 from workflows.organization.custom_cases import is_multi_instance_step
 from workflows.organization.safeguards.excluded_people import has_rounds, round_task_ids
@@ -46,11 +46,13 @@ from workflows.processes.decision_tasks import SHIPPED_DECISIONS
 from workflows.processes.deploy_rules.lost_results import answers_in
 from workflows.processes.deploy_rules.paths import ProcessGraph
 from workflows.processes.rounds import is_decision, runs_side_by_side
+from workflows.processes.tasks.return_paths import repeats_after_return
 
 MAX_ENTRIES_SHOWN: Final = 50
 _CONTEXT_LENGTH: Final = 25  # the characters that are shown before a change
 _TASK_COMPLETED = "task_completed"
 _REPAIRED = "instance_repaired"
+_COMMENT: Final = "comment"  # the optional remarks that every form of the step dialog has
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,11 +91,10 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
     A planning process to which the office has added no step has none, because the plan's panels show its records.
     """
     person = current_user.person_id
-    if not (task.is_offered_to(person, current_user.actor.groups) or person in (task.assignee, task.completed_by)):
-        return None
-    process = read.deployments.process(task.definition_id)
+    may_read = task.is_offered_to(person, current_user.actor.groups) or person in (task.assignee, task.completed_by)
     is_plan = task.process_id in PLANNING_CYCLE_PROCESSES
-    if is_plan and not added_steps(process):
+    process = read.deployments.process(task.definition_id)
+    if not may_read or (is_plan and not added_steps(process)):
         return None
     kinds = (_TASK_COMPLETED,) if is_plan else (_TASK_COMPLETED, _REPAIRED)
     history = read.history.latest(task.instance_id, limit=MAX_ENTRIES_SHOWN + 1, kinds=kinds)
@@ -107,9 +108,12 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
     names = element_names(process)
     latest_task_ids = _latest_task_ids(read, process, history, shown)
     first_of_work = _start_of_work(process, task, earlier) if is_plan else 0
+    last = shown[0]
+    is_returned = last.seq == earlier[0].seq and last.details.get("outcome") == "return"
     sections = Sections()
     for entry in reversed(shown):
-        step = _describe_entry(entry, people.at(entry.actor, entry.at), names, known_values)
+        is_request = task.process_id not in SHIPPED and not is_decision(entry)
+        step = _describe_entry(entry, people.at(entry.actor, entry.at), names, known_values, shows_gaps=is_request)
         if not step.data.lines:
             continue
         current_ids = latest_task_ids.get(entry.element_id) if entry.kind == _TASK_COMPLETED else None
@@ -117,17 +121,18 @@ def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
             sections.replaced.append(replace(step, round_label=_("replaced since")))
         elif current_ids and (entry.element_id == task.element_id or _is_outdated_decision(process, entry, earlier)):
             sections.previous_round.append(replace(step, round_label=_("previous round")))
+        elif is_returned and _is_voided_by(process, entry, last):
+            sections.previous_round.append(replace(step, round_label=_("no longer counts")))
         else:
             (sections.older if entry.seq < first_of_work else sections.current).append(step)
     if sections == Sections():
         return None
-    last = shown[0]
-    is_returned = last.seq == earlier[0].seq and last.details.get("outcome") == "return"
     context = {
         "sections": sections,
         "changes": list(_changed_answers(process, task, shown, known_values)),
         "is_cut": len(history) > MAX_ENTRIES_SHOWN,
         "is_returned": is_returned,
+        "is_own_process": task.process_id not in SHIPPED,
     }
     title = _("Answers from earlier steps")
     if is_returned:
@@ -213,7 +218,7 @@ def _latest_task_ids(
 
 
 def _describe_entry(
-    entry: HistoryEntry, actor_name: str, names: Mapping[str, str], known_values: KnownValues
+    entry: HistoryEntry, actor_name: str, names: Mapping[str, str], known_values: KnownValues, *, shows_gaps: bool
 ) -> EarlierStep:
     if entry.kind == _REPAIRED:
         describe_value = InstanceValues(known_values.of_all_steps(), {}).describe
@@ -223,13 +228,26 @@ def _describe_entry(
             LabelledValue(_("Reason"), [str(entry.details.get("reason") or "–")]),
         ]
     else:
-        # Files have their own line on the task page.
-        answers = mapping(entry.details["variables"])
-        typed = {key: answer for key, answer in answers.items() if not is_file_answer(answer)}
         title = names.get(entry.element_id or "", "")
-        lines = describe_instance_data(typed, known_values.results_of_step(entry.element_id)).lines
+        fields = known_values.results_of_step(entry.element_id)
+        lines = _describe_answers(mapping(entry.details["variables"]), fields, shows_gaps=shows_gaps)
     task_id = str(entry.details.get("task", ""))
     return EarlierStep(title, actor_name, entry.at, DescribedData(lines, ()), task_id=task_id)
+
+
+def _describe_answers(
+    answers: Mapping[str, object], fields: Sequence[KnownValue], *, shows_gaps: bool
+) -> Sequence[LabelledValue]:
+    """Return a step's answers in the order of its form, without the files, which have their own line on the page.
+
+    With `shows_gaps`, an empty answer is listed too, because an approver must notice that an amount is missing.
+    """
+    typed: dict[str, object] = {}
+    for key in dict.fromkeys(known.name.partition(".")[0] for known in fields):
+        if key in answers and not is_file_answer(answers[key]):
+            is_gap = shows_gaps and key != _COMMENT and answers[key] in (None, "", [])
+            typed[key] = _("not given") if is_gap else answers[key]
+    return describe_instance_data(typed, fields).lines
 
 
 def _changed_answers(
@@ -276,6 +294,13 @@ def _is_outdated_decision(process: Process, entry: HistoryEntry, entries: Sequen
     while following := {flow.target for flow in flows if flow.source in reached} - reached - later_steps:
         reached |= following
     return entry.element_id in process.elements and entry.element_id not in reached
+
+
+def _is_voided_by(process: Process, entry: HistoryEntry, return_entry: HistoryEntry) -> bool:
+    """Return whether an entry is an agreement in an office's own process that a return makes necessary again."""
+    if process.id in SHIPPED or entry is return_entry or not is_decision(entry):
+        return False
+    return repeats_after_return(process, return_entry.element_id or "", entry.element_id or "")
 
 
 def _shipped_fields(process: Process, step_id: str, answers: Mapping[str, object]) -> frozenset[str]:

@@ -35,6 +35,8 @@ from web.processes.tasks.assignees import describe_task_holders
 from web.processes.tasks.page_sections.recorded_decisions import decisions_recorded_by
 from workflows.core.errors import DomainError
 from workflows.data.permissions import DataAccess
+from workflows.deadlines.conversation.models import ENTRY_KIND
+from workflows.deadlines.conversation.queries import unanswered_return_requests
 from workflows.deadlines.conversation.return_requests import find_holding_tasks, why_not_ask_approvers
 from workflows.plans.content.ownership.assigned_parts import PROPOSE
 from workflows.plans.data_requests.queries import request_of_task
@@ -128,16 +130,24 @@ def _describe_special_case(read: Reading, task: Task, error: EngineError | Domai
     if isinstance(error, NotAuthorized):
         return Refusal(_describe_missing_permission(read, task))
     if open_approvals_of(read, task) and why_not_ask_approvers(read, task, current_user.actor) is None:
-        reason = _("This request is with its approvers, and only they can give it back now.")
-        url = url_for("corrections.add", original_kind=OriginalKind.TASK, original_key=task.id)
-        return Refusal(
-            str(REASONS["instance_suspended"]) if state is InstanceState.SUSPENDED else reason,
-            [(_("Ask to have it back"), url)],
-        )
+        refusal = _describe_open_approval(read, task)
+        is_paused = state is InstanceState.SUSPENDED
+        return Refusal(str(REASONS["instance_suspended"]), refusal.links) if is_paused else refusal
     if url := _submission_url(read, task):
         advice = _("To change these proposals, withdraw the submission. Once the collection has closed, ask a planner.")
         return Refusal(advice, [(_("Withdraw the submission"), url)])
     return None
+
+
+def _describe_open_approval(read: Reading, request: Task) -> Refusal:
+    """Offer to ask for a request back, or to stop asking if the user has already done so."""
+    unanswered = unanswered_return_requests(read.session, request.instance_id)
+    if asked := next((note for note in reversed(unanswered) if note.author == current_user.person_id), None):
+        reason = _("You have asked the approvers to give this request back: “%(text)s”", text=asked.text)
+        return Refusal(reason, [(_("Withdraw the request to have it back"), take_back_url(ENTRY_KIND, asked.id))])
+    url = url_for("corrections.add", original_kind=OriginalKind.TASK, original_key=request.id)
+    reason = _("This request is with its approvers, and only they can give it back now.")
+    return Refusal(reason, [(_("Ask to have it back"), url)])
 
 
 def _is_removable(error: EngineError | DomainError) -> bool:

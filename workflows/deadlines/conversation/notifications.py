@@ -94,6 +94,8 @@ def _concerned_people(uow: UnitOfWork, task: Task, note: CaseNote) -> list[Holde
         .limit(1)
     )
     named = [task.assignee] if task.assignee else task.candidate_users
-    people = {*named, *session.scalars(writers), *session.scalars(sender)}
+    # A request to have work back asks nothing of the person who did the previous task.
+    senders = () if note.kind == NoteKind.RETURN_REQUEST else session.scalars(sender)
+    people = {*named, *session.scalars(writers), *senders}
     candidates = [] if task.assignee else holders_of_any(session, task.candidate_groups, uow.now)
     return [*candidates, *capacities_of_any(session, people, uow.now)]

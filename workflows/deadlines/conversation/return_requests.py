@@ -13,18 +13,21 @@ from sqlalchemy import select
 
 from engine import SYSTEM, Actor, EngineError, NotAuthorized, Task, UnitOfWork
 from workflows.core.errors import DomainError
+from workflows.core.process_ids import SHIPPED
 from workflows.deadlines.conversation.commands import checked_text, lock_conversation, save_note, settle_note
 from workflows.deadlines.conversation.errors import ConversationClosed, NoteNotFound
 from workflows.deadlines.conversation.models import CaseNote, NoteKind
 from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASK_SIDE, TASKS, Participant, office_of
 from workflows.deadlines.conversation.queries import task_notes, unanswered_return_requests
-from workflows.notifications.kinds import RequestChange
-from workflows.organization.positions.capacities import Directory
+from workflows.notifications.kinds import MessageKind, RequestChange
+from workflows.notifications.messages import Notice, notify
+from workflows.organization.positions.capacities import Directory, split_capacity
 from workflows.plans.process.completion import Submission, complete_task, why_not_complete
 from workflows.plans.process.correction_notes.errors import OriginalNotFound
 from workflows.plans.process.correction_notes.originals import correctable_original
 from workflows.plans.process.take_back import take_back_task, try_take_back, why_not_take_back
 from workflows.plans.rules.correction_notes import OriginalKind
+from workflows.processes.step_edits.templates import REFUSAL_OUTCOME
 from workflows.processes.tasks.approvals import RETURN, open_approvals_of, return_answers, takes_return_path
 from workflows.processes.tasks.approvers import notify_approvers
 
@@ -139,6 +142,13 @@ def give_back(uow: UnitOfWork, task_id: str, request_id: int) -> None:
     save_note(uow, uow.tasks.get(sent_id or task.id), note)
 
 
+def is_asked_back(read: UnitOfWork, task: Task) -> bool:
+    """Return whether somebody waits for an open task of an office's own process to give their work back."""
+    if task.process_id in SHIPPED:
+        return False
+    return any(note.task_id == int(task.id) for note in unanswered_return_requests(read.session, task.instance_id))
+
+
 def pass_on_return_requests(uow: UnitOfWork, decided: Task, outcome: str) -> None:
     """Settle a case's open requests if an approval has returned the work, or else repeat them to the next approvals."""
     unanswered = unanswered_return_requests(uow.session, decided.instance_id)
@@ -148,8 +158,12 @@ def pass_on_return_requests(uow: UnitOfWork, decided: Task, outcome: str) -> Non
         return
     request = next((note for note in unanswered if note.task_id == int(decided.id)), None)
     sent_id = _sent_task_id(uow, decided, request.author) if request else ""
-    approvals = open_approvals_of(uow, uow.tasks.get(sent_id)) if sent_id else []
-    if request is None or not approvals:
+    if request is None or not sent_id:
+        return
+    approvals = open_approvals_of(uow, uow.tasks.get(sent_id))
+    if not approvals:
+        if outcome != REFUSAL_OUTCOME:
+            _tell_of_decision(uow, uow.tasks.get(sent_id), request)
         return
     settle_note(uow, decided, request)
     asked_task_ids = {note.task_id for note in unanswered}
@@ -157,6 +171,22 @@ def pass_on_return_requests(uow: UnitOfWork, decided: Task, outcome: str) -> Non
         for approval in approvals:
             if int(approval.id) not in asked_task_ids:
                 save_note(uow, approval, _new_request(request.text, request.side, request.shared_with or TASK_SIDE))
+
+
+def _tell_of_decision(uow: UnitOfWork, sent: Task, request: CaseNote) -> None:
+    """Tell a person that the last approver has agreed to their request instead of giving it back."""
+    facts = {
+        "task_id": sent.id,
+        "name": sent.name,
+        "process_id": sent.process_id,
+        "business_key": sent.business_key,
+        "group": split_capacity(request.capacity)[0],
+        "how": RequestChange.NOT_GIVEN_BACK,
+    }
+    notice = Notice(
+        person_id=request.author, kind=MessageKind.TAKEN_BACK, key=f"kept:{request.id}", facts=facts, urgent=True
+    )
+    notify(uow.session, [notice], now=uow.now)
 
 
 def _new_request(text: str, side: str, shared_with: str) -> CaseNote:

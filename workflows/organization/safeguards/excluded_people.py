@@ -56,7 +56,8 @@ def has_exclusions(element: Element | None) -> bool:
 def excluded_people(session: Session, task: Task) -> Mapping[str, Exclusion]:
     """Return who may not do a task in any position. An ordinary task costs no query.
 
-    A requester of any earlier round stays excluded. If another system completed a task, its assignee counts too.
+    A requester of any earlier round stays excluded, even if a colleague has withdrawn their request and sent it again.
+    If another system completed a task, its assignee counts too.
     Holding one task of a round excludes a person from the others, so that nobody keeps work that they cannot finish.
     """
     element = engine.element_of(session, task)
@@ -73,7 +74,8 @@ def excluded_people(session: Session, task: Task) -> Mapping[str, Exclusion]:
             people |= dict.fromkeys(performers, Exclusion.REQUESTER)
         elif str(other.id) in others and (is_completed or is_held):
             people = dict.fromkeys(performers, Exclusion.SAME_ROUND) | people
-    return people
+    other_steps = (step for step in requests if step != element.id)
+    return people | dict.fromkeys(_senders_at(session, task.instance_id, *other_steps), Exclusion.REQUESTER)
 
 
 def round_task_ids(session: Session, task: Task) -> list[str]:
@@ -92,3 +94,15 @@ def _tasks_at(session: Session, instance_id: str, *element_ids: str) -> Sequence
     tasks = EngineTables.tasks
     query = select(tasks).where(tasks.c.instance_id == int(instance_id), tasks.c.element_id.in_(element_ids))
     return session.connection().execute(query.order_by(tasks.c.id)).all()
+
+
+@once_per_reading
+def _senders_at(session: Session, instance_id: str, *element_ids: str) -> Sequence[str]:
+    """Return everybody who has ever completed one of these steps. A reopened task no longer says so itself."""
+    history = EngineTables.history
+    completions = select(history.c.actor).where(
+        history.c.instance_id == int(instance_id),
+        history.c.kind == "task_completed",
+        history.c.element_id.in_(element_ids),
+    )
+    return session.connection().scalars(completions).all() if element_ids else ()

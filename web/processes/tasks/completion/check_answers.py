@@ -25,10 +25,12 @@ from web.processes.tasks.completion.submitted_form import SubmittedForm
 from web.processes.tasks.page import TaskPageView
 from web.processes.tasks.page_sections.answers import describe_form_answers
 from web.processes.tasks.submission import TaskSubmission
+from workflows.deadlines.conversation.return_requests import is_asked_back
 from workflows.plans.process.action_preview import Effects, SideEffectKind, collect_side_effects
 from workflows.plans.process.completion import Completion, complete_task
 from workflows.plans.process.irreversible_steps import is_irreversible, opens_work_for_others
 from workflows.processes.claiming import claim_for_work
+from workflows.processes.tasks.approvals import RETURN
 
 
 def complete_if_confirmed(submitted: SubmittedForm) -> tuple[Completion, Effects]:
@@ -46,16 +48,16 @@ def complete_if_confirmed(submitted: SubmittedForm) -> tuple[Completion, Effects
         if task.assignee != uow.actor.id and sent.is_from_page:
             with suppress(TaskNotActive):  # Completing the task tells a repeated submission from a late one.
                 claim_for_work(uow, task.id)
+        # The request may have arrived after the page was opened, and the confirmation page shows it.
+        ignores_request = sent.is_from_page and submission.outcome != RETURN and is_asked_back(uow, task)
         first_event_index = len(uow.happened)
         completion = complete_task(uow, task, submission)
         if not completion.is_new:
             return completion, Effects()
         effects = collect_side_effects(uow, first_event_index=first_event_index)
         effects = replace(effects, can_be_taken_back=completion.is_reversible)
-        is_unconfirmed = (
-            _needs_confirmation(uow, task, submission.outcome, effects) and effects.mark != confirmed_mark()
-        )
-        if is_unconfirmed or submitted.questions.are_open:
+        must_confirm = ignores_request or _needs_confirmation(uow, task, submission.outcome, effects)
+        if (must_confirm and effects.mark != confirmed_mark()) or submitted.questions.are_open:
             raise ConfirmationNeeded(effects)
         return completion, effects
 
