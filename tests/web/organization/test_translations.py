@@ -67,10 +67,16 @@ def test_every_shipped_text_has_a_translation_with_the_same_formulas(drafting):
             "Regional review: North, Nan development plan and others (3 plans)",
         ),
         ("ผู้ว่าราชการจังหวัดลำพูน", "Governor of Lamphun"),
+        ("ชดเชยวันปิยมหาราช", "Substitute for Chulalongkorn Day"),
         ("แผนพัฒนาหมู่บ้านของเรา", None),
+        ("หัวหน้าสำนักงานเห็นชอบ", None),
+        ("หัวหน้าสำรวจ", None),
+        ("สำนักงานจังหวัดประกาศ", None),
+        ("กลั่นกรองร่าง", None),
+        ("ชดเชยงานอื่น", None),
     ],
 )
-def test_a_generated_name_is_translated_only_if_all_its_parts_are_known(thai, english):
+def test_a_generated_name_is_translated_only_if_all_its_parts_are_known_and_of_the_right_kind(thai, english):
     assert SHIPPED_CATALOGUE.find(thai) == english
 
 

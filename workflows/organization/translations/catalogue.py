@@ -15,7 +15,17 @@ from workflows.organization.roles import ROLES
 
 _THAI: Final = re.compile("[\u0e01-\u0e2e]")
 _PLACEHOLDER: Final = re.compile(r"\\\{(([a-z]+)\d?)\\\}")
-_MATCHES: Final = {"name": ".+?", "word": r"\S+", "number": r"\d+", "year": r"\d+", "text": ".+"}
+# A user's text can start with the words of a pattern, so a placeholder accepts only names of its own kind. `name`
+# accepts any known text, and suits only patterns that set it apart. A plan's title starts with "development plan".
+_MATCHES: Final = {
+    "name": ".+?",
+    "place": ".+?",
+    "holiday": ".+?",
+    "plan": "แผนพัฒนา.+?",
+    "number": r"\d+",
+    "year": r"\d+",
+    "text": ".+",
+}
 _MAX_GENERATED_LENGTH: Final = 400
 
 
@@ -72,7 +82,11 @@ def _generated(key: str, *, common_era: bool) -> str | None:
 
 
 def _translate_part(placeholder: str, part: str, *, common_era: bool) -> str | None:
-    if placeholder.startswith(("name", "word")):
+    if placeholder.startswith("place"):
+        return _places().get(part)
+    if placeholder.startswith("holiday"):
+        return _holidays().get(part)
+    if placeholder.startswith(("name", "plan")):
         return _shipped(part, common_era=common_era)
     return str(to_common_year(int(part))) if common_era and placeholder.startswith("year") else part
 
@@ -80,16 +94,26 @@ def _translate_part(placeholder: str, part: str, *, common_era: bool) -> str | N
 @cache
 def _names() -> dict[str, str]:
     names = {role.name_th: role.name_en for role in ROLES.values()}
-    names |= {area.name_th: area.name_en for area in (*regions().values(), *clusters().values())}
+    return names | _places() | _holidays() | _read("planning") | _read("processes")
+
+
+@cache
+def _places() -> dict[str, str]:
+    names = {area.name_th: area.name_en for area in (*regions().values(), *clusters().values())}
     for province in provinces().values():
         names[province.name_th] = names[f"จังหวัด{province.name_th}"] = province.name_en
-    return names | _read("holidays") | _read("planning") | _read("processes")
+    return names
+
+
+@cache
+def _holidays() -> dict[str, str]:
+    return _read("holidays")
 
 
 @cache
 def _patterns() -> list[tuple[re.Pattern[str], str]]:
     titles = {
-        role.title_th.replace("{unit}", "{name}"): role.title_en.replace("{unit}", "{name}")
+        role.title_th.replace("{unit}", "{place}"): role.title_en.replace("{unit}", "{place}")
         for role in ROLES.values()
         if has_thai(role.title_th)
     }
