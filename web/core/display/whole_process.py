@@ -36,6 +36,7 @@ class StepCard:
     url: str = ""
     state: str = ""  # "added", "changed" or "removed" in a draft, and "done", "current" or "late" in a plan
     notes: list[Note] = field(default_factory=list)
+    guard: str = ""  # the condition that was set in the step dialog, in words
 
     @property
     def condition(self) -> str:

@@ -14,6 +14,7 @@ from web.core.display.whole_process import Note, ProcessMap, StageColumn, StepCa
 from web.core.text.formatting import short_date
 from web.core.text.labels import word_of
 from web.plans.plan_page.process_instances import PlanInstanceView
+from web.processes.text.step_conditions import name_conditions
 from workflows.plans.queries.path import StageState
 from workflows.plans.states import StepState
 from workflows.processes.stages.marks import overview_code
@@ -34,6 +35,7 @@ def plan_process_map(
     """Return the map of a plan's process. `instances` are the plan's own, then those that it called, newest first."""
     newest = {instance.process.id: instance for instance in reversed(instances)}
     plan_map = process_map(read, instances[0].process, (instance.process for instance in newest.values()))
+    name_conditions(read, plan_map, versions={key: view.definition_id for key, view in newest.items()})
     tasks: dict[tuple[str, str], list[StepView]] = {}
     for task in plan_tasks:
         tasks.setdefault((task.process_id, task.element_id), []).append(task)

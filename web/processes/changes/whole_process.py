@@ -7,12 +7,14 @@ from collections.abc import Sequence
 from engine import Bundle, Process
 from web.core.composition import Reading
 from web.core.display.whole_process import ProcessMap, process_map
+from web.processes.text.step_conditions import name_conditions
 from workflows.processes.whole_process.changes import changed_steps
 
 
 def map_of_draft(read: Reading, process: Process, bundles: Sequence[Bundle]) -> ProcessMap:
     """Return the map of one process of a draft, compared with the version in force if there is one."""
     draft_map = process_map(read, process, (bundle.process for bundle in bundles))
+    name_conditions(read, draft_map, drafted=bundles)
     newest = read.deployments.find(process_id=process.id, limit=1)
     if not newest:
         return draft_map
@@ -22,7 +24,9 @@ def map_of_draft(read: Reading, process: Process, bundles: Sequence[Bundle]) -> 
         if card.step.own_id in changed:
             card.state = "changed" if card.step.own_id in in_force.elements else "added"
     if in_force.elements.keys() - process.elements.keys():
-        _show_removed_steps(draft_map, process_map(read, in_force))
+        earlier_map = process_map(read, in_force)
+        name_conditions(read, earlier_map)
+        _show_removed_steps(draft_map, earlier_map)
     return draft_map
 
 

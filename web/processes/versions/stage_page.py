@@ -20,7 +20,9 @@ from web.core.display.stages import LabelledStage, labelled_stages
 from web.core.display.whole_process import describe_step_condition
 from web.core.pagination import offset_page
 from web.processes.text.instance_rows import INSTANCES_PER_PAGE
+from web.processes.text.step_conditions import describe_guards
 from web.processes.versions.forms import StageQuery
+from workflows.processes.conditional_steps import guards_of
 from workflows.processes.stages.calls import called_processes, sole_call_activity
 
 FILTERS: Final = ("", "late", "stuck")
@@ -68,6 +70,7 @@ class StagePage:
         self.lists_all = query.cases == "all" and not self.step
         if self.only not in FILTERS or (self.step and self.step not in self.shown_diagram.names):
             abort(404)
+        self.step_condition = self._describe_condition(read) if self.step else ""
         self._list_cases(read)
 
     def sole_call(self, stage: LabelledStage) -> str:
@@ -85,12 +88,6 @@ class StagePage:
             "cases": "all" if self.lists_all else None,
         }
         return url_for(endpoint, definition_id=self.main_diagram.definition.id, **(query | changes))
-
-    @property
-    def step_condition(self) -> str:
-        """When the selected step takes place, if the diagram says so in words."""
-        process = self.shown_diagram.process
-        return describe_step_condition(process, process.elements[self.step])
 
     @property
     def tokens(self) -> list[dict[str, object]]:
@@ -144,6 +141,13 @@ class StagePage:
             offset=self.pagination.offset,
         )
         self.rows = case_rows(read, cases, (self.shown_diagram if self.step else self.main_diagram).names)
+
+    def _describe_condition(self, read: Reading) -> str:
+        """Say when the selected step takes place, if the dialog has set that or the diagram says so in words."""
+        process = self.shown_diagram.process
+        if self.step in guards_of(process):
+            return describe_guards(read.deployments.bundle(self.shown_diagram.definition.id)).get(self.step, "")
+        return describe_step_condition(process, process.elements[self.step]) if self.step in process.elements else ""
 
     def _badges(self, element_id: str, count: StepCount) -> list[dict[str, str]]:
         stage = self.stage.code if self.call else self.main_diagram.stage_codes[element_id]

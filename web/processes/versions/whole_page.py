@@ -11,6 +11,7 @@ from flask_babel import ngettext
 from engine import Process, ProcessDefinition, StepCount
 from web.core.composition import Reading
 from web.core.display.whole_process import Note, process_map
+from web.processes.text.step_conditions import name_conditions
 from web.processes.versions.forms import StageQuery
 from workflows.processes.stages import divide_into_stages
 from workflows.processes.stages.marks import declares_stages
@@ -31,6 +32,7 @@ class WholePage:
         self.definition = definition
         process = read.deployments.process(definition.id)
         self.map = process_map(read, process)
+        name_conditions(read, self.map, versions={process.id: definition.id})
         overview = read.standings.overview(definition.id)
         self.total = overview.total()
         stage_of = {key: stage.code for stage in divide_into_stages(process) for key in stage.elements}
