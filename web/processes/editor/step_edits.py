@@ -32,6 +32,7 @@ from web.core.record_forms import Form
 from web.core.text.escalation import current_role_names, load_role_names
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
+from web.processes.drafts.file_pages import read_origin_params
 from web.processes.drafts.step_notes import step_notes
 from web.processes.editor.building_blocks import read_total_before
 from web.processes.editor.diagram_submission import DiagramSubmission, read_submitted_files
@@ -75,6 +76,7 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
         "processes/_step_fields.html",
         choices=choices,
         sentences=describe_step(choices.initial, choices),
+        origin={"draft_id": draft_id, **read_origin_params()},
         new_role=NEW_ROLE,
         operator_label=operator_label,
         value_label=value_label,
@@ -117,14 +119,14 @@ def _preview(draft_id: int, asked: StepRequest) -> Response:
     choices = StepChoices(files, file, asked.step, asked.act)
     form = StepForm(choices, is_preview=True)
     if not form.validate():
-        return jsonify(sentences=[form.first_error[1]])
+        return jsonify(sentences=[form.first_message])
     settings = form.settings()
     sentences = describe_step(settings, choices, form.name_th)
     if NEW_ROLE in settings.roles or not (settings.role or choices.current_assignee) or settings.notice == "":
         return jsonify(sentences=sentences, impact="")
     tried = form.attempt(lambda: _insert_or_change(files, file, asked, replace(settings, name=settings.name or "…")))
     if tried is None:
-        return jsonify(sentences=[form.first_error[1]])
+        return jsonify(sentences=[form.first_message])
     if not settings.name:  # The verdict names the step.
         return jsonify(sentences=sentences, impact="")
     with reading() as read:
@@ -240,10 +242,10 @@ def _insert_or_change(files: Mapping[str, bytes], file: str, asked: StepRequest,
 def _form_error_response(form: StepForm) -> tuple[Response, int]:
     from workflows.processes.step_edits import StepEditRefused
 
-    field, message = form.first_error
+    errors = [{"field": field, "message": message} for field, message in form.input_errors]
     refusal = form.refusal
     code = StepEditRefused.code if refusal is None or isinstance(refusal, StepEditRefused) else refusal.code
-    return jsonify(code=code, field=field, message=message), 422
+    return jsonify(code=code, **errors[0], more_errors=errors[1:]), 422
 
 
 def _error_response(

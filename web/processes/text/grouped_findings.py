@@ -57,10 +57,7 @@ def _first_step_hint(file: str) -> DescribedProblem:
         place="",
         line=None,
         message=_("This process has no steps yet."),
-        remedy=_(
-            "In the diagram, click the start circle and choose “Insert after” to add the first task."
-            " You can propose the process once it has an end."
-        ),
+        remedy=_("In the editor, choose “Add a step” to add the first task."),
         is_hint=True,
     )
 

@@ -21,19 +21,24 @@ FORM = {"note.form": b'{"id": "note", "type": "default", "components": []}'}
 def test_an_empty_canvas_shows_a_hint_until_the_first_step_is_drawn(desk, address, office):
     open_editor(desk, address, new_draft_in_english(desk, address, office, new_diagram("ขอใช้รถ")), view="")
 
-    expect(desk.locator("[data-first-step]")).to_contain_text("click the start circle")
+    expect(desk.locator("[data-first-step]")).to_contain_text("choose “Add a step”")
     expect(desk.locator(".finding, .finding-badge")).to_have_count(0)
     expect(desk.locator("[data-findings-count]")).to_be_hidden()
     assert violations(desk) == []
 
-    desk.locator('[data-canvas] .djs-element[data-element-id="start"]').first.click()
-    desk.get_by_role("button", name="Insert after").click()
-    desk.locator("#step-dialog [name=name]").fill("Ask for a car")
-    desk.locator("#step-dialog").get_by_label("Role", exact=True).select_option(index=2)
+    dialog = desk.locator("#step-dialog")
+    desk.locator(".window-bar").get_by_role("button", name="Add a step").click()
+    expect(dialog).to_have_accessible_name("Add the first step")
+    expect(dialog.locator("[name=kind]")).to_have_value("task")
+    desk.get_by_role("button", name="Insert the step").click()
+    expect(dialog.get_by_role("alert")).to_have_text(["Enter the name of the step.", "Choose a role from the list."])
+    dialog.locator("[name=name]").fill("Ask for a car")
+    dialog.get_by_label("Role", exact=True).select_option(index=2)
     desk.get_by_role("button", name="Insert the step").click()
 
     expect(desk.locator("[data-first-step]")).to_have_count(0)
     expect(desk.locator("[data-problems] > summary")).to_be_visible()
+    expect(desk.locator("[data-problems]")).to_have_attribute("data-problems", "none")
 
 
 def test_open_the_field_reaches_a_due_date_expression_from_another_task(desk, address, product):

@@ -71,7 +71,7 @@ def test_a_legal_review_with_a_new_role_is_proposed_within_12_clicks(desk, addre
     assert len(clicks) <= 12
 
 
-def test_choosing_another_place_keeps_everything_that_was_entered(desk, address, product):
+def test_choosing_another_place_or_pressing_escape_keeps_everything_that_was_entered(desk, address, product):
     admin = product.holder("system_admin@TH").actor
     with product.engine.unit_of_work(admin) as uow:
         draft = uow.drafts.create(bundle("provincial-plan"), base_id=uow.deployments.latest("provincial-plan").id).id
@@ -95,6 +95,18 @@ def test_choosing_another_place_keeps_everything_that_was_entered(desk, address,
     dialog.get_by_label("ตำแหน่งที่แทรก").select_option("after:survey")
 
     expect(dialog.locator("[name=return_to]")).not_to_have_value("amend")
+    assert dialog.locator("form").evaluate(entries) == entered
+    desk.keyboard.press("Escape")
+    expect(dialog).to_be_hidden()
+    desk.locator("[data-open-step=analysis]").click()
+    dialog.locator("[name=name]").fill("วิเคราะห์ใหม่")
+    desk.keyboard.press("Escape")
+    desk.locator("[data-open-step=analysis]").click()
+    expect(dialog).to_be_visible()
+    expect(dialog.locator("[name=name]")).to_have_value("วิเคราะห์ใหม่")
+    dialog.get_by_role("button", name="ยกเลิก").click()
+    desk.locator(".window-bar").get_by_role("button", name="เพิ่มขั้นตอน").click()
+    expect(dialog.get_by_label("ตำแหน่งที่แทรก")).to_have_value("after:survey")
     assert dialog.locator("form").evaluate(entries) == entered
     dialog.get_by_role("button", name="แทรกขั้นตอน").click()
     expect(desk.locator("[data-map-stage=data_returns] [data-state=added]").first).to_be_visible(timeout=20_000)

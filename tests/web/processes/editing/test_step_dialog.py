@@ -71,6 +71,10 @@ def test_a_step_is_described_by_names_before_and_after_it_is_saved(dialog):
     reopened = html.fromstring(dialog.admin.get(f"{dialog.url}/step-edit?act=change&step={step}").json["html"])
 
     assert " ".join(reopened.xpath("//*[@data-step-sentences]/p/text()")) == preview
+    editor = html.fromstring(dialog.admin.get(f"{dialog.url}/edit").text)
+    (condition,) = editor.xpath("//*[@data-map-step=$step]/*[@class='map-note']/text()", step=step)
+    assert condition.partition(": ")[2] in preview
+    assert "100,000,000 บาท" in condition
     for text in (preview, dialog.changes_since(PLAN)):
         for words in ("100,000,000 บาท", "ลำปาง หรือ น่าน", "รองผู้ว่าราชการจังหวัด และ", "ลำปาง: 10 วันทำการ"):
             assert words in text
@@ -129,6 +133,8 @@ def test_bad_input_is_refused_at_its_field_and_changes_nothing(dialog):
     twice = {"only_if.2.subject": UNIT, "only_if.2.operator": "in", "only_if.2.values": "TH-51"}
     assert dialog.send(REVIEW | twice).json["field"] == "only_if.2.values"
     assert dialog.send(REVIEW | {"kind": "notify"}).json["field"] == "notice"
+    both = dialog.send(REVIEW | {"name": "", "due": "0"}).json
+    assert [error["field"] for error in (both, *both["more_errors"])] == ["name", "due"]
     assert dialog.send(REVIEW | {"revision": 99}).status_code == 409
     assert dialog.files() == PLAN
 
@@ -151,6 +157,15 @@ def test_the_english_dialog_shows_the_english_name_and_keeps_the_thai_one(dialog
     assert fields["name"] == "Analyse the area"
     assert dialog.send(fields | {"act": "change", "step": "analysis"}).status_code == 200
     assert dialog.files() == PLAN
+
+
+def test_the_dialog_of_a_step_links_to_its_form(dialog):
+    shown = dialog.admin.get(f"{dialog.url}/step-edit?act=change&step=analysis&editor=1").json["html"]
+
+    (link,) = html.fromstring(shown).xpath("//a/@href")
+
+    assert re.fullmatch(rf"{dialog.url}/form\?form=.+&step=analysis&editor=1", link)
+    assert dialog.admin.get(link).status_code == 200
 
 
 def test_a_moved_task_stays_in_its_lane(dialog):

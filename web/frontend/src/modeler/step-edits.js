@@ -24,7 +24,7 @@ const lacksTotal = (flow) =>
 
 export function startStepEdits({ modeler, place: container, settings, saving }) {
   const result = document.querySelector("[data-step-result]");
-  const { dialog, open: openDialog, readReply, showError } = startStepDialog(settings.file, (fields) => edit(fields));
+  const { dialog, open: openDialog, currentPlace, keepEntries, readReply, showError } = startStepDialog(settings.file, (fields) => edit(fields));
   const replace = startHistory(modeler, saving.changeForms);
   const map = container.querySelector("[data-map]");
   const shapes = modeler.get("elementRegistry");
@@ -56,7 +56,7 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
 
   const open = exclusively(async (request) => {
     const message = await openDialog(request, dialog.open);
-    if (!message) openRequest = request;
+    if (!message) openRequest = currentPlace();
     if (!dialog.open) return showMessage({ message });
     places.show(openRequest);
     const isChange = openRequest.act === "change";
@@ -144,6 +144,7 @@ export function startStepEdits({ modeler, place: container, settings, saving }) 
   dialog.addEventListener("close", () => busy || returnFocus(openRequest.step));
   dialog.querySelector("[data-remove-step]").addEventListener("click", () => remove(shapes.get(openRequest.step)));
   dialog.querySelector("[data-show-step]").addEventListener("click", () => {
+    keepEntries();
     dialog.close();
     showShape(modeler, openRequest.step);
   });

@@ -8,12 +8,13 @@ const { file = "", step = "" } = tools.dataset;
 let revision = tools.dataset.revision ?? "";
 let isSaving = false;
 
-const { open, post, showError } = startStepDialog(file, async (fields) => {
+const { dialog, open, post, showError } = startStepDialog(file, async (fields) => {
   if (isSaving) return;
   isSaving = true;
   /** @type {import("./step-dialog.js").Reply & { revision?: number }} */
   const reply = await post({ ...fields, revision, store: "1" });
   if (reply.url) {
+    dialog.close();
     location.assign(reply.url);
     return;
   }

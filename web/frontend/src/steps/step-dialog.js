@@ -1,9 +1,13 @@
 // @ts-check
 // The dialog that adds or edits a step, on the canvas and in the list. The server draws its fields and writes its sentences.
+import { askBeforeLeaving } from "../compat/leaving.js";
 import { adaptToPlace } from "./other-place.js";
 
 /** @typedef {Record<string, string | string[]>} Fields */
-/** @typedef {{ html?: string, sentences?: string[], impact?: string, url?: string, field?: string, message?: string }} Reply */
+/** @typedef {{ field?: string, message?: string }} InputError */
+/** @typedef {InputError & { html?: string, sentences?: string[], impact?: string, url?: string, more_errors?: InputError[] }} Reply */
+/** @typedef {{ act: string, step: string }} Place */
+/** @typedef {{ nodes: Node[], place: Place, initialValues: string }} Entries The fields of a dialog that was closed unsaved. */
 
 const PREVIEW_DELAY_MS = 300;
 const CONTROLS = "input, select, textarea";
@@ -79,8 +83,13 @@ export function startStepDialog(file, onSubmit) {
   const [error] = findAll(dialog, "#step-error");
   const [body] = findAll(dialog, "[data-step-fields]");
   const url = dialog.dataset.url ?? "";
-  /** @type {Record<string, string>} */
-  let place = {};
+  /** @type {Map<string, Entries>} The key is the request that opened the dialog. */
+  const keptEntries = new Map();
+  /** @type {Place} */
+  let place = { act: "", step: "" };
+  let openedAs = "";
+  let initialValues = "";
+  let hasEntries = false;
   let previewTimer = 0;
 
   /** @type {(request: Promise<Response>) => Promise<Reply>} */
@@ -110,6 +119,7 @@ export function startStepDialog(file, onSubmit) {
   function clearError() {
     error.hidden = true;
     body.after(error);
+    for (const copy of findAll(form, ".step-error:not(#step-error)")) copy.remove();
     for (const control of findAll(form, ".is-invalid")) {
       control.classList.remove("is-invalid");
       control.removeAttribute("aria-invalid");
@@ -117,24 +127,40 @@ export function startStepDialog(file, onSubmit) {
     }
   }
 
-  /** @param {Reply} reply */
-  function showError({ field, message }) {
-    clearError();
+  /**
+   * Show a message at its input, and return that input.
+   * @param {HTMLElement} notice
+   * @param {InputError} inputError
+   */
+  function markInput(notice, { field, message }) {
     const controls = findAll(form, CONTROLS).filter((control) => control.name === field && !control.closest("[hidden]"));
     const control = controls.find(({ value }) => !value) ?? controls[0];
-    findAll(error, "p")[0].textContent = message ?? "";
-    error.hidden = false;
+    findAll(notice, "p")[0].textContent = message ?? "";
+    notice.hidden = false;
     if (control) {
-      control.closest(".step-line")?.append(error);
+      control.closest(".step-line")?.append(notice);
       control.classList.add("is-invalid");
       control.setAttribute("aria-invalid", "true");
-      control.setAttribute("aria-describedby", error.id);
-      control.focus();
+      control.setAttribute("aria-describedby", notice.id);
     }
+    return control;
+  }
+
+  /** @param {Reply} reply */
+  function showError(reply) {
+    clearError();
+    markInput(error, reply)?.focus();
+    reply.more_errors?.forEach((inputError, number) => {
+      const notice = /** @type {HTMLElement} */ (error.cloneNode(true));
+      notice.id = `${error.id}-${number}`;
+      body.after(notice);
+      markInput(notice, inputError);
+    });
     error.scrollIntoView({ block: "center" });
   }
 
   function onChanged() {
+    hasEntries = true;
     clearError();
     arrange(form);
     findAll(form, ".step-outcome")[0].setAttribute("aria-busy", "true");
@@ -142,16 +168,45 @@ export function startStepDialog(file, onSubmit) {
     previewTimer = window.setTimeout(preview, PREVIEW_DELAY_MS);
   }
 
+  /** @type {(request: Place) => Promise<Reply>} */
+  const fetchFields = (request) => readReply(fetch(`${url}?${new URLSearchParams({ file, editor: dialog.dataset.editor ?? "", ...request })}`));
+
+  /** Keep what was entered until the same dialog is opened again. */
+  function keepEntries() {
+    clearError();
+    if (hasEntries) keptEntries.set(openedAs, { nodes: [...body.childNodes], place, initialValues });
+  }
+
+  /**
+   * Replace the fresh fields with those that were kept, unless they would undo a later change of the step.
+   * @param {Entries} entries
+   * @param {string} html The fresh fields.
+   */
+  function restoreEntries(entries, html) {
+    const isNew = place.act !== "change";
+    if (!isNew && entries.initialValues !== initialValues) return;
+    body.replaceChildren(...entries.nodes);
+    if (isNew) adaptToPlace(body, html);
+    onChanged();
+  }
+
   /**
    * Open the dialog, or return the reason why the step allows no such edit.
-   * @param {{ act: string, step: string }} request
-   * @param {boolean} keepsEntries Whether the open dialog only moves its new step to another place.
+   * @param {Place} request
+   * @param {boolean} isMove Whether the open dialog only moves its new step to another place.
    */
-  async function open(request, keepsEntries = false) {
-    const reply = await readReply(fetch(`${url}?${new URLSearchParams({ file, ...request })}`));
+  async function open(request, isMove = false) {
+    const key = `${request.act}:${request.step}`;
+    const entries = isMove ? undefined : keptEntries.get(key);
+    let target = entries?.place ?? request;
+    let reply = await fetchFields(target);
+    if (reply.message && entries) {
+      target = request; // The place that the user had chosen may have been removed since.
+      reply = await fetchFields(target);
+    }
     if (reply.message) return reply.message;
-    place = request;
-    if (keepsEntries) {
+    place = target;
+    if (isMove) {
       adaptToPlace(body, reply.html ?? "");
       onChanged();
       return "";
@@ -162,6 +217,11 @@ export function startStepDialog(file, onSubmit) {
     const [submit] = findAll(form, "[type=submit]");
     submit.textContent = submit.dataset[request.act === "change" ? "changeLabel" : "insertLabel"] ?? "";
     arrange(form);
+    openedAs = key;
+    initialValues = JSON.stringify(readFields(form));
+    hasEntries = false;
+    keptEntries.delete(key);
+    if (entries) restoreEntries(entries, reply.html ?? "");
     if (!dialog.open) dialog.showModal();
     findAll(form, "[name=name]")[0]?.focus();
     return "";
@@ -201,5 +261,10 @@ export function startStepDialog(file, onSubmit) {
   dialog.addEventListener("click", (event) => {
     if (event.target === dialog) event.stopPropagation();
   });
-  return { dialog, open, post, readReply, showError };
+  dialog.addEventListener("cancel", keepEntries);
+  // The link to the step's form leaves the page.
+  window.addEventListener("beforeunload", (event) => {
+    if (dialog.open && hasEntries) askBeforeLeaving(event);
+  });
+  return { dialog, open, currentPlace: () => place, keepEntries, post, readReply, showError };
 }

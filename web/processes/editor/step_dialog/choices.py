@@ -8,7 +8,7 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import ChangeRefused
+from engine import ChangeRefused, ElementKind, form_ids
 from web.core.text.escalation import current_role_names, role_display_name
 from web.core.text.translated_names import translated
 from web.processes.roles import LEVELS
@@ -37,7 +37,7 @@ CHANGE: Final = "change"
 """The action that edits the selected step. `before` and `after` insert a new one beside it."""
 NEW_ROLE: Final = "+"
 """The option of a role list that creates a role."""
-_INITIAL_STEP: Final = NewStep("", due="working-days:3", approval=True)
+_INITIAL_DUE: Final = "working-days:3"
 
 
 class StepChoices:
@@ -51,7 +51,7 @@ class StepChoices:
         self._stored = None if self.is_new else read_step(files, file, step)
         if not self.is_new and self._stored is None:
             raise ChangeRefused(why="no_settings")
-        self.initial = self._stored.step if self._stored else _INITIAL_STEP
+        self.initial = self._stored.step if self._stored else self._initial_new_step()
         # The name in the reader's language. The step keeps its stored name unless the user changes this one.
         self.shown_name = " ".join(translated(self.initial.name).split())
         self.allows_refusal = self._selected.allows_refusal if self.is_new else has_refusal(self._selected)
@@ -62,6 +62,18 @@ class StepChoices:
             target: _("A new correction step") if target == CORRECTION else self._step_name(target)
             for target in targets
         }
+
+    @property
+    def is_first_step(self) -> bool:
+        """Whether the new step follows the start of the process."""
+        step = self._selected.step
+        return step.kind is ElementKind.START_EVENT and step.scope == self._process.id
+
+    @property
+    def form_id(self) -> str:
+        """The ID of the selected step's form, or an empty string if the draft has no form for it."""
+        task = self._selected.step.user_task
+        return task.form_id if task and task.form_id and task.form_id in form_ids(self._selected.files) else ""
 
     @cached_property
     def recommended_return(self) -> str:
@@ -128,6 +140,12 @@ class StepChoices:
     def known_values(self) -> dict[str, KnownValue]:
         """The label and options of each subject, by name."""
         return {name: self._labelled(subject) for name, subject in self.subjects.items()}
+
+    def _initial_new_step(self) -> NewStep:
+        """Return an approval, or a task where nobody has done any work that could be approved."""
+        is_nested = self._selected.step.scope != self._process.id
+        follows_work = is_nested or bool(self._selected.earlier_tasks(before=self.is_before))
+        return NewStep("", due=_INITIAL_DUE, approval=follows_work)
 
     def _labelled(self, subject: Subject) -> KnownValue:
         if subject.name == TOTAL:

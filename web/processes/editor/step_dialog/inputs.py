@@ -65,7 +65,7 @@ class StepRequest(Action):
 class StepForm(Form):
     """The settings of a step. The inputs of its rows are named `<list>.<row>.<column>`."""
 
-    name = Text(_l("Name"), limit=MAX_NAME)
+    name = Text(_l("Name"), limit=MAX_NAME, required=False)
     kind = Choice(_l("Type of step"), {code: code for code in ("approval", "task", "notify")}, required=False)
     who = Choice(_l("How many roles"), {code: code for code in ("one", "any", "all")}, required=False)
     role = Text(_l("Role"), limit=MAX_NAME, required=False)
@@ -73,7 +73,7 @@ class StepForm(Form):
     name_th = Text(_l("Role name in Thai"), limit=MAX_NAME, required=False)
     name_en = Text(_l("In English (optional)"), limit=MAX_NAME, required=False)
     level = Text(_l("Where the role exists"), limit=MAX_NAME, required=False)
-    notice = LongText(_l("Message"), limit=MAX_NOTICE, hide='=kind != "notify"')
+    notice = LongText(_l("Message"), limit=MAX_NOTICE, required=False, hide='=kind != "notify"')
     due = Text(_l("Number of days"), limit=MAX_NAME, required=False)
     due_kind = Text(_l("Due"), limit=MAX_NAME, required=False)
     return_to = Text(_l("Returned work goes to"), limit=MAX_NAME, required=False)
@@ -84,6 +84,7 @@ class StepForm(Form):
     def __init__(self, choices: StepChoices, *, is_preview: bool = False) -> None:
         super().__init__()
         self._choices = choices
+        self._is_preview = is_preview
         self._settings = choices.initial
         self._condition_rows = _row_names("only_if", self.condition_inputs)[: MAX_CONDITIONS + 1]
         self._unit_due_rows = _row_names("unit_dues", self.unit_due_inputs)[: MAX_UNIT_DUES + 1]
@@ -95,15 +96,17 @@ class StepForm(Form):
             self.add(f"{row}.units", Lines(_("In which unit"), limit=_MAX_LIST_LENGTH, required=False))
             self.add(f"{row}.due", Text(_("Number of days"), limit=MAX_NAME, required=False))
             self.add(f"{row}.due_kind", Text(_("Due"), limit=MAX_NAME, required=False))
-        if is_preview:  # The dialog describes a step before it has its texts.
-            self.change("name", required=False)
-            self.change("notice", required=False)
 
     @property
-    def first_error(self) -> tuple[str, str]:
-        """The name of the first input that has an error, and the message. The name is empty if it concerns none."""
-        errors = ((control.field.key, control.error) for control in self.bound.walk() if control.error)
-        return next(errors, None) or ("", self.errors[0].message)
+    def input_errors(self) -> list[tuple[str, str]]:
+        """The name and message of each input that has an error. The name is empty if the error concerns none."""
+        errors = [(control.field.key, control.error) for control in self.bound.walk() if control.error]
+        return errors or [("", self.errors[0].message)]
+
+    @property
+    def first_message(self) -> str:
+        """The message of the first error."""
+        return self.input_errors[0][1]
 
     def settings(self, *, new_role: str = NEW_ROLE) -> NewStep:
         """Return the settings of a valid form. `new_role` is the code of the role that the user has added."""
@@ -121,6 +124,8 @@ class StepForm(Form):
     def check(self, _read: Reading, /) -> None:
         """Read the settings. Those that the dialog cannot edit keep their values."""
         choices = self._choices
+        if not self._is_preview:  # The dialog describes a step before it is complete.
+            self._check_complete()
         if "{{" in self.notice:
             self.add_error("notice", _("A notice is sent as typed and cannot include answers. Remove the braces."))
         step = NewStep(
@@ -148,6 +153,15 @@ class StepForm(Form):
             self.add_error(f"{field}.{error.facts.get('row', 0)}.{_MAIN_COLUMNS[field]}", _(error.user_message))
         else:
             super().show_refusal(error)
+
+    def _check_complete(self) -> None:
+        """Report what is missing. A required field would stop the validation before the other settings are read."""
+        if not self.name:
+            self.add_error("name", _("Enter the name of the step."))
+        if self._choices.is_new and not (self.role or self._choices.current_assignee):
+            self.add_error("role", _("Choose a role from the list."))
+        if self.kind == "notify" and not self.notice:
+            self.add_error("notice", _("Enter the message."))
 
     def _read_other_roles(self) -> tuple[str, ...]:
         if self.who not in {"any", "all"}:
