@@ -119,7 +119,7 @@ ALLOWED = {
         "inline style",
     ): "a mail, no page: programs for mail know no style sheets",
     (
-        "web/processes/tasks/completion/confirmation.py",
+        "web/core/withdrawals/task_link.py",
         "raw markup",
     ): "the undo link: every value goes through Markup.format, which escapes",
     (

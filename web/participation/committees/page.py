@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from flask import flash, redirect, render_template, url_for
 from flask_babel import gettext as _
-from markupsafe import Markup
 from werkzeug.wrappers import Response
 
 from engine import Task
 from web.core.composition import Reading, current_access, directory
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
+from web.core.withdrawals.task_link import with_withdrawal_link
 from web.participation.committees import labels
 from web.participation.committees.resolution_task import resolution_slots
 from web.participation.stakeholders.layout import unit_frame
@@ -57,8 +57,7 @@ def redirect_after_save(meeting_id: int, message: str = "", withdrawable_task_id
     """Report a change and return to the meeting's page. The message links to the withdrawal of a completed task."""
     message = message or _("The meeting is saved.")
     if withdrawable_task_id:
-        undo_url = url_for("tasks.ask_take_back", task_id=withdrawable_task_id)
-        message = Markup('{} <a href="{}" data-undo>{}</a>').format(message, undo_url, _("Withdraw the completed task"))
+        message = with_withdrawal_link(message, withdrawable_task_id)
     flash(message, "done")
     return redirect(url_for("committees.show", meeting_id=meeting_id), 303)
 

@@ -21,13 +21,13 @@ from workflows.deadlines.conversation.permissions import IS_COMPLETED, TASK_SIDE
 from workflows.deadlines.conversation.queries import task_notes, unanswered_return_requests
 from workflows.notifications.kinds import MessageKind, RequestChange
 from workflows.notifications.messages import Notice, notify
+from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.positions.capacities import Directory, split_capacity
 from workflows.plans.process.completion import Submission, complete_task, why_not_complete
 from workflows.plans.process.correction_notes.errors import OriginalNotFound
 from workflows.plans.process.correction_notes.originals import correctable_original
 from workflows.plans.process.take_back import take_back_task, try_take_back, why_not_take_back
 from workflows.plans.rules.correction_notes import OriginalKind
-from workflows.processes.step_edits.templates import REFUSAL_OUTCOME
 from workflows.processes.tasks.approvals import RETURN, open_approvals_of, return_answers, takes_return_path
 from workflows.processes.tasks.approvers import notify_approvers
 
@@ -162,7 +162,7 @@ def pass_on_return_requests(uow: UnitOfWork, decided: Task, outcome: str) -> Non
         return
     approvals = open_approvals_of(uow, uow.tasks.get(sent_id))
     if not approvals:
-        if outcome != REFUSAL_OUTCOME:
+        if outcome != DecisionOutcome.REJECT:
             _tell_of_decision(uow, uow.tasks.get(sent_id), request)
         return
     settle_note(uow, decided, request)

@@ -19,6 +19,7 @@ from workflows.processes.conditional_steps import SPLIT_PREFIX, guards_of
 from workflows.processes.deploy_rules.added_steps import repeating_flows
 from workflows.processes.deploy_rules.lost_results import StepResults, names_read
 from workflows.processes.deploy_rules.paths import ProcessGraph
+from workflows.processes.tasks.return_paths import is_return
 
 CORRECTION: Final = "+"
 """As `return_to`, this adds a correction step that leads back to the approval."""
@@ -26,7 +27,6 @@ _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_G
 _EVENT_STEPS: Final = frozenset(
     {ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK, ElementKind.EVENT_BASED_GATEWAY, ElementKind.BOUNDARY_EVENT}
 )
-_NOT_RETURNED: Final = re.compile(r'!=\s*"return"|^\s*not\s*\(')
 _OUTCOME: Final = re.compile(r"outcome\b")
 
 
@@ -223,11 +223,6 @@ class SelectedStep:
                 flow.id == gateway.default_flow,
             ),
         )
-
-
-def is_return(flow: SequenceFlow) -> bool:
-    """Return whether a flow's condition tests for the outcome that returns the work."""
-    return '"return"' in _condition(flow) and not _NOT_RETURNED.search(_condition(flow))
 
 
 def is_refusal(flow: SequenceFlow) -> bool:

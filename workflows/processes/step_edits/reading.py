@@ -17,10 +17,11 @@ from workflows.processes.step_edits.assignees import read_roles
 from workflows.processes.step_edits.conditions import write_conditions
 from workflows.processes.step_edits.due_dates import read_due
 from workflows.processes.step_edits.edit import StepEditRefused
-from workflows.processes.step_edits.outline import CORRECTION, SelectedStep, is_refusal, is_return, setting_text
+from workflows.processes.step_edits.outline import CORRECTION, SelectedStep, is_refusal, setting_text
 from workflows.processes.step_edits.requesters import requesting_tasks
 from workflows.processes.step_edits.settings import NewStep
 from workflows.processes.step_edits.subjects import condition_subjects
+from workflows.processes.tasks.return_paths import is_return
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,8 +7,9 @@ from collections.abc import Collection, Mapping
 from engine import DiagramSteps, Element, ElementKind, walk_from
 from workflows.core.process_ids import SHIPPED
 from workflows.organization.assignees import candidate_groups_of
-from workflows.processes.step_edits.outline import SelectedStep, is_return
+from workflows.processes.step_edits.outline import SelectedStep
 from workflows.processes.step_edits.templates import result_key
+from workflows.processes.tasks.return_paths import is_return
 
 
 def requesting_tasks(approval: SelectedStep) -> list[Element]:

@@ -13,12 +13,13 @@ from workflows.processes.step_conditions import Condition
 from workflows.processes.step_edits import templates
 from workflows.processes.step_edits.assignees import candidate_group_of_task, first_role_in
 from workflows.processes.step_edits.conditions import require_possible, write_conditions
-from workflows.processes.step_edits.outline import SelectedStep, is_return
+from workflows.processes.step_edits.outline import SelectedStep
 from workflows.processes.step_edits.reading import objection_flows
 from workflows.processes.step_edits.removal import remove_guard
 from workflows.processes.step_edits.requesters import requesting_tasks
 from workflows.processes.step_edits.settings import DEFAULT_DUE
 from workflows.processes.step_edits.subjects import TOTAL, condition_subjects
+from workflows.processes.tasks.return_paths import is_return
 
 
 class StepWriter:

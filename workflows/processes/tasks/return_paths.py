@@ -2,8 +2,18 @@
 
 from __future__ import annotations
 
+import re
+from typing import Final
+
 from engine import Process, SequenceFlow, walk_from
-from workflows.processes.step_edits.outline import is_return
+
+_NOT_RETURNED: Final = re.compile(r'!=\s*"return"|^\s*not\s*\(')
+
+
+def is_return(flow: SequenceFlow) -> bool:
+    """Return whether a flow's condition tests for the outcome that returns the work."""
+    condition = flow.condition.text if flow.condition is not None else ""
+    return '"return"' in condition and not _NOT_RETURNED.search(condition)
 
 
 def returns_to(process: Process, approval_id: str, step_id: str) -> bool:

@@ -11,10 +11,8 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
-from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import ngettext
-from markupsafe import Markup
 from sqlalchemy import select
 
 from engine import ElementKind, InstanceState, Task, TaskFilter
@@ -22,6 +20,7 @@ from web.core.composition import Reading, directory, present_user
 from web.core.forms.confirm_effects import told_effects
 from web.core.text import labels
 from web.core.text.translated_names import translated
+from web.core.withdrawals.task_link import with_withdrawal_link
 from web.processes.tasks.assignees import MAX_NAMED, describe_task_holders, join_with_remaining_count
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.safeguards.excluded_people import round_task_ids
@@ -96,8 +95,7 @@ def append_undoable_effects(read: Reading, message: str, task: Task, effects: Ef
     if not effects.can_be_taken_back:
         return message
     full_message = f"{message} {_describe_effects(read, effects)}" if effects.found else message
-    undo_url = url_for("tasks.ask_take_back", task_id=task.id)
-    return Markup('{} <a href="{}" data-undo>{}</a>').format(full_message, undo_url, _("Withdraw the completed task"))
+    return with_withdrawal_link(full_message, task.id)
 
 
 def _describe_effects(read: Reading, effects: Effects) -> str:
