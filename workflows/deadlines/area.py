@@ -22,7 +22,7 @@ from workflows.organization.authority import Authority
 from workflows.organization.declarations import AreaDeclarations
 from workflows.organization.directory.position_holders import OrganizationPositions
 from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.process.completion import AFTER_DECISION
+from workflows.plans.process.completion import AFTER_COMPLETION
 from workflows.plans.queries.provenance import finished_at
 from workflows.plans.schedule.rescheduling import DATE_REISSUED
 from workflows.processes.definitions import legal_basis_of
@@ -61,7 +61,7 @@ AREA: Final = AreaDeclarations(
     ),
     provides=(
         CALENDAR_GUARD.provided_by(refuse_unapproved_calendar_change),
-        AFTER_DECISION.provided_by(pass_on_return_requests),
+        AFTER_COMPLETION.provided_by(pass_on_return_requests),
         DATE_REISSUED.provided_by(update_rescheduled_deadlines),
     ),
     listeners=_listeners,

@@ -23,7 +23,7 @@ _CONTROL = "*[self::input or self::select or self::textarea or self::button]"
 _USABLE = "[not(@disabled or ancestor::fieldset[@disabled])]"
 _LOOKUP_BUTTON = re.compile(r":(fill|search|find)$|_load$")
 _KEPT_AS_SHOWN = re.compile(r"pasted|:search|:text$|:rest$|url|link|website")
-_FUTURE_DATE = re.compile(r"due|until|end|meeting|deadline|clos|expect|last.day|start")
+_FUTURE_DATE = re.compile(r"due|until|end|meeting|deadline|close|closing|expect|last.day|start")
 _BLAMED = "@aria-invalid='true' or contains(@class, 'has-error') or contains(@class, 'is-question')"
 _VALUES_BY_LABEL = (
     (r"hh:mm|:time\b", ("09:30", "13:00")),
@@ -166,7 +166,7 @@ class FormFiller:
 
     def _ticked(self, name, group):
         ticked = [box for box in group if "checked" in box.attrib]
-        if re.search("sure|confirm|agree|declar", name) and group[0].get("type") == "checkbox":
+        if re.search("sure|confirm|agree|declare|declaration", name) and group[0].get("type") == "checkbox":
             return group
         is_choice = group[0].get("type") == "radio" or len(group) > 1
         return ticked or ([self.chance.choice(group)] if is_choice or self.chance.random() < 0.2 else [])

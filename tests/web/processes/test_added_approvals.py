@@ -313,6 +313,22 @@ def test_a_request_for_the_work_follows_the_case_to_the_next_approver_and_can_be
         withdraw_note(uow, task_notes(uow.session, second.id)[0].id, "ยอดเดิมถูกแล้ว")
     assert "data-asked-back" not in next_approver.get(f"/tasks/{second.id}").text
     assert changes_told(product, "nesdc@TH", first) == ["kept"]
+    assert "520,000" not in browser(product, "nesdc@TH").get(f"/conversations/{first.id}").text
+
+
+def test_a_request_for_the_work_outlasts_a_task_between_approvals_and_a_withdrawn_agreement(product):
+    sent, first = chain(product, "outlasting", ("nesdc", 0), ("system_admin", None), ("central_team", 0))
+    browser(product, PLANNER).post(f"/corrections/completed_task/{sent.id}", {"correction": "ยอดผิด"})
+    (between,) = answer(product, first, confirms=True)
+    answer(product, between)
+    assert browser(product, ADMIN).post(f"/tasks/{between.id}/take-back").status_code == 303
+    assert changes_told(product, PLANNER, first) == []
+
+    (last,) = answer(product, between)
+
+    assert "data-asked-back" in browser(product, "central_team@TH").get(f"/tasks/{last.id}").text
+    answer(product, last, confirms=True)
+    assert changes_told(product, PLANNER, first) == ["not_given_back"]
 
 
 def test_an_approver_who_asks_for_their_agreement_back_gets_only_their_own_task(product):

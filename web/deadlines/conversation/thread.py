@@ -141,6 +141,12 @@ class TaskThread:
         return self.last_return_request if self.is_open else None
 
     @lazy_property
+    def return_request_text(self) -> str:
+        """The text of that request, masked as in the thread."""
+        request = self.return_request
+        return describe_notes(self._read, self.task, [request])[0].text if request else ""
+
+    @lazy_property
     def unreturnable_task_id(self) -> str:
         """The task that was asked back, if it can only be corrected now."""
         asked = self.last_return_request

@@ -31,7 +31,7 @@ from workflows.deadlines.conversation.permissions import (
     participant_in,
     responsible_for_note,
 )
-from workflows.deadlines.conversation.queries import addressable_sides, files_of, task_notes, unanswered_return_requests
+from workflows.deadlines.conversation.queries import addressable_sides, copies_of_return_request, files_of, task_notes
 from workflows.notifications.kinds import RequestChange
 from workflows.organization.approvals.commands import Attachment
 from workflows.organization.positions.capacities import Directory, capacities_of
@@ -123,19 +123,21 @@ def withdraw_note(uow: UnitOfWork, note_id: int, reason: str) -> None:
         NotAuthorized: The actor wrote no such note.
         NothingToWithdraw: The note is already withdrawn.
     """
-    note = uow.session.get(CaseNote, note_id, with_for_update=True)
+    note = uow.session.get(CaseNote, note_id)
     if note is None or not may_withdraw(uow.actor.id, note):
         raise NotAuthorized(act="withdraw_note")
-    uow.session.refresh(note)  # Another withdrawal may have held the lock.
+    is_return_request = note.kind == NoteKind.RETURN_REQUEST
+    if is_return_request:
+        uow.instances.hold(str(note.instance_id))  # A completion may be copying it to the next approval.
+    uow.session.refresh(note, with_for_update=True)
     if note.is_withdrawn:
         raise NothingToWithdraw
     task = uow.tasks.get(str(note.task_id))
     notes = [note]
-    if note.kind == NoteKind.RETURN_REQUEST and note.awaits_answer and takes_return_path(uow, task, note.author):
-        # Every open approval has a copy of the request.
-        unanswered = unanswered_return_requests(uow.session, task.instance_id)
-        notes = [copy for copy in unanswered if copy.author == note.author]
-        notify_approvers(uow, task, RequestChange.KEPT)
+    if is_return_request and takes_return_path(uow, task, note.author):
+        notes = copies_of_return_request(uow.session, note)
+        if any(copy.awaits_answer for copy in notes):
+            notify_approvers(uow, task, RequestChange.KEPT)
     for withdrawn in notes:
         its_task = uow.tasks.get(str(withdrawn.task_id))
         notify_of_withdrawal(uow, its_task, withdrawn)

@@ -100,6 +100,13 @@ def unanswered_return_requests(session: Session, instance_id: str) -> list[CaseN
     return list(session.scalars(requests.where(AWAITS_ANSWER).order_by(CaseNote.id)))
 
 
+def copies_of_return_request(session: Session, request: CaseNote) -> list[CaseNote]:
+    """Return a request to have work back with its copies on the case's other approvals, unless they are withdrawn."""
+    same = select(CaseNote).filter_by(instance_id=request.instance_id, kind=request.kind, author=request.author)
+    notes = session.scalars(same.order_by(CaseNote.id))
+    return [note for note in notes if note.text == request.text and not note.is_withdrawn]
+
+
 def thread_notes(session: Session, task: Task) -> list[CaseNote]:
     """Return the notes of a task and of its case's earlier tasks, oldest first, whoever may read them."""
     is_earlier = (TASKS.c.id < int(task.id)) & (TASKS.c.ended_at <= task.created_at)

@@ -28,7 +28,14 @@ from workflows.plans.process.correction_notes.errors import OriginalNotFound
 from workflows.plans.process.correction_notes.originals import correctable_original
 from workflows.plans.process.take_back import take_back_task, try_take_back, why_not_take_back
 from workflows.plans.rules.correction_notes import OriginalKind
-from workflows.processes.tasks.approvals import RETURN, open_approvals_of, return_answers, takes_return_path
+from workflows.processes.tasks.approvals import (
+    RETURN,
+    approval_may_follow,
+    open_approvals_of,
+    request_before,
+    return_answers,
+    takes_return_path,
+)
 from workflows.processes.tasks.approvers import notify_approvers
 
 # "The recipient gave the work back on request". The request's text stays out of the audit log, so it can be erased.
@@ -149,28 +156,31 @@ def is_asked_back(read: UnitOfWork, task: Task) -> bool:
     return any(note.task_id == int(task.id) for note in unanswered_return_requests(read.session, task.instance_id))
 
 
-def pass_on_return_requests(uow: UnitOfWork, decided: Task, outcome: str) -> None:
-    """Settle a case's open requests if an approval has returned the work, or else repeat them to the next approvals."""
-    unanswered = unanswered_return_requests(uow.session, decided.instance_id)
-    if outcome == RETURN:
-        for note in unanswered:
-            settle_note(uow, uow.tasks.get(str(note.task_id)), note)
-        return
-    request = next((note for note in unanswered if note.task_id == int(decided.id)), None)
-    sent_id = _sent_task_id(uow, decided, request.author) if request else ""
-    if request is None or not sent_id:
-        return
-    approvals = open_approvals_of(uow, uow.tasks.get(sent_id))
-    if not approvals:
-        if outcome != DecisionOutcome.REJECT:
-            _tell_of_decision(uow, uow.tasks.get(sent_id), request)
-        return
-    settle_note(uow, decided, request)
-    asked_task_ids = {note.task_id for note in unanswered}
-    with uow.acting_as(_asker(uow, request)):
-        for approval in approvals:
-            if int(approval.id) not in asked_task_ids:
-                save_note(uow, approval, _new_request(request.text, request.side, request.shared_with or TASK_SIDE))
+def pass_on_return_requests(uow: UnitOfWork, completed: Task, outcome: str | None) -> None:
+    """Settle a case's unanswered requests after a return or a refusal, or else repeat them to the next approvals."""
+    for request in unanswered_return_requests(uow.session, completed.instance_id):
+        asked = uow.tasks.get(str(request.task_id))
+        if outcome in {DecisionOutcome.RETURN, DecisionOutcome.REJECT}:
+            settle_note(uow, asked, request)
+        elif asked.ended_at is not None and takes_return_path(uow, asked, request.author):
+            _pass_on(uow, request, asked, completed)
+
+
+def _pass_on(uow: UnitOfWork, request: CaseNote, asked: Task, completed: Task) -> None:
+    """Move a request from an approval that has ended to those that are open. It waits if one may still open."""
+    sent = request_before(uow, asked)
+    if sent is None:  # The sender has withdrawn their task since.
+        settle_note(uow, asked, request)
+    elif approvals := open_approvals_of(uow, sent):
+        settle_note(uow, asked, request)
+        asker = _asker(uow, request)
+        # The next approver may work in another office.
+        side = office_of(min(asker.groups)) if asker.groups else request.side
+        with uow.acting_as(asker):
+            for approval in (approval for approval in approvals if not is_asked_back(uow, approval)):
+                save_note(uow, approval, _new_request(request.text, side, TASK_SIDE))
+    elif not approval_may_follow(uow, completed, sent):
+        _tell_of_decision(uow, sent, request)
 
 
 def _tell_of_decision(uow: UnitOfWork, sent: Task, request: CaseNote) -> None:

@@ -33,7 +33,7 @@ from workflows.processes.tasks.approvers import notify_approvers
 from workflows.processes.tasks.assignment import why_not_work_on
 from workflows.processes.tasks.drafts import Draft, DraftAnswers, drop_draft, mark_draft_unsent
 
-AFTER_DECISION: Final = Hook[Callable[[UnitOfWork, Task, str], None]]("after a decision in an office's own process")
+AFTER_COMPLETION: Final = Hook[Callable[[UnitOfWork, Task, str | None], None]]("after a task of an office's process")
 """Gets the completed task and its outcome, once the process has run on."""
 
 
@@ -131,8 +131,8 @@ def _complete_in_engine(uow: UnitOfWork, task: Task, submission: Submission) -> 
     if task.process_id not in SHIPPED and not uow.replayed:
         if submission.outcome == DecisionOutcome.RETURN:
             notify_approvers(uow, task, RequestChange.RETURNED)
-        if submission.outcome and (after_decision := AFTER_DECISION.find()):
-            after_decision(uow, completed, submission.outcome)
+        if after_completion := AFTER_COMPLETION.find():
+            after_completion(uow, completed, submission.outcome)
     return completed
 
 

@@ -14,7 +14,7 @@ from engine import Task, TaskFilter, TaskState, UnitOfWork
 from workflows.core.form_values import mapping, rows, text
 from workflows.core.process_ids import SHIPPED
 from workflows.processes.deploy_rules.form_rules import is_outcome_field
-from workflows.processes.tasks.return_paths import returns_to
+from workflows.processes.tasks.return_paths import returns_to, tasks_ahead
 
 RETURN: Final = "return"
 _MAX_TASKS: Final = 100
@@ -38,6 +38,26 @@ def takes_return_path(read: UnitOfWork, task: Task, asker_id: str) -> bool:
         return False
     completed = read.tasks.find(TaskFilter(instance_id=task.instance_id, completed_by=asker_id), limit=_MAX_TASKS)
     return not completed or any(_gives_back(read, task, sent) and not _is_approval(read, sent) for sent in completed)
+
+
+def request_before(read: UnitOfWork, approval: Task) -> Task | None:
+    """Return the request that an approval was about, unless it has been withdrawn or sent again since."""
+    completed = read.tasks.find(
+        TaskFilter(instance_id=approval.instance_id, state=TaskState.COMPLETED), limit=_MAX_TASKS
+    )
+    requests = (task for task in completed if _gives_back(read, approval, task) and not _is_approval(read, task))
+    latest = max(requests, key=lambda task: int(task.id), default=None)
+    return latest if latest and latest.ended_at and latest.ended_at <= approval.created_at else None
+
+
+def approval_may_follow(read: UnitOfWork, completed: Task, request: Task) -> bool:
+    """Return whether a case can still reach an approval that gives a request back, after a task that was just done."""
+    if read.instances.get_many([completed.instance_id])[completed.instance_id].ended_at is not None:
+        return False
+    process = read.deployments.process(completed.definition_id)
+    return any(
+        returns_to(process, step_id, request.element_id) for step_id in tasks_ahead(process, completed.element_id)
+    )
 
 
 def return_answers(read: UnitOfWork, approval: Task) -> tuple[dict[str, object], dict[str, str]]:

@@ -25,11 +25,19 @@ def repeats_after_return(process: Process, approval_id: str, step_id: str) -> bo
     """Return whether a step is done again between an approval's return and its next round."""
 
     def following(current: str) -> list[str]:
-        if current == approval_id:
-            return []
-        return [flow.target for flow in _flows_from(process, current) if not is_return(flow)]
+        return [] if current == approval_id else _next_steps(process, current)
 
     return _is_among(process, step_id, set(walk_from(_first_steps(process, approval_id), following)))
+
+
+def tasks_ahead(process: Process, step_id: str) -> list[str]:
+    """Return the user tasks that can follow a step if nobody returns the work."""
+    ahead = walk_from(_next_steps(process, step_id), lambda current: _next_steps(process, current))
+    return [current for current in ahead if process.elements[current].user_task is not None]
+
+
+def _next_steps(process: Process, step_id: str) -> list[str]:
+    return [flow.target for flow in _flows_from(process, step_id) if not is_return(flow)]
 
 
 def _first_steps(process: Process, approval_id: str) -> set[str]:
