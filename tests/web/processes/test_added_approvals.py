@@ -206,6 +206,7 @@ def test_a_request_for_the_work_is_shown_before_and_after_completion(product):
 
     checking = browser(product, HEAD).post(f"/tasks/{task.id}/complete", {"v:outcome": "approve", "check_answers": "1"})
     assert (checking.status_code, "data-asked-back" in checking.text, "ยอดผิด" in checking.text) == (200, True, True)
+    assert (product.holder(PLANNER).name in checking.text, "<strong>ตามเสนอ" in checking.text) == (True, True)
     answer(product, task, confirms=True)
     assert changes_told(product, PLANNER, task) == ["not_given_back"]
     assert "data-return-lapsed" in planner.get(f"/conversations/{task.id}").text

@@ -141,10 +141,10 @@ class TaskThread:
         return self.last_return_request if self.is_open else None
 
     @lazy_property
-    def return_request_text(self) -> str:
-        """The text of that request, masked as in the thread."""
+    def return_request_entry(self) -> NoteEntry | None:
+        """That request as the user reads it, which may be masked."""
         request = self.return_request
-        return describe_notes(self._read, self.task, [request])[0].text if request else ""
+        return describe_notes(self._read, self.task, [request])[0] if request else None
 
     @lazy_property
     def unreturnable_task_id(self) -> str:
