@@ -140,6 +140,7 @@ def test_a_superior_who_takes_the_task_over_is_no_longer_asked_for_time(product)
     assert asked(product, HEAD) == [request]
 
     with product.engine.unit_of_work(SYSTEM) as uow:
+        assert queries.asked_of(uow.session, product.holder(HEAD).actor.id, [HEAD, PLANNER]) == []
         uow.tasks.assign(task.id, product.holder(HEAD).actor.id)
 
     assert asked(product, HEAD) == []

@@ -132,7 +132,7 @@ def test_postponing_and_cancelling(office):
     sitting, later = MeetingInSession(office), replace(TODAY, day=ADOPTED + dt.timedelta(days=7))
     sitting.do(meetings.reschedule, replace(TODAY, place="ห้อง 2", reason=""))
     assert sitting.meeting.reason == TODAY.reason
-    with pytest.raises(errors.InvalidEntry):
+    with pytest.raises(errors.PostponementUnexplained):
         sitting.do(meetings.reschedule, replace(later, reason=""))
     with pytest.raises(errors.InvalidNumber):
         MeetingInSession(office, "๐๑/๒๕๖๙")

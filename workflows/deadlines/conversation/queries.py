@@ -49,8 +49,8 @@ def asked_of(session: Session, person: str, positions: Collection[str]) -> list[
         *(TASKS.c.candidate_groups.contains(f'"{position}"', autoescape=True) for position in positions),
     )
     is_holder = (TASKS.c.assignee == person) | (TASKS.c.assignee.is_(None) & is_candidate)
-    # A superior who has taken the task over, for example as a substitute, cannot give themselves more time.
-    is_others_task = TASKS.c.assignee.is_distinct_from(person)
+    # A superior who has the task, for example as a substitute, cannot give themselves more time.
+    is_others_task = is_holder.is_not(True)
     is_asked = or_(
         (CaseNote.kind == NoteKind.RETURN_REQUEST) & is_holder,
         CaseNote.addressee == person,

@@ -96,6 +96,13 @@ class ShortNoticeUnexplained(ShortNotice):
     )
 
 
+class PostponementUnexplained(DomainError):
+    """The notice has been issued, but another day was entered without a reason."""
+
+    code = "meeting_postponement_unexplained"
+    user_message = N_("The notice has been issued, so another day needs a reason. Fill it in, and save again.")
+
+
 class NotHeld(DomainError):
     """The meeting has not begun."""
 

@@ -28,6 +28,7 @@ from workflows.participation.committees.errors import (
     InvalidClosingTime,
     InvalidNumber,
     InvalidSeats,
+    PostponementUnexplained,
 )
 from workflows.participation.committees.minutes_signer import minutes_signer_position
 from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, MeetingStage
@@ -102,6 +103,8 @@ def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
     meeting = _lock_unresolved_meeting(uow, meeting_id)
     is_moved = schedule.day != meeting.day
     if meeting.stage == MeetingStage.CALLED and is_moved:
+        if not schedule.reason.strip():
+            raise PostponementUnexplained(field="reason")
         validate_text(schedule.reason, "reason", required=True)
         meeting.postponed_from = meeting.day
         meeting.called_on = day_of(uow.now)
