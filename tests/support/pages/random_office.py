@@ -21,7 +21,17 @@ from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 
 # These errors name no field, although only the input causes them.
-INPUT_ERRORS = frozenset({"list_unreadable", "file_refused", "image_refused", "unreadable_xml", "change_refused"})
+INPUT_ERRORS = frozenset(
+    {
+        "list_unreadable",
+        "file_refused",
+        "image_refused",
+        "unreadable_xml",
+        "change_refused",
+        "project_change_empty",
+        "year_end_not_leftover",
+    }
+)
 _TOKEN = re.compile(r'name="csrf[-_]token" (?:content|value)="([^"]+)"')
 _VARIANT = re.compile(r"(?:tab|do|act|kind|view)=\w+|(?<=take-back/)[a-z_-]+")
 _ATTEMPTS = 4

@@ -191,6 +191,7 @@ def test_a_holder_changes_their_request_and_reads_why_it_is_declined(product):
     (request,) = html.fromstring(governor.get(f"{url}/decline").text).xpath("//input[@name='request_id']/@value")
 
     assert governor.post(f"{url}/decline", {"request_id": request, "text": "We meet on Monday"}).status_code == 303
+    assert governor.get(f"{url}/decline").status_code == 303
     assert "We meet on Monday" in officer.get(url).text
 
 

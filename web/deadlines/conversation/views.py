@@ -119,6 +119,7 @@ def request_more_time(task_id: int) -> ResponseReturnValue:
         thread = visible_thread(read, task_id)
         if not thread.reader.is_holder:
             abort(403)
+        _offer_no_form_if_closed(thread)
         initial: dict[str, object] = {}
         if asked := thread.open_request:
             (shown,) = describe_notes(read, thread.task, [asked])
@@ -153,7 +154,11 @@ def give_time(task_id: int) -> ResponseReturnValue:
 def decline(task_id: int) -> ResponseReturnValue:
     """Decline the request that the page showed."""
     with reading() as read:
-        form = _time_answer_form(visible_thread(read, task_id))
+        thread = visible_thread(read, task_id)
+        form = _time_answer_form(thread)
+        if request.method == "GET" and thread.open_request is None:
+            flash(_("No request for time awaits an answer."), "due")
+            return redirect(thread.url, code=303)
     form.omit("until")
     if form.submit(lambda uow: decline_time(uow, form.task.id, form.request_id or 0, form.text)):
         return _back_to_thread(task_id, _("You have declined the request. The due date stays the same."))
@@ -169,6 +174,7 @@ def reassign(task_id: int) -> ResponseReturnValue:
         thread = visible_thread(read, task_id)
         if not thread.reader.is_superior:
             abort(403)
+        _offer_no_form_if_closed(thread)
     form = forms.SuperiorReassignForm(thread.task)
     if form.submit(form.write):
         return _back_to_thread(task_id, _("The task has been reassigned."))
@@ -230,10 +236,14 @@ def _writable_thread(read: Reading, task_id: int) -> TaskThread:
     thread = visible_thread(read, task_id)
     if not thread.reader.sides:
         abort(403)
+    _offer_no_form_if_closed(thread)
+    return thread
+
+
+def _offer_no_form_if_closed(thread: TaskThread) -> None:
     if request.method == "GET" and not thread.is_open:  # A submitted form keeps its text, and its command refuses.
         flash(_("This task has ended, so its conversation is closed."), "due")
         abort(redirect(thread.url, code=303))
-    return thread
 
 
 def _time_answer_form(thread: TaskThread) -> forms.TimeAnswerForm:
@@ -241,8 +251,9 @@ def _time_answer_form(thread: TaskThread) -> forms.TimeAnswerForm:
     is_paused = thread.task.due_at is None and bool(thread.reader.sides)
     if thread.is_open and not is_paused and not thread.may_decide:
         abort(403)
-    request = thread.open_request
-    return forms.TimeAnswerForm(thread.task, {"request_id": request.id, "until": request.until} if request else {})
+    _offer_no_form_if_closed(thread)
+    asked = thread.open_request
+    return forms.TimeAnswerForm(thread.task, {"request_id": asked.id, "until": asked.until} if asked else {})
 
 
 def _back_to_thread(task_id: int, message: str) -> ResponseReturnValue:
