@@ -29,6 +29,7 @@ INPUT_ERRORS = frozenset(
         "unreadable_xml",
         "change_refused",
         "project_change_empty",
+        "repair_refused",
         "year_end_not_leftover",
     }
 )

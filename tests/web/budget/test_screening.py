@@ -240,6 +240,9 @@ def test_planners_record_an_objection_and_its_reply_from_paper(office, result):
     if result == "withdrawn":
         assert "answer_objection" in office.open()
         assert invalid(response) == ["file"]
+        first = planner.post(f"{url}/reply", reply | {"file": (io.BytesIO(A_PDF), "scan.pdf")}).location
+        planner.post(f"{first}/withdraw")
+        assert "คนละพื้นที่" in planner.get(f"{url}/reply?again={first.rpartition('/')[2]}").text
         request = planner.post(f"{url}/reply", reply | {"file": (io.BytesIO(A_PDF), "scan.pdf")}).location
         number = int(request.rpartition("/")[2])
         assert "คนละพื้นที่" in planner.get(request).text
@@ -249,7 +252,7 @@ def test_planners_record_an_objection_and_its_reply_from_paper(office, result):
         assert (f'href="{request}"' in page, f"{url}/reply" in page) == (True, False)
         office.confirm(number)
         assert office.rows(ApprovalRequest)[-1].state == "approved"
-        assert "คนละพื้นที่" in planner.get(f"{url}/reply?again={number}").text
+    assert planner.get(f"{url}/reply").location == f"{office.url}/agency-plans"
     assert "คนละพื้นที่" in planner.get(f"{office.url}/agency-plans").text
     assert [(one.outcome, one.reply) for one in office.rows(Objection)] == [(result, "คนละพื้นที่")]
     assert "answer_objection" not in office.open()

@@ -6,7 +6,7 @@ planner records it or its withdrawal from a paper letter, a second person must c
 
 from __future__ import annotations
 
-from flask import Blueprint, abort, render_template, url_for
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -48,6 +48,7 @@ from workflows.budget.action_plans.ministries.objections import (
     RecordObjectionWithdrawal,
     governor_of,
     letter_subjects,
+    open_objection,
     plan_with_document,
     selectable_agencies,
     waiting_letters,
@@ -171,6 +172,10 @@ def record_reply(document_id: int, agency_plan_id: int) -> FormResponse:
         about = _agency_plan_labels(read, document, agency_plan_id)
         if waiting := redirect_to_waiting_request(read, *letter_subjects(read.session, [agency_plan_id])):
             return waiting
+        agency_plan = read.session.get_one(AgencyPlan, agency_plan_id)
+        if request.method == "GET" and open_objection(read.session, agency_plan) is None:
+            flash(_("No objection to this plan awaits a reply."), "due")
+            return redirect(url_for("objections.page", document_id=document_id), code=303)
         form = ReplyForm(read)
 
     def command() -> RecordObjectionReply:
