@@ -32,9 +32,10 @@ from workflows.plans.handover.shown_content import (
 from workflows.processes.tasks.approvers import notify_approvers
 from workflows.processes.tasks.assignment import why_not_work_on
 from workflows.processes.tasks.drafts import Draft, DraftAnswers, drop_draft, mark_draft_unsent
+from workflows.processes.tasks.return_paths import is_return
 
 AFTER_COMPLETION: Final = Hook[Callable[[UnitOfWork, Task, str | None], None]]("after a task of an office's process")
-"""Gets the completed task and its outcome, once the process has run on."""
+"""Gets a completed task and its outcome once the process has run on, if that process has approvals."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -131,7 +132,9 @@ def _complete_in_engine(uow: UnitOfWork, task: Task, submission: Submission) -> 
     if task.process_id not in SHIPPED and not uow.replayed:
         if submission.outcome == DecisionOutcome.RETURN:
             notify_approvers(uow, task, RequestChange.RETURNED)
-        if after_completion := AFTER_COMPLETION.find():
+        # A process without approvals is spared the hook's query.
+        flows = uow.deployments.process(task.definition_id).flows.values()
+        if (submission.outcome or any(map(is_return, flows))) and (after_completion := AFTER_COMPLETION.find()):
             after_completion(uow, completed, submission.outcome)
     return completed
 

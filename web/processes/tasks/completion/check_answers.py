@@ -49,7 +49,8 @@ def complete_if_confirmed(submitted: SubmittedForm) -> tuple[Completion, Effects
             with suppress(TaskNotActive):  # Completing the task tells a repeated submission from a late one.
                 claim_for_work(uow, task.id)
         # The request may have arrived after the page was opened, and the confirmation page shows it.
-        ignores_request = sent.is_from_page and submission.outcome != RETURN and is_asked_back(uow, task)
+        is_decision = sent.is_from_page and submission.outcome not in {None, RETURN}
+        ignores_request = is_decision and is_asked_back(uow, task)
         first_event_index = len(uow.happened)
         completion = complete_task(uow, task, submission)
         if not completion.is_new:
