@@ -201,7 +201,8 @@ def play_with_changes_of_mind(random, engine, process_id, steps):
         if move == "withdraw":
             withdraw(random.choice([request, *(earlier for earlier, _outcome, _seen in answers.values())]))
         elif move == "ask back":
-            ask_back(request, task)
+            if steps[task.element_id].return_to == "ask":  # Other approvals cannot give the request back.
+                ask_back(request, task)
         elif task.element_id == "ask":
             revision += 1
             request = engine.complete(task.id, ANSWERS | {"revision": revision}, actor_of(task))
