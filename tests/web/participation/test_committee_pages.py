@@ -346,7 +346,7 @@ def test_a_notice_needs_an_agenda_and_is_withdrawn_until_the_meeting_begins(offi
     (undo,) = issued.xpath("//a[@data-undo]/@href")
     assert "/take-back" in browser.get(f"/tasks/{task.id}").text
     assert browser.post(undo, {"reason": "ออกเร็วไป"}).status_code == 303
-    assert [(one.stage, one.called_on) for one in office.rows(Meeting)] == [("draft", None)]
+    assert [(meeting.stage, meeting.called_on) for meeting in office.rows(Meeting)] == [("draft", None)]
 
     browser = english_browser(office, "secretary")
     new = "/participation/TH-55/meetings/new"

@@ -144,8 +144,7 @@ def give_back(uow: UnitOfWork, task_id: str, request_id: int) -> None:
         complete_task(uow, task, Submission(values=values, outcome=RETURN, comment=GIVEN_BACK_REASON, labels=labels))
     else:
         _reopen_for_asker(uow, task, sent_id, asker)
-    side = office_of(min(asker.groups)) if asker.groups else request.side
-    note = CaseNote(kind=NoteKind.RETURN, text="", side=side, addressee=asker.id)
+    note = CaseNote(kind=NoteKind.RETURN, text="", side=_side_of(asker, request), addressee=asker.id)
     save_note(uow, uow.tasks.get(sent_id or task.id), note)
 
 
@@ -174,8 +173,7 @@ def _pass_on(uow: UnitOfWork, request: CaseNote, asked: Task, completed: Task) -
     elif approvals := open_approvals_of(uow, sent):
         settle_note(uow, asked, request)
         asker = _asker(uow, request)
-        # The next approver may work in another office.
-        side = office_of(min(asker.groups)) if asker.groups else request.side
+        side = _side_of(asker, request)  # The next approver may work in another office.
         with uow.acting_as(asker):
             for approval in (approval for approval in approvals if not is_asked_back(uow, approval)):
                 save_note(uow, approval, _new_request(request.text, side, TASK_SIDE))
@@ -228,6 +226,11 @@ def _asker(read: UnitOfWork, request: CaseNote) -> Actor:
     """Return the author of a request, with the positions that they have now."""
     positions = Directory().groups_of(read.session, Actor(request.author, request.capacity), read.now)
     return Actor(request.author, request.capacity, positions)
+
+
+def _side_of(asker: Actor, request: CaseNote) -> str:
+    """Return the asker's present office, or the side of their request if they have no position now."""
+    return office_of(min(asker.groups)) if asker.groups else request.side
 
 
 def _sent_task_id(uow: UnitOfWork, task: Task, person: str) -> str:
