@@ -22,6 +22,7 @@ from workflows.install import open_engine
 from workflows.participation.opinions.intake.public_text import release_as_proposed
 from workflows.plans.content.queries import content_file, edition_content
 from workflows.plans.documents.book_jobs import BookRenderer, ask_for_book
+from workflows.plans.documents.editable_forms import EditableFormRenderer
 from workflows.plans.documents.models import GeneratedDocument
 
 EXPECTED: Final = "documents.json"
@@ -94,6 +95,7 @@ def _consult(product: Product) -> None:
 
 def _print(product: Product) -> list[str]:
     """Print the book; return the paths of the second edition's files and of the letters, which a download stores."""
+    EditableFormRenderer(product.engine, site="").print_due()
     with round_transaction(product) as (uow, _round):
         file = content_file(uow, LAMPANG, 2)[1]
         ask_for_book(uow, file)

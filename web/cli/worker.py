@@ -138,13 +138,17 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
     from workflows.participation.documents.public_books import PublicBookPrinter
     from workflows.participation.opinions.classification.comparison_job import Comparer
     from workflows.plans.content.similarity.duplicate_search import DuplicateSearchRunner
-    from workflows.plans.documents.book_jobs import create_renderers
+    from workflows.plans.documents.book_jobs import BookRenderer
+    from workflows.plans.documents.editable_forms import EditableFormRenderer
+    from workflows.plans.documents.render_job import FormRenderer
     from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
 
     return [
         _search_indexer(engine, settings),
         Deliveries(engine, settings),
-        *create_renderers(
+        FormRenderer(engine, site=settings.printed_site_url),
+        EditableFormRenderer(engine, site=settings.printed_site_url),
+        BookRenderer(
             engine, site=settings.printed_site_url, files=file_store(settings), seal=office_seal(engine, settings)
         ),
         PublicBookPrinter(engine, site=settings.printed_site_url, files=file_store(settings)),

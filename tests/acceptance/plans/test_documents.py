@@ -14,15 +14,17 @@ from workflows.core.jobs.leases import LEASE
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.documents import book_jobs, print_data, print_orders
+from workflows.plans.documents.editable_forms import EditableFormRenderer, retry_forms
 from workflows.plans.documents.errors import NotPrinted, PapersNotReady, PapersSettled, PrintProblem
-from workflows.plans.documents.forms import BookFormat
+from workflows.plans.documents.forms import BookFormat, Format
 from workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing, Template
 from workflows.plans.documents.queries import find_editions_by_code
 from workflows.plans.documents.render_job import FormRenderer
+from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
 from workflows.plans.editions.submission_package import build_submission_package
 from workflows.plans.models import PlanFile
-from workflows.plans.signing.document_evidence import EDITION_DECIDED
+from workflows.plans.signing.document_evidence import EDITION_DECIDED, EDITION_PRINTED
 from workflows.plans.states import FileRole
 
 
@@ -72,10 +74,35 @@ def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) ->
         assert (found.verdict, found.body) == ("decided", "province_committee")
     history = story.engine.history(story.task("sign_submission", LAMPANG).instance_id, limit=1_000)
     (line,) = (one.details for one in history if one.kind == EDITION_DECIDED)
-    assert (sorted(one["sha256"] for one in line["printed"]), len(hashes), line["hash"]) == (hashes, 4, sealed)
+    assert (sorted(one["sha256"] for one in line["printed"]), len(hashes), line["hash"]) == (hashes, 2, sealed)
     assert lacks_forms(story) == {False}
     with pytest.raises(DBAPIError, match="append-only"), story.engine.unit_of_work() as uow:
         uow.session.execute(text("DELETE FROM paper_file"))
+
+
+@pytest.mark.both_databases
+def test_word_and_excel_follow_the_decision_in_the_version_of_the_pdfs(story: Story, monkeypatch) -> None:
+    sent_on(story)
+    monkeypatch.setattr(print_data, "render_forms", lambda form, *given: f"{form} {given[-1].version}".encode())
+    FormRenderer(story.engine, site="").print_due()
+    resolve(story)
+    with story.engine.unit_of_work() as uow:
+        usual = {"digits": "thai", "money": "baht", "font": "Sarabun", "note": "", "actor": "", "capacity": ""}
+        uow.session.add(Template(unit="", from_year=2570, source="", at=uow.now, **usual))
+    renderer = EditableFormRenderer(story.engine, site="")
+    with monkeypatch.context() as broken:
+        broken.setattr(print_data, "render_forms", None)
+        assert (renderer.print_due(), renderer.print_due()) == (1, 0)
+
+    for claimed in (1, 0):
+        with story.engine.unit_of_work() as uow:
+            retry_forms(uow, uow.session.scalars(select(PlanFile).where(PlanFile.role == "content")).one())
+        assert renderer.print_due() == claimed
+
+    history = story.engine.history(story.task("sign_submission", LAMPANG).instance_id, limit=1_000)
+    (line,) = (one.details for one in history if one.kind == EDITION_PRINTED)
+    hashes = {hashlib.sha256(f"{form} {DocumentStyle().version}".encode()).hexdigest() for form in Format}
+    assert ({one["sha256"] for one in line["printed"]}, line["hash"]) == (hashes, edition(story, 1).hash)
 
 
 def test_papers_that_cannot_be_made_leave_ways_out(story: Story, monkeypatch) -> None:

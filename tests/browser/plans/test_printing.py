@@ -9,9 +9,9 @@ from playwright.sync_api import Page, expect
 
 from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
 from tests.support.plans.drafting import LAMPANG, open_drafting
-from web.plans.documents.reports import RENDERING_LOCK
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
+from workflows.plans.documents.rendering.turns import printing_turn
 
 pytestmark = pytest.mark.browser
 
@@ -27,7 +27,7 @@ def test_a_draft_says_that_it_is_being_printed_and_a_layout_is_tried(
         sign_in(desk, site, "กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง")
         desk.goto(f"{site}/plans/{LAMPANG}?tab=documents")
         link = desk.locator("a[href$='/papers/docx']").first
-        with desk.expect_download() as download, RENDERING_LOCK:
+        with desk.expect_download() as download, printing_turn():
             link.click()
             expect(link).to_contain_text("กำลัง")
         assert download.value.suggested_filename == "แบบ จ.1 และ จ.1-1 (ร่างฉบับที่ 1).docx"

@@ -308,7 +308,9 @@ LEASED = {
     "PublicBookPrinter": "public_books",
     "DuplicateSearchRunner": "duplicate_searches",
     "SubscriptionRefresher": "subscriptions",
-    **dict.fromkeys(("ExchangePrinter", "Comparer", "ImportRunner", "Verifier", "PackMaker"), "jobs"),
+    **dict.fromkeys(
+        ("EditableFormRenderer", "ExchangePrinter", "Comparer", "ImportRunner", "Verifier", "PackMaker"), "jobs"
+    ),
 }
 QUEUES = {
     **{name: partial(leased_jobs, name, fact) for name, fact in LEASED.items()},
@@ -320,7 +322,7 @@ QUEUES = {
     "Deliveries": audit_anchors,
 }
 # The base classes, and the variant of `FormRenderer` that only builds the demo.
-NOT_QUEUES = {"Runner", "LeasedRunner", "QueueRunner", "PackJob", "EmailQueue", "ParallelRenderer"}
+NOT_QUEUES = {"Runner", "LeasedRunner", "QueueRunner", "DocumentRenderer", "PackJob", "EmailQueue", "ParallelRenderer"}
 
 
 @pytest.mark.parametrize("stage", ["claim", "work", "record"])

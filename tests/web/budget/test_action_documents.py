@@ -29,6 +29,7 @@ from workflows.core.money import to_fixed_baht
 from workflows.organization.geography import provinces
 from workflows.plans.content.objects.annual_values import Evidence
 from workflows.plans.content.objects.rule_facts import Facts, Works
+from workflows.plans.documents.editable_forms import EditableFormRenderer
 from workflows.plans.documents.models import GeneratedDocument, Printing
 from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.documents.reports.layout import PROVISIONAL
@@ -113,6 +114,7 @@ def test_replies_appear_in_the_lists_but_leave_the_sealed_book_unchanged(databas
         fill(office)
         office.play_to("sign_submission")
         FormRenderer(office.engine, site="https://plan.example").print_due()
+        EditableFormRenderer(office.engine, site="https://plan.example").print_due()
         with office.engine.reading() as read:
             names, code = (
                 read.session.scalars(select(GeneratedDocument.name)).all(),

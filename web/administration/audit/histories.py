@@ -41,6 +41,7 @@ from workflows.plans.rules.registry_numbers import LETTER_NUMBERED
 from workflows.plans.signing.document_evidence import (
     AUTHORITY,
     EDITION_DECIDED,
+    EDITION_PRINTED,
     EDITION_SENT,
     LETTER_STORED,
     PLAN_FILES_CHANGED,
@@ -50,6 +51,7 @@ from workflows.plans.signing.document_evidence import (
 
 _DOCUMENT_KINDS: Final = (
     EDITION_SENT,
+    EDITION_PRINTED,
     EDITION_DECIDED,
     PLAN_FILES_CHANGED,
     LETTER_STORED,

@@ -42,6 +42,7 @@ AUDIT_ENTRY_LABELS: Final[dict[str, LazyString]] = {
     "recorded_from_paper": _l("Recorded from paper"),
     "letter_numbered": _l("A letter was given its number"),
     "correction_added": _l("A correction was added"),
+    "edition_printed": _l("The forms of an edition were stored"),
     "letter_kept": _l("A letter was printed and kept"),
     "task_due_changed": _l("Due date changed"),
     "decision_made": _l("Decision made"),

@@ -13,7 +13,7 @@ from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.route_guards import background, signed_in
 from web.plans.attachments.files import log_file_access
-from web.plans.documents.reports import RENDERING_LOCK, download_report, requested_format
+from web.plans.documents.reports import download_report, requested_format
 from workflows.core.calendar import day_of
 from workflows.participation.committees.agenda import PackJob
 from workflows.participation.committees.minutes_format import minutes_format_of
@@ -28,6 +28,7 @@ from workflows.plans.access.read_log import FileAccessMethod, UnattachedFile
 from workflows.plans.documents.forms import MEDIA_TYPES
 from workflows.plans.documents.official_letters.printing import SUFFIXES
 from workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS
+from workflows.plans.documents.rendering.turns import printing_turn
 
 
 @signed_in
@@ -40,7 +41,7 @@ def notice(meeting_id: int) -> Response:
         number = meeting.number.replace("/", "-")
     if (suffix := requested_format()) not in SUFFIXES:
         abort(404)
-    with RENDERING_LOCK:
+    with printing_turn():
         body = order.print(suffix)[0][suffix]
     name = f"{LETTER_DEFINITIONS[order.facts.kind].name} ครั้งที่ {number}.{suffix}"
     return download(body, name, MEDIA_TYPES[suffix], ascii_name=f"meeting-notice.{suffix}")

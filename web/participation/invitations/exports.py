@@ -26,11 +26,12 @@ from web.participation.invitations.page import (
     participation_chart,
     personal_url,
 )
-from web.plans.documents.reports import RENDERING_LOCK, download_report
+from web.plans.documents.reports import download_report
 from workflows.core.calendar import day_of
 from workflows.participation.invitations.queries import get_invitee, is_link_valid, list_invitees
 from workflows.participation.invitations.report import count_by_sector, sum_sector_counts
 from workflows.plans.documents.official_letters.context import format_date_or_blank
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
 
 _HANDWRITING_SPACE = "\u00a0\n" + "." * 44  # two lines high, for handwriting
@@ -63,7 +64,7 @@ def letters(unit: str, round_id: int) -> Response:
             flash(_("The link and its QR code no longer work."), "late")
             return redirect(meeting.url("show"), 303)
         original = build_master_letter(read, meeting.round, settings.printed_site_url)
-    with RENDERING_LOCK:
+    with printing_turn():
         body = original.print_for(recipients, online=settings.public_site)
     return download(body, f"{original.letter.forms.imprint.title}.pdf", "application/pdf", ascii_name="invitations.pdf")
 

@@ -32,7 +32,6 @@ from web.core.text.areas import area_name
 from web.core.text.years import format_year
 from web.plans.documents.page import describe_rendering_error
 from web.plans.documents.previews import LETTERS, SAMPLES, plans_to_preview, preview
-from web.plans.documents.reports import RENDERING_LOCK
 from web.plans.documents.views import blueprint
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
@@ -71,6 +70,7 @@ from workflows.plans.documents.rendering.style import (
     shipped_letters,
     shipped_source,
 )
+from workflows.plans.documents.rendering.turns import printing_turn
 
 _DIGITS: Final[Mapping[str, LazyString]] = {Digits.THAI: _l("Thai digits"), Digits.ARABIC: _l("Arabic digits")}
 _MONEY: Final[Mapping[str, LazyString]] = {
@@ -213,7 +213,7 @@ def _preview_or_submit(
         if sample is not None:
             result = preview(style, sample, plan=fields["plan"], kind=LetterKind(fields["letter"]), day=day)
             return make_response(_page(fields, {"plan": result}), 422) if isinstance(result, str) else result
-        with RENDERING_LOCK:
+        with printing_turn():
             form_versions.ensure_printable(style, day)
     except NotPrinted as error:
         return _template_error_response(fields, "layout" if error.trouble in LAYOUT_ERROR_PREFIXES else "source", error)
@@ -263,7 +263,7 @@ def add_font() -> Response:
 def _store_font(body: bytes) -> str:
     if not 0 < len(body) <= form_versions.MAX_FONT_BYTES:
         raise FontRefused
-    with RENDERING_LOCK:
+    with printing_turn():
         family = read_font_family(body)
     transact(lambda uow: form_versions.store_font(uow.session, body, family, now=uow.now))
     return family

@@ -15,7 +15,6 @@ from web.core.error_pages.field_errors import specific_error_message
 from web.core.http.uploads import scan_problem
 from web.core.record_forms import Checkbox, Choice, EditForm, LongText, Text
 from web.core.record_forms.field_set import DisplayText, FieldOptions
-from web.plans.documents.reports import RENDERING_LOCK
 from workflows.core.calendar import day_of
 from workflows.core.thai import tidy
 from workflows.plans.documents.errors import EmblemRefused
@@ -28,6 +27,7 @@ from workflows.plans.documents.official_letters.letterheads import (
     locked_letterhead,
 )
 from workflows.plans.documents.rendering.style import Digits
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.models import Document
 
 _MAX_LENGTH: Final = 300
@@ -119,7 +119,7 @@ class LetterheadForm(EditForm[Letterhead]):
             if problem := scan_problem(upload.filename or "", self.picture):
                 return problem
             try:
-                with RENDERING_LOCK:
+                with printing_turn():
                     check_emblem(self.picture, self.today)
             except EmblemRefused as refused:
                 return specific_error_message(refused)

@@ -35,7 +35,6 @@ from web.plans.documents.letter_page import (
     serve_letter,
 )
 from web.plans.documents.page import describe_rendering_error
-from web.plans.documents.reports import RENDERING_LOCK
 from web.plans.documents.views import blueprint
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
 from web.plans.seals.office_seal import office_seal
@@ -56,6 +55,7 @@ from workflows.plans.documents.official_letters.printing import (
     store_letter,
 )
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.models import Document
 from workflows.plans.paper_records.wet_signatures import is_signature, wet_signature_refusal
 from workflows.plans.schedule.cycles import plan_key
@@ -185,7 +185,7 @@ def _serve_draft(letter_context: LetterContext, suffix: str) -> Response:
         document = letter_context.document
         if is_signature(task, document) and not wet_signature_refusal(read, task, document):
             order = replace(order, facts=replace(order.facts, is_draft=False))  # this print is signed by hand
-    with RENDERING_LOCK:
+    with printing_turn():
         body = order.print(suffix)[0][suffix]
     return serve_letter(letter_context.document, letter_context.kind, suffix, body, is_draft=order.facts.is_draft)
 
@@ -217,7 +217,7 @@ def _render_and_store(letter_context: LetterContext, *, replaces: int | None = N
         else:
             order = build_letter_order(read, letter_context, use_current_style=replaces is not None, site=site)
     sealer = office_seal(composition().engine, composition().settings).sealer() if letter_context.takes_seal else None
-    with RENDERING_LOCK:
+    with printing_turn():
         files, style = order.print(*SUFFIXES, sealer=sealer)
     return transact(
         lambda uow: store_letter(uow, letter_context, files, (style.version, order.letterhead_id), replaces=replaces)

@@ -24,7 +24,7 @@ from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.geography import clusters
 from workflows.plans.content.storage.sealing import find_content_file
 from workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, PrintProblem
-from workflows.plans.documents.forms import BookFormat, Format
+from workflows.plans.documents.forms import DECISION_FORMATS, EDITABLE_FORMATS, BookFormat, Format
 from workflows.plans.documents.models import GeneratedDocument, Printing, PrintState, RenderingJob
 from workflows.plans.documents.print_orders import PRINTINGS, SETTLED, list_generated_documents
 from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
@@ -86,12 +86,23 @@ class GeneratedDocuments:
     printing: Printing | None
     generated_documents: Sequence[GeneratedDocument]
     formats = FORMATS
+    decision_formats = DECISION_FORMATS
     book_formats = tuple(BookFormat)
 
     @property
     def state(self) -> str:
         """The state of the print job, or "" if there is none."""
         return self.printing.state if self.printing is not None else ""
+
+    @property
+    def stored_formats(self) -> set[str]:
+        """The formats that are stored."""
+        return {document.format for document in self.generated_documents}
+
+    @property
+    def lacks_editable_forms(self) -> bool:
+        """Whether the PDFs are stored, and the Word and Excel files are not yet."""
+        return bool(self.generated_documents) and self.stored_formats.isdisjoint(EDITABLE_FORMATS)
 
     @property
     def is_of_cluster(self) -> bool:

@@ -19,7 +19,6 @@ from web.core.http.downloads import download
 from web.plans.attachments.read_permissions import readable_contents
 from web.plans.documents.letter_page import LETTER_NAMES, readable_letters, serve_letter
 from web.plans.documents.page import FORMATS
-from web.plans.documents.reports import RENDERING_LOCK
 from web.plans.documents.views import serve_document
 from web.plans.plan_page.page import visible_document
 from workflows.plans.documents import form_versions
@@ -29,6 +28,7 @@ from workflows.plans.documents.print_data import load_manuscript
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.letter_layout import sample_facts
 from workflows.plans.documents.rendering.style import DocumentStyle
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.models import Document
 from workflows.plans.states import EditionState
 
@@ -61,13 +61,13 @@ def preview(style: DocumentStyle, sample: str, *, plan: str, kind: LetterKind, d
     if sample.startswith(_LETTER_PREFIX):
         if plan:
             return _preview_letter(style, plan, kind, suffix)
-        with RENDERING_LOCK:
+        with printing_turn():
             body = render_letter(suffix, sample_facts(kind, day, style.letters), style)
     else:
         form = Format(sample) if sample in set(Format) else BookFormat(sample)
         if plan:
             return _preview_content(style, plan, form)
-        with RENDERING_LOCK:
+        with printing_turn():
             body = form_versions.render_sample(style, day, sealed=True, form=form)
     return download(body, f"sample.{suffix}", MEDIA_TYPES[suffix])
 
@@ -80,7 +80,7 @@ def _preview_letter(style: DocumentStyle, plan: str, kind: LetterKind, suffix: s
         order = build_letter_order(
             read, letters[-1], use_current_style=True, style=style, site=composition().settings.printed_site_url
         )
-    with RENDERING_LOCK:
+    with printing_turn():
         body = render_letter(suffix, replace(order.facts, is_draft=True), style)
     return serve_letter(document, kind, suffix, body, is_draft=True)
 
@@ -95,7 +95,7 @@ def _preview_content(style: DocumentStyle, plan: str, form: Format | BookFormat)
         manuscript = load_manuscript(read.session, file, site="", now=read.now)
     # Without a verification code, the document is marked as a draft.
     preview_manuscript = replace(manuscript, styles=[style], imprint=replace(manuscript.imprint, code="", address=""))
-    with RENDERING_LOCK:
+    with printing_turn():
         if isinstance(form, Format):
             name = form_file_name(document.level, form)
             body = preview_manuscript.print(form)[0]

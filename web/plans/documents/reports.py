@@ -2,20 +2,15 @@
 
 from __future__ import annotations
 
-import threading
-from typing import Final
-
 from flask import Response, abort
 
 from web.core.http.downloads import download
 from web.core.inputs import Code, Query
 from workflows.plans.documents.forms import MEDIA_TYPES
 from workflows.plans.documents.rendering.style import DocumentStyle
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.documents.reports.digits import report_in_digits
 from workflows.plans.documents.reports.model import PrintableReport
-
-RENDERING_LOCK: Final = threading.Lock()
-"""Held while a request prints: each printer may take much memory."""
 
 
 class ReportQuery(Query):
@@ -39,7 +34,7 @@ def download_report(report: PrintableReport, style: DocumentStyle | None = None)
     from workflows.plans.documents.reports.printing import print_report
 
     suffix = requested_format()
-    with RENDERING_LOCK:
+    with printing_turn():
         body = print_report(report_in_digits(report, style) if style else report, suffix, style)
     name = " ".join(f"{report.title} {report.subtitle}".replace("/", "-").split())
     name = name.encode()[:230].decode(errors="ignore")  # file systems allow 255 bytes

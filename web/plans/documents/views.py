@@ -26,7 +26,7 @@ from web.core.permissions.route_guards import background, signed_in
 from web.plans.attachments.files import respond_to_damaged_file, serve_verified_bytes
 from web.plans.attachments.read_permissions import readable_content, readable_contents
 from web.plans.documents.page import GeneratedDocuments, describe_rendering_error, load_generated_documents, troubles_of
-from web.plans.documents.reports import RENDERING_LOCK, requested_format
+from web.plans.documents.reports import requested_format
 from web.plans.plan_page.page import may_draft
 from web.plans.plan_page.reason_form import ReasonForm
 from web.plans.seals.office_seal import office_seal
@@ -45,12 +45,14 @@ from workflows.plans.documents.book_jobs import (
     find_book_job,
     read_stored_book,
 )
+from workflows.plans.documents.editable_forms import EditableFormRenderer, retry_forms
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format
 from workflows.plans.documents.models import BookPrinting, EarlierBook
 from workflows.plans.documents.print_data import file_name
 from workflows.plans.documents.queries import stored_document_or_manuscript
 from workflows.plans.documents.render_job import FormRenderer
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.editions.lifecycle import latest_edition_status
 from workflows.plans.models import Document, Edition, PlanFile
 
@@ -110,7 +112,7 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         documents = load_generated_documents(read.session, cycle, unit, file_id)
-        if documents.state and not documents.generated_documents:
+        if documents.state and form not in documents.stored_formats:
             return redirect(documents.url(), code=303)
         try:
             site = composition().settings.printed_site_url
@@ -122,7 +124,7 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
     name = file_name(document.level, Format(form), annual=document.is_action_plan)
     if not isinstance(output, bytes):
         try:
-            with RENDERING_LOCK:
+            with printing_turn():
                 output = output.print(Format(form))[0]
         except NotPrinted as error:
             # The category "late" is styled as an error.
@@ -142,7 +144,7 @@ def _serve_annual_document(cycle: str, unit: str, file_id: int, annual_document:
             abort(404)
         edition = read.session.get_one(Edition, file.edition_id)
         annual = source.annual.with_replies(read.session, edition, day_of(read.now))
-    with RENDERING_LOCK:
+    with printing_turn():
         body, _style = source.print_annual(annual, lambda printer: printer.print(annual_document, suffix, project))
     return serve_document(file, f"{annual_document.label(document.level)}.{suffix}", suffix, body)
 
@@ -199,9 +201,9 @@ def mend(cycle: str, unit: str, file_id: int) -> Response:
             return make_response(_page(cycle, unit, file_id, form), form.status)
         flash(_("The edition continues without printed forms. Add your own to the plan as a whole."), "done")
     else:
-        transact(lambda uow: print_orders.retry_printing(uow, file))
-        with RENDERING_LOCK:
-            FormRenderer(composition().engine, site=composition().settings.printed_site_url).print_due(file_id)
+        transact(lambda uow: retry_forms(uow, file))
+        for renderer in (FormRenderer, EditableFormRenderer):
+            renderer(composition().engine, site=composition().settings.printed_site_url).print_due(file_id)
     return redirect(return_url, code=303)
 
 
@@ -214,10 +216,9 @@ def ask_book(cycle: str, unit: str, file_id: int) -> Response:
         _document, file = readable_content(read, cycle, unit, file_id)
         return_url = load_generated_documents(read.session, cycle, unit, file_id).url(_anchor="book")
     if PrintAction().act == "now":
-        with RENDERING_LOCK:
-            app = composition()
-            seal = office_seal(app.engine, app.settings)
-            BookRenderer(app.engine, site=app.settings.printed_site_url, files=app.files, seal=seal).print_due(file_id)
+        app = composition()
+        seal = office_seal(app.engine, app.settings)
+        BookRenderer(app.engine, site=app.settings.printed_site_url, files=app.files, seal=seal).print_due(file_id)
     else:
         transact(lambda uow: ask_for_book(uow, file))
     return redirect(return_url, code=303)
@@ -282,9 +283,12 @@ def _waiver_form() -> ReasonForm:
 def _page(cycle: str, unit: str, file_id: int, waiver: ReasonForm) -> str:
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
+        documents = load_generated_documents(read.session, cycle, unit, file_id)
+        job = EditableFormRenderer.find(read.session, str(file_id)) if documents.lacks_editable_forms else None
         return render_template(
             "papers/show.html",
-            edition_documents=load_generated_documents(read.session, cycle, unit, file_id),
+            edition_documents=documents,
+            editable_forms_failed=job is not None and bool(job.error),
             book=find_book_job(read.session, file),
             content=file,
             document=document,

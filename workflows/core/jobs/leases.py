@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from abc import abstractmethod
 from collections.abc import Callable, Mapping
-from contextlib import suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import dataclass
 from typing import Any, ClassVar, Final, TypeAlias
 
@@ -75,8 +75,8 @@ class LeasedRunner(Runner):
             previous_lease = self._find_due_job(self._engine.clock.now(), *where)
             if previous_lease is None:
                 break
-            with self._isolated(previous_lease.job_id):
-                if (lease := self._claim(previous_lease)) is not None:
+            with self._turn(), self._isolated(previous_lease.job_id):
+                if not self._stopping.is_set() and (lease := self._claim(previous_lease)) is not None:
                     claimed += 1
                     self._current_lease = lease
                     try:
@@ -92,6 +92,10 @@ class LeasedRunner(Runner):
     @abstractmethod
     def _fail(self, lease: Lease, error: Exception) -> None:
         """Record with `_finish` that the job has failed and is not retried."""
+
+    def _turn(self) -> AbstractContextManager[None]:
+        """Wait for what the runners of a process share. The job is not claimed yet, so another process may take it."""
+        return nullcontext()
 
     def _scope(self) -> ColumnElement[bool]:
         """Select the rows of the table that belong to this runner."""

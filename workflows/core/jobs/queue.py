@@ -11,7 +11,7 @@ from dataclasses import asdict, dataclass
 from types import MappingProxyType
 from typing import ClassVar, Final, Generic, TypeVar
 
-from sqlalchemy import ColumnElement, select
+from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 from typing_extensions import override
@@ -65,7 +65,12 @@ class QueueRunner(LeasedRunner, Generic[Payload]):
     @classmethod
     def find(cls, session: Session, key: str = "") -> QueuedJob | None:
         """Return the job of this kind and key, with its progress or error."""
-        return session.scalar(select(QueuedJob).filter_by(kind=cls.kind, key=key))
+        return session.scalar(cls.select_job(key))
+
+    @classmethod
+    def select_job(cls, key: str) -> Select[QueuedJob]:
+        """Select the job of this kind and key."""
+        return select(QueuedJob).filter_by(kind=cls.kind, key=key)
 
     @abstractmethod
     def run(self, payload: Payload, progress: Progress, /) -> Save | None:

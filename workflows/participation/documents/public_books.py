@@ -9,6 +9,7 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 from collections.abc import Callable
+from contextlib import AbstractContextManager
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -29,6 +30,7 @@ from workflows.plans.documents.book_jobs import ask_for_book, book_manuscript
 from workflows.plans.documents.forms import BookFormat
 from workflows.plans.documents.models import PublicBook
 from workflows.plans.documents.print_data import Manuscript
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.models import Decision, Document, PlanFile, Withholding
 from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
 from workflows.plans.states import DocumentState, FileRole
@@ -101,6 +103,10 @@ class PublicBookPrinter(LeasedRunner):
                 book.attempts = 0
                 book.due_at = book.changed_at = uow.now
                 uow.session.add(book)
+
+    @override
+    def _turn(self) -> AbstractContextManager[None]:
+        return printing_turn()
 
     @override
     def _execute(self, lease: Lease) -> None:

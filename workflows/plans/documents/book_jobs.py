@@ -28,11 +28,10 @@ from workflows.plans.content.checks.alignment import load_reference_trees
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.documents.annexes import ANSWERS_ANNEX, annexed_consultations
-from workflows.plans.documents.form_versions import load_style, with_chosen_digits
 from workflows.plans.documents.forms import BookFormat
-from workflows.plans.documents.models import BookPrinting, EarlierBook, Printing, PrintState, Template
-from workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
-from workflows.plans.documents.render_job import FormRenderer
+from workflows.plans.documents.models import BookPrinting, EarlierBook, Printing, PrintState
+from workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript, printed_styles
+from workflows.plans.documents.render_job import DocumentRenderer
 from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.signatures import build_seal_statement, online_signature
 from workflows.plans.editions.lifecycle import includes_planner_group
@@ -177,14 +176,11 @@ def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.date
     manuscript = replace(manuscript, annex=annex, references=ReferenceNames.of(trees))
     if printing is None or printing.state != PrintState.READY:
         return manuscript
-    form_styles = (
-        [load_style(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []
-    )
-    return replace(manuscript, styles=with_chosen_digits(session, edition, [*form_styles, DocumentStyle()]))
+    return replace(manuscript, styles=printed_styles(session, file, printing))
 
 
-class BookRenderer(FormRenderer):
-    """Renders the requested books. It runs in its own thread, so that forms never wait for a book."""
+class BookRenderer(DocumentRenderer):
+    """Renders the requested books. Between two books, waiting forms go first."""
 
     table = BookPrinting
 
@@ -223,13 +219,6 @@ class BookRenderer(FormRenderer):
             **files_by_suffix,
             **{name: hashlib.sha256(body).hexdigest() for name, body in bodies_by_hash_column.items()},
         )
-
-
-def create_renderers(
-    engine: ProcessEngine, *, site: str, files: FileStore, seal: OfficeSeal | None = None
-) -> tuple[FormRenderer, BookRenderer]:
-    """Return the renderers of forms and books for a worker."""
-    return FormRenderer(engine, site=site), BookRenderer(engine, site=site, files=files, seal=seal)
 
 
 def _signature_of(session: Session, file: PlanFile) -> tuple[int | None, SealStatement | None]:

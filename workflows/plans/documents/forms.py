@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 
 class Format(StrEnum):
-    """The generated documents of an edition, in the order in which they are rendered."""
+    """The generated documents of an edition."""
 
     PDF = "pdf"
     DOCX = "docx"
@@ -43,6 +43,12 @@ class Format(StrEnum):
     def has_briefs(self) -> bool:
         """Whether each project's จ.1-1 follows the summary."""
         return self in {Format.PDF, Format.DOCX}
+
+
+DECISION_FORMATS: Final = (Format.PDF, Format.SUMMARY)
+"""The documents that a decision waits for."""
+EDITABLE_FORMATS: Final = (Format.DOCX, Format.XLSX)
+"""The documents that follow them."""
 
 
 class BookFormat(StrEnum):

@@ -87,7 +87,7 @@ class RenderingJob(LeasedRow):
 
 
 class Printing(RenderingJob):
-    """The job that renders the forms of one sealed content file."""
+    """The job that renders the forms of one sealed content file as PDF."""
 
     __tablename__ = "paper_printing"
 

@@ -7,6 +7,7 @@ been submitted and is read-only.
 from __future__ import annotations
 
 import datetime as dt
+import hashlib
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
@@ -29,7 +30,7 @@ from workflows.plans.documents.annual_editions import (
     AnnualEdition,
 )
 from workflows.plans.documents.errors import NotPrinted
-from workflows.plans.documents.form_versions import styles_for, with_chosen_digits
+from workflows.plans.documents.form_versions import load_style, styles_for, with_chosen_digits
 from workflows.plans.documents.forms import (
     BookFiles,
     BookFormat,
@@ -39,9 +40,11 @@ from workflows.plans.documents.forms import (
     render_book,
     render_forms,
 )
+from workflows.plans.documents.models import GeneratedDocument, Printing, Template
 from workflows.plans.documents.print_orders import CODE_LENGTH
 from workflows.plans.documents.rendering.filled_forms import Imprint, Sheet
 from workflows.plans.documents.rendering.style import DocumentStyle
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.references.names import ReferenceNames
 from workflows.plans.states import EditionState
@@ -78,6 +81,12 @@ class Manuscript:
         return render_with_fallback(
             self.styles, lambda style: render_forms(form, self.file, self.imprint, style), failed
         )
+
+    def document(self, file_id: int, form: Format, body: bytes) -> GeneratedDocument:
+        """Return the row that stores a rendered document."""
+        name = file_name(self.level, form, annual=bool(self.annual))
+        sha256 = hashlib.sha256(body).hexdigest()
+        return GeneratedDocument(file_id=file_id, format=form, name=name, sha256=sha256, size=len(body), body=body)
 
     def print_annual(
         self,
@@ -151,12 +160,21 @@ def render_with_fallback(
     """
     for style in styles:
         try:
-            return render(style), style
+            with printing_turn():
+                return render(style), style
         except NotPrinted as error:
             failed(style.version, error)
             if style is styles[-1]:
                 raise
     raise AssertionError(styles)
+
+
+def printed_styles(session: Session, file: PlanFile, printing: Printing) -> Sequence[DocumentStyle]:
+    """Return the version in which an edition's forms were printed and, if that is a custom one, the built-in one."""
+    styles = [DocumentStyle()]
+    if printing.version.isdigit():
+        styles.insert(0, load_style(session, session.get_one(Template, int(printing.version))))
+    return with_chosen_digits(session, session.get_one(Edition, file.edition_id), styles)
 
 
 def load_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.datetime) -> Manuscript:

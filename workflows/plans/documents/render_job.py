@@ -1,4 +1,4 @@
-"""Renders an edition's forms in a background job.
+"""Renders an edition's forms as PDF in a background job.
 
 The job renders outside any transaction, and then stores all the documents together. Its row counts the finished
 documents in `made`, and lists the errors as JSON in `troubles`.
@@ -6,36 +6,39 @@ documents in `made`, and lists the errors as JSON in `troubles`.
 
 from __future__ import annotations
 
-import hashlib
 import logging
+from abc import abstractmethod
+from contextlib import AbstractContextManager
 from dataclasses import replace
 from functools import partial
 from types import MappingProxyType
 from typing import TYPE_CHECKING, ClassVar
 
 import orjson
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select
 from typing_extensions import override
 
 from workflows.core.jobs.leases import AttemptsExhaustedError, Lease, LeasedRunner
 from workflows.plans.content.errors import SealBroken
+from workflows.plans.documents.editable_forms import EditableFormRenderer
 from workflows.plans.documents.errors import NotPrinted, PrintProblem
-from workflows.plans.documents.forms import Format
+from workflows.plans.documents.forms import DECISION_FORMATS, Format
 from workflows.plans.documents.models import GeneratedDocument, Printing, PrintState, RenderingJob
-from workflows.plans.documents.print_data import FailureCallback, Manuscript, file_name, load_manuscript
+from workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
 from workflows.plans.documents.rendering.style import DocumentStyle
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.models import PlanFile
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine
+    from engine import ProcessEngine, UnitOfWork
 
 log = logging.getLogger("workflows.papers.press")
 
 
-class FormRenderer(LeasedRunner):
-    """Renders the official forms of submitted editions."""
+class DocumentRenderer(LeasedRunner):
+    """Runs the jobs that render a content file's documents, and records why a version of the forms fails."""
 
-    table: ClassVar[type[RenderingJob]] = Printing
+    table: ClassVar[type[RenderingJob]]
     on_claim = MappingProxyType({"state": PrintState.PRINTING, "made": 0, "troubles": "[]"})
     on_release = MappingProxyType({"state": PrintState.WAITING})
     on_failure = MappingProxyType({"state": PrintState.FAILED})
@@ -49,6 +52,10 @@ class FormRenderer(LeasedRunner):
     def print_due(self, only: int | None = None) -> int:
         """Render what is due, or `only` one file, and return how many jobs were claimed."""
         return self.run_due() if only is None else self.run_due(self.table.file_id == only)
+
+    @override
+    def _turn(self) -> AbstractContextManager[None]:
+        return printing_turn()
 
     @override
     def _execute(self, lease: Lease) -> None:
@@ -75,21 +82,40 @@ class FormRenderer(LeasedRunner):
         entry = {"version": version, "trouble": error.trouble, "said": error.said, "line": error.line}
         self._renew(lease, troubles=orjson.dumps([*orjson.loads(earlier or "[]"), entry]).decode())
 
+    @abstractmethod
+    def _render_and_store(self, lease: Lease, failed: FailureCallback) -> None:
+        """Render the job's files, and store them with `_finish`."""
+
+
+class FormRenderer(DocumentRenderer):
+    """Renders the PDFs that decisions wait for, and then orders the Word and Excel files."""
+
+    table = Printing
+
+    @override
+    def run_due(self, *where: ColumnElement[bool]) -> int:
+        """Keep the turn until no forms wait, so that no book is printed between them."""
+        with printing_turn(urgent=True):
+            return super().run_due(*where)
+
+    @override
     def _render_and_store(self, lease: Lease, failed: FailureCallback) -> None:
         with self._engine.reading() as read:
             file = read.session.get_one(PlanFile, lease.job_id)
             manuscript = load_manuscript(read.session, file, site=self._site, now=read.now)
-        documents = []
-        for form in Format:
+        documents: list[GeneratedDocument] = []
+        for form in DECISION_FORMATS:
+            if documents:
+                self._renew(lease, made=len(documents))
             body, style = self._render(lease.job_id, manuscript, form, failed)
             manuscript = replace(manuscript, styles=[style])  # All documents must use the same version.
-            name = file_name(manuscript.level, form, annual=bool(manuscript.annual))
-            facts = {"name": name, "sha256": hashlib.sha256(body).hexdigest()}
-            documents.append(GeneratedDocument(file_id=lease.job_id, format=form, size=len(body), body=body, **facts))
-            if len(documents) < len(Format):
-                self._renew(lease, made=len(documents))
-        ready = {"state": PrintState.READY, "made": len(documents), "version": manuscript.styles[0].version}
-        self._finish(lease, lambda uow: uow.session.add_all(documents), **ready)
+            documents.append(manuscript.document(lease.job_id, form, body))
+
+        def save(uow: UnitOfWork) -> None:
+            uow.session.add_all(documents)
+            EditableFormRenderer.order(uow, lease.job_id)
+
+        self._finish(lease, save, state=PrintState.READY, made=len(documents), version=manuscript.styles[0].version)
 
     def _render(
         self, _file_id: int, manuscript: Manuscript, form: Format, failed: FailureCallback, /

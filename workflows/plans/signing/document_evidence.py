@@ -28,6 +28,7 @@ if TYPE_CHECKING:
 # The kinds of audit entry.
 EDITION_SENT: Final = "edition_sent"
 EDITION_DECIDED: Final = "edition_decided"
+EDITION_PRINTED: Final = "edition_printed"
 PLAN_FILES_CHANGED: Final = "kept_files_changed"
 LETTER_STORED: Final = "letter_kept"
 # Keys in an entry's details.
@@ -67,6 +68,17 @@ def decision_evidence(session: Session, document: Document, edition: Edition, de
     if decision.outcome != DecisionOutcome.SKIPPED:
         details |= authority_details(session, Actor(decision.actor, decision.capacity), decision.at)
     return edition_evidence(session, document, edition) | details
+
+
+def attest_printed_documents(uow: UnitOfWork, file: PlanFile) -> None:
+    """Write an audit entry that ties the documents generated from a content file to the hash of its edition."""
+    document = uow.session.get_one(Document, file.document_id)
+    if document.process_instance_id is None:
+        return
+    edition = uow.session.get_one(Edition, file.edition_id)
+    printed = list_generated_documents(uow.session, [file])
+    details = {"plan": document.plan_key, "edition": edition.number, "hash": edition.hash, PRINTED: printed}
+    uow.history.attest(str(document.process_instance_id), EDITION_PRINTED, details, element_id=None)
 
 
 def authority_details(session: Session, actor: Actor, now: dt.datetime) -> dict[str, object]:

@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from typing_extensions import override
 
-from workflows.plans.documents.forms import Format, render_forms
+from workflows.plans.documents.editable_forms import EditableFormRenderer
+from workflows.plans.documents.forms import DECISION_FORMATS, Format, render_forms
 from workflows.plans.documents.models import Printing
 from workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
 from workflows.plans.documents.render_job import FormRenderer
@@ -28,6 +29,7 @@ class ParallelRenderer(FormRenderer):
 
     def __init__(self, engine: ProcessEngine, *, site: str, pool: Executor | None) -> None:
         super().__init__(engine, site=site)
+        self._editable = EditableFormRenderer(engine, site=site)
         self._pool = pool
         self._plan_key_by_file_id: dict[int, str] = {}
         self._results: dict[tuple[int, Format], Future[bytes]] = {}
@@ -36,6 +38,7 @@ class ParallelRenderer(FormRenderer):
         """Start rendering the newly sealed editions. Without a pool, render and store them now."""
         if self._pool is None:
             self.print_due()
+            self._editable.print_due()
             return
         with self._engine.reading() as read:
             due_file_ids = set(read.session.scalars(select(Printing.file_id).where(Printing.due_at <= read.now)))
@@ -45,7 +48,7 @@ class ParallelRenderer(FormRenderer):
                 manuscript = load_manuscript(read.session, file, site=self._site, now=read.now)
                 if manuscript.annual:  # `finish` renders action plans
                     continue
-                for file_format in Format:
+                for file_format in DECISION_FORMATS:
                     future = self._pool.submit(
                         render_forms, file_format, manuscript.file, manuscript.imprint, manuscript.styles[0]
                     )
@@ -55,6 +58,7 @@ class ParallelRenderer(FormRenderer):
         """Wait for the files of one plan, or of all plans, and store them."""
         for file_id in [file_id for file_id, key in self._plan_key_by_file_id.items() if plan_key in {None, key}]:
             self.print_due(file_id)
+            self._editable.print_due(file_id)
             del self._plan_key_by_file_id[file_id]
 
     @override

@@ -85,6 +85,8 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
 
     drafting.act(PLAN, "draft", {"edition": 1})
     FormRenderer(engine, site="").print_due()
+    assert (planner.get(f"{papers}/xlsx").status_code, "data-editable-forms" in planner.get(papers).text) == (303, True)
+    planner.post(papers, {})
     with engine.unit_of_work() as uow:
         texts = dict.fromkeys(("unit", "source", "note", "actor", "capacity"), "")
         looks = {"layout": NEXT_YEAR, "digits": "arabic", "money": "baht", "font": "Sarabun"}

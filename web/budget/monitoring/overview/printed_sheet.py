@@ -22,7 +22,7 @@ from web.core.http.downloads import download
 from web.core.inputs import Code, Query
 from web.core.text.formatting import long_date, short_date
 from web.data.labels import area_label
-from web.plans.documents.reports import RENDERING_LOCK, download_report
+from web.plans.documents.reports import download_report
 from workflows.budget.ledger.breakdown import BudgetBreakdown
 from workflows.budget.monitoring.briefing import Briefing, BriefingEntry, EntryList, ProjectLine, print_briefing
 from workflows.budget.monitoring.overview import MonitoringOverview
@@ -30,6 +30,7 @@ from workflows.budget.monitoring.project_rows import ProjectSummary
 from workflows.core.fiscal_years import fiscal_year
 from workflows.core.personal_data.masking import PUBLIC_ANSWER
 from workflows.core.short_names import short_names
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable
 
 _MAX_PROJECTS: Final = 20
@@ -84,7 +85,7 @@ def download_briefing(briefing: Briefing) -> Response:
     suffix = BriefingQuery().suffix or "pdf"
     if suffix not in _MEDIA_TYPES:
         return download_report(_editable_report(briefing))
-    with RENDERING_LOCK:
+    with printing_turn():
         body = print_briefing(briefing, suffix)
     return download(body, f"{briefing.title}.{suffix}", _MEDIA_TYPES[suffix], ascii_name=f"briefing.{suffix}")
 

@@ -38,6 +38,7 @@ from workflows.plans.documents.rendering.letter_layout import Letter, LetterBloc
 from workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
 from workflows.plans.documents.rendering.paragraphs import Paragraph, encoded_url
 from workflows.plans.documents.rendering.style import BUNDLED_FONT, DocumentStyle, font_size_in_points, shipped_source
+from workflows.plans.documents.rendering.turns import printing_turn
 
 if TYPE_CHECKING:
     from workflows.plans.documents.rendering.passages import Book, Passage
@@ -343,7 +344,7 @@ def _typeset(
 ) -> tuple[dict[str, Any], bytes]:
     """Run the typesetter in a temporary folder, and return its JSON report and the bytes of its files."""
     try:
-        with tempfile.TemporaryDirectory(prefix="saanphaen-forms-") as name:
+        with printing_turn(), tempfile.TemporaryDirectory(prefix="saanphaen-forms-") as name:
             folder = Path(name)
             (folder / "fonts").mkdir()
             for number, font in enumerate(fonts):
