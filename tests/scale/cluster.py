@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import os
 import shutil
+import signal
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
@@ -51,14 +53,27 @@ class Cluster:
             browser.close()
         return browsers
 
+    def kill_workers(self) -> None:
+        """Kill all workers at once, and start others in their place."""
+        killed = [worker.pid for worker in self.workers.workers]
+        earlier = next(part for part in self.parts if part.name == "workers")
+        used = earlier.seconds()
+        for pid in killed:
+            os.kill(pid, signal.SIGKILL)
+        for number in range(len(killed)):
+            self.workers.kill_worker(number)
+        pids = tuple(worker.pid for worker in self.workers.workers)
+        self.parts[self.parts.index(earlier)] = ProcessGroup("workers", pids, used)
+
     def complaints(self) -> list[str]:
         """Return the log entries that indicate a bug in the product."""
         return [line for site in (*self.machines, self.workers) for line in site.complaints()]
 
 
 @contextmanager
-def running_cluster(shape: ClusterLayout, url: str, home: Path) -> Iterator[Cluster]:
-    """Start the processes of a cluster, and stop them on exit."""
+def running_cluster(shape: ClusterLayout, url: str, home: Path, data_dir: Path | None = None) -> Iterator[Cluster]:
+    """Start the processes of a cluster, and stop them on exit. Without `data_dir`, it starts with no files."""
+    data_dir = data_dir or home / "data"
     shutil.rmtree(home, ignore_errors=True)
     home.mkdir(parents=True)
     with ExitStack() as stack:
@@ -68,8 +83,8 @@ def running_cluster(shape: ClusterLayout, url: str, home: Path) -> Iterator[Clus
                 programs.pgbouncer(home / "pgbouncer", url, port=free_port(), pool=4 * shape.web + 4)
             )
             parts.append(ProcessGroup("pgbouncer", (bouncer.pid,)))
-        machines = [stack.enter_context(_site(url, home / f"web{number}", home)) for number in range(shape.web)]
-        workers = stack.enter_context(_site(url, home / "worker", home))
+        machines = [stack.enter_context(_site(url, home / f"web{number}", data_dir)) for number in range(shape.web)]
+        workers = stack.enter_context(_site(url, home / "worker", data_dir))
         for machine in machines:
             machine.serve()
         for machine in machines:
@@ -91,9 +106,9 @@ def running_cluster(shape: ClusterLayout, url: str, home: Path) -> Iterator[Clus
         yield Cluster(shape, port, tls_port, machines, workers, parts)
 
 
-def _site(url: str, home: Path, shared: Path) -> Site:
+def _site(url: str, home: Path, data_dir: Path) -> Site:
     home.mkdir(parents=True)
     site = Site(url, home, web=1, threads=8)
     # One folder of uploaded files for all machines, and one proxy before them.
-    site.environment |= {"SAANPHAEN_DATA_DIR": str(shared / "data"), "SAANPHAEN_TRUSTED_PROXIES": "1"}
+    site.environment |= {"SAANPHAEN_DATA_DIR": str(data_dir), "SAANPHAEN_TRUSTED_PROXIES": "1"}
     return site

@@ -14,10 +14,11 @@ class ProcessGroup:
 
     name: str
     pids: tuple[int, ...]
+    earlier_seconds: float = 0.0  # of the processes that these replace
 
     def seconds(self) -> float:
         """Return the processor time of these processes and of all below them, also of those that have ended."""
-        return sum(_tree_cpu_seconds(pid) for pid in self.pids)
+        return self.earlier_seconds + sum(_tree_cpu_seconds(pid) for pid in self.pids)
 
 
 def cpu_seconds_used(parts: list[ProcessGroup]) -> dict[str, float]:

@@ -74,7 +74,7 @@ class FormUsers:
         """
         form = next(form for form in page.forms if form.get("action", "").endswith(action))
         files = {name: value for name, value in (answers or {}).items() if isinstance(value, tuple)}
-        _fill(form, {name: value for name, value in (answers or {}).items() if name not in files})
+        fill(form, {name: value for name, value in (answers or {}).items() if name not in files})
         data = MultiDict(form.form_values())
         for name, (content, filename) in files.items():
             assert form.inputs[name].type == "file"
@@ -93,13 +93,14 @@ class FormUsers:
         return self._browsers[office]
 
 
-def _fill(part: Page, answers: Answers) -> None:
+def fill(part: Page, answers: Answers) -> None:
+    """Enter answers in the fields of a form, as `FormUsers.send` describes."""
     for name, value in answers.items():
         if isinstance(value, Mapping):
             (row,) = part.xpath(".//fieldset[@data-list-row][contains(legend, $name)]", name=name)
-            _fill(row, value)
+            fill(row, value)
         elif isinstance(value, dt.date):
-            _fill(part, {f"{name}:day": value.day, f"{name}:month": value.month, f"{name}:year": value.year + 543})
+            fill(part, {f"{name}:day": value.day, f"{name}:month": value.month, f"{name}:year": value.year + 543})
         elif radios := part.xpath(".//*[@type='radio'][@name=$name]", name=f"v:{name}"):
             for radio in radios:
                 radio.checked = radio.get("value") == str(value).lower()
