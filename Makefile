@@ -176,9 +176,10 @@ zones: setup system ## run every test without sampling, in three time zones (ZON
 	for zone in $(ZONES); do echo "TZ=$$zone"; TZ=$$zone TESTS_IN_FULL=1 $(BIN)/python -m pytest $(PART) -n $(WORKERS) --dist loadscope --no-loadscope-reorder -q || exit 1; done
 
 .PHONY: scale
-scale: setup ## simulate a multi-server installation with nginx, workers, PostgreSQL and PgBouncer
+scale: setup ## simulate several servers, then the country's deadline day (DAY="--units 12" runs only a smaller day)
 	@$(BIN)/python tests/support/system_packages.py nginx pgbouncer
-	$(BIN)/python -m tests.scale $(SCALE)
+	$(if $(DAY),,$(BIN)/python -m tests.scale $(SCALE))
+	$(if $(SCALE),,$(BIN)/python -m tests.scale.deadline_day $(DAY))
 
 .PHONY: bench
 bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQL (BENCH="--quick http" selects)

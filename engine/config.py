@@ -8,6 +8,7 @@ from typing import Final
 
 _POSITIVE_SETTINGS: Final = (
     "step_budget",
+    "repeated_sends",
     "steps_without_wait",
     "max_items",
     "job_retries",
@@ -32,6 +33,8 @@ class EngineConfig:
 
     zone: dt.tzinfo = dt.UTC  #: The time zone for dates and for times without an offset.
     step_budget: int = 1_000  #: The number of automatic elements run per transaction. A job runs the rest.
+    repeated_sends: int = 1_000
+    """The number of messages that multi-instance send tasks publish per transaction. The worker sends the rest."""
     steps_without_wait: int = 100_000  #: After this many elements without a wait, an endless loop incident is created.
     max_items: int = 10_000  #: The maximum number of items of a multi-instance activity.
     max_call_depth: int = 50  #: The maximum nesting depth of call activities.

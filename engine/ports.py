@@ -182,6 +182,14 @@ class BpmnError(Exception):
         super().__init__(f"{code}: {message}")
 
 
+class CallAgain(Exception):
+    """A handler raises this after doing a part of long work, so that no transaction holds its locks for long.
+
+    The handler's writes are kept. The worker then calls it again with the same variables, in a new transaction and
+    without `after`, so the handler must store how far it has come. The rest of the instance goes on in the meantime.
+    """
+
+
 TaskHandler = Callable[[HandlerContext], Mapping[str, object] | None]
 """A function that implements a service task. It takes a `HandlerContext` and returns result variables or None."""
 

@@ -66,6 +66,7 @@ from workflows.plans.schedule.cycles import UnitOfCycle, unit_of_cycle
 from workflows.plans.schedule.due_dates import CycleDueDates
 from workflows.plans.signing.authorship import is_author_of_task_plan
 from workflows.plans.signing.decision_steps import ReservedDecisionSteps
+from workflows.plans.states import PLANS_AT_ONCE
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.processes.area import AREA as PROCESSES
 from workflows.processes.bindings.listener import action_listener
@@ -138,6 +139,7 @@ def config(outbox: Collection[str] = (), patience: dt.timedelta | None = None) -
         zone=BANGKOK,
         message_time_to_live=MESSAGES_LIVE,
         outbox=frozenset(outbox),
+        repeated_sends=PLANS_AT_ONCE,
         path_events=False,
         element_instances=True,
         max_variables_bytes=64_000_000,  # older diagrams take the answers to all opinions in one command

@@ -17,7 +17,7 @@ from engine.execution.signal_exits import raised_by_signal_handler
 from engine.execution.transaction import Transaction
 from engine.interpreter.contract import StepFailed, Variables
 from engine.logs import EventLog
-from engine.ports import BpmnError, HandlerContext
+from engine.ports import BpmnError, CallAgain, HandlerContext, TaskHandler
 from engine.store.errors import describe_missing_object
 
 log = EventLog(__name__)
@@ -63,6 +63,7 @@ class HandlerCalls:
         Raises:
             StepFailed: The handler failed or returned an invalid result. Its writes will be rolled back.
             BpmnError: The handler threw a business error.
+            CallAgain: The handler has more to do. Its writes are kept.
         """
         handler = self._tx.ports.handlers.get(work_type)
         if handler is None:
@@ -90,12 +91,11 @@ class HandlerCalls:
             process_of=self._tx.process_of,
         )
         try:
-            result = self._tx.work(handler, context)
-            self._tx.session.flush()
+            result = self._call_and_flush(handler, context)
         except BpmnError as error:
             _expect_storable(element_id, work_type, error.variables)
             raise
-        except StepFailed:
+        except (StepFailed, CallAgain):
             raise
         except DBAPIError as error:
             if error.connection_invalidated:
@@ -108,6 +108,15 @@ class HandlerCalls:
         result_variables = _validate_result(element_id, work_type, result)
         self._completed_calls.append((work_type, replace(context, variables={**variables, **result_variables})))
         return result_variables
+
+    def _call_and_flush(self, handler: TaskHandler, context: HandlerContext) -> object:
+        try:
+            result = self._tx.work(handler, context)
+        except CallAgain:
+            self._tx.session.flush()
+            raise
+        self._tx.session.flush()
+        return result
 
 
 def _validate_result(element_id: str, work_type: str, result: object) -> Variables:

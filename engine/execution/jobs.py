@@ -20,6 +20,8 @@ from engine.store import JobRow
 from engine.store.job import OPEN
 from engine.store.prepared import Prepared
 
+POSTPONED_PAYLOAD: Final = {"postponed": True}
+"""Marks the job of a token that was parked for the worker, and not because it failed."""
 _JOB: Final = JobRow.__table__.c
 _INSERT: Final = Prepared(insert(JobRow).returning(_JOB.id))
 _INSERT_MANY: Final = Prepared(insert(JobRow))
@@ -157,17 +159,26 @@ def continue_later(instance: LockedInstance, steps: int) -> None:
         )
 
 
-def schedule_token_retries(instance: LockedInstance, tokens: Mapping[str, int | None]) -> None:
+def schedule_token_retries(
+    instance: LockedInstance, tokens: Mapping[str, int | None], *, for_worker: bool = False
+) -> None:
     """Schedule a separate retry job for each parked token, so that a failure affects only that token.
 
     Args:
         instance: The instance that the tokens belong to.
         tokens: The number of attempts that the diagram allows, by token ID. None means the engine's default.
+        for_worker: Leave the jobs to the worker. By default, the command's caller runs them after the commit.
     """
+    tx = instance.tx
+    rows = []
     for token, attempts in tokens.items():
         overrides = {} if attempts is None else {"retries": max(1, attempts)}
-        columns = {"instance_id": instance.id, "definition_id": instance.definition_id, "wait_id": token, "payload": {}}
-        insert_immediate_job(instance.tx, JobKind.CONTINUE, **columns, **overrides)
+        columns = {"instance_id": instance.id, "definition_id": instance.definition_id, "wait_id": token}
+        if for_worker:
+            rows.append(job_values(tx, JobKind.CONTINUE, tx.now, payload=POSTPONED_PAYLOAD, **columns, **overrides))
+        else:
+            insert_immediate_job(tx, JobKind.CONTINUE, payload={}, **columns, **overrides)
+    insert_jobs(tx, rows)
 
 
 def close_token_retries(instance: LockedInstance, tokens: Sequence[str]) -> None:

@@ -5,7 +5,8 @@ the number of elements that its budget allows. In the SQL statements, `instance`
 
 No other module drives the interpreter. A failed step leaves no changes, because the interpreter is discarded and the
 handlers' writes are rolled back. The step is then repeated without the token that failed. That token is "parked" at the
-failing element and gets its own retry job, which creates an incident when its attempts run out.
+failing element and gets its own retry job, which creates an incident when its attempts run out. A token whose work is
+postponed (`CallAgain`) is parked in the same way, but its step succeeds and only the worker runs its job.
 
 If no single token caused the failure, or too many tokens fail, only the action (of a person, a worker or a timer) is
 repeated, with a step budget of zero. This preserves the action and leaves everything after it to a job.
@@ -328,7 +329,7 @@ def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> N
         change = None if writer.ended else process.change()  # An ended instance keeps no state.
     instance.state_head = None
     if tx.journal is not None:
-        if change is not None and (not finished or process.parked != process.parked_before):
+        if change is not None and (not finished or process.postponed or process.parked != process.parked_before):
             tx.journal.make_final(AUTOMATIC_STEP)
         tx.journal.note_step(instance, writer, loaded, change, had_one_token=process.had_one_token)
     writer.write(submitted=step.submitted, handled=step.handled, had_one_token=process.had_one_token)
@@ -338,15 +339,23 @@ def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> N
             continue_later(instance, step.steps_before + budget)
         elif instance.incidents:
             close_continuation_job(instance)
-        before = process.parked_before
-        after = process.parked
-        if before != after:
-            changed = sorted(set(before) ^ set(after))
-            element_instances.replace_active(instance, process.active_elements(changed), only_tokens=changed)
-            close_token_retries(instance, [token for token in before if token not in after])
-            schedule_token_retries(
-                instance, {token: process.attempts_of(token) for token in after if token not in before}
-            )
+        if process.postponed or process.parked != process.parked_before:
+            _schedule_parked_tokens(instance, process)
+
+
+def _schedule_parked_tokens(instance: LockedInstance, process: LoadedProcess) -> None:
+    """Give each newly parked token a job. Close the jobs of tokens that have moved on or are postponed again."""
+    before = set(process.parked_before)
+    after = set(process.parked)
+    postponed = process.postponed
+    if changed := sorted(before ^ after):
+        element_instances.replace_active(instance, process.active_elements(changed), only_tokens=changed)
+    close_token_retries(
+        instance, [token for token in process.parked_before if token not in after or token in postponed]
+    )
+    failed = [token for token in process.parked if token not in before and token not in postponed]
+    schedule_token_retries(instance, {token: process.attempts_of(token) for token in failed})
+    schedule_token_retries(instance, {token: process.attempts_of(token) for token in postponed}, for_worker=True)
 
 
 def load_state(tx: Transaction, instance_id: int, part: str, head: bytes | None = None) -> ProcessState:
@@ -409,6 +418,7 @@ def make_step_context(
         functions=working_day_functions(tx.ports, lambda: tx.session),
         zone=config.zone,
         max_items=config.max_items,
+        repeated_sends=config.repeated_sends,
         called=has_parent,
     )
 

@@ -273,6 +273,7 @@ class StepContext:
     call_handler: CallHandler
     zone: dt.tzinfo = dt.UTC  # zone of local dates and times without an offset
     max_items: int = 10_000  # per multi-instance activity
+    repeated_sends: int = 1_000  # the messages that repetitions of send tasks may publish in one step
     call_decision: CallDecision | None = None
     functions: Mapping[str, Callable[..., Any]] | None = None  # the host application's FEEL functions
     called: bool = False  # whether a call activity waits for the instance, and may catch its errors

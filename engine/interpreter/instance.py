@@ -63,7 +63,9 @@ class Instance(InstanceTree):
         self.error: str | None = None  # the code of an uncaught error
         self.ended = False
         self.unfinished = False  # the step's budget ran out while tokens could still move
-        self.parked: dict[str, None] = {}  # IDs of failed tokens that wait for a retry or repair
+        self.parked: dict[str, None] = {}  # IDs of failed or postponed tokens that wait for a job or a repair
+        self.postponed: list[str] = []  # IDs of the tokens that this step has parked without a failure, for the worker
+        self.repeated_sends = 0  # the messages that repetitions of send tasks have published in this step
         self.endings = PendingEnds(self.moving, self.parked)
         self.avoid: frozenset[str] = frozenset()  # IDs of the tokens that this step parks instead of moving
         self.changed: set[str] = set()  # changed variables that conditional events have not yet seen

@@ -278,8 +278,13 @@ class LoadedProcess:
 
     @property
     def parked(self) -> tuple[str, ...]:
-        """The IDs of failed tokens that wait for a retry."""
+        """The IDs of failed or postponed tokens, each of which waits for a job of its own."""
         return tuple(self._instance.parked)
+
+    @property
+    def postponed(self) -> tuple[str, ...]:
+        """The IDs of the parked tokens whose work this step has left to the worker."""
+        return tuple(token for token in self._instance.postponed if token in self._instance.parked)
 
     def attempts_of(self, token_id: str) -> int | None:
         """Return the number of attempts configured for a token's element, or None if it has none."""

@@ -1,7 +1,7 @@
 """Decides what runs next in an instance: conditional events, moving tokens, queued work, then joins.
 
-A parked token has failed and waits for a retry. `endings` holds back tokens whose process or sub-process is about to
-end. `to_look` is set when conditional events need to be checked.
+A parked token waits for a job of its own, because it has failed or its work was postponed. `endings` holds back tokens
+whose process or sub-process is about to end. `to_look` is set when conditional events need to be checked.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from engine.interpreter.inclusive_joins import next_join, refuse_dead_joins
 from engine.interpreter.instance import Instance
 from engine.interpreter.spiffworkflow import DONE, IN_TRANSIT, READY, Token
 from engine.interpreter.state_codec import load_body
+from engine.ports import CallAgain
 
 
 class RunningInstance(Instance):
@@ -101,6 +102,10 @@ class RunningInstance(Instance):
             else:
                 node.run(token)
                 self.endings.release()
+        except CallAgain:
+            self.parked[token.id] = None
+            self.postponed.append(token.id)
+            self.endings.release()
         except StepFailed as failure:
             failure.blame(token.id)
             raise

@@ -13,9 +13,10 @@ from typing import Final
 
 from sqlalchemy import and_, bindparam, func, select, update
 
+from engine import codec
 from engine.errors import InstanceNotFound, JobNotFound
 from engine.execution.external_work import current_job_views
-from engine.execution.jobs import read_payload, take_job
+from engine.execution.jobs import POSTPONED_PAYLOAD, read_payload, take_job
 from engine.execution.rows import Columns, job_view
 from engine.execution.run_locks import lock_instance, lock_instance_or_skip
 from engine.services.authority import check_permission
@@ -96,6 +97,16 @@ class Jobs(JobLeases):
     def count_due(self) -> int:
         """Return the number of internal jobs that are due."""
         statement = select(func.count()).select_from(JobRow.__table__).where(DUE, _JOB.due_at <= self._tx.now)
+        return self._tx.connection.execute(statement).scalar_one()
+
+    def count_postponed(self, instance_id: str) -> int:
+        """Return how many steps of an instance wait for the worker, after `CallAgain` or beyond `repeated_sends`."""
+        conditions = (
+            OPEN,
+            _JOB.instance_id == parse_id(instance_id, InstanceNotFound),
+            _JOB.payload == codec.dumps(POSTPONED_PAYLOAD).decode(),
+        )
+        statement = select(func.count()).select_from(JobRow.__table__).where(*conditions)
         return self._tx.connection.execute(statement).scalar_one()
 
     def due(self, count: int) -> list[int]:

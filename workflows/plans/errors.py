@@ -215,6 +215,14 @@ class NotCorrectable(DomainError):
     user_message = N_("Someone has already acted on or corrected this decision. Check the current status.")
 
 
+class DecisionOnItsWay(DomainError):
+    """Expected every plan to have received a national decision, but the worker is still delivering it."""
+
+    code = "decision_on_its_way"
+    status = HTTPStatus.CONFLICT
+    user_message = N_("A national decision is still being delivered to the plans. Try again in a minute.")
+
+
 class ProofRequired(DomainError):
     """Expected the proof that an observation was answered, but there is none."""
 

@@ -301,3 +301,7 @@ class EffectKind(StrEnum):
     PROJECT = "project"  # a project whose budget for a year is new or changed
     BOOK = "book"  # a named passage in an uploaded plan book that has since been replaced
     OBSERVATION = "observation"  # a remark that the next edition has to answer
+
+
+PLANS_AT_ONCE: Final = 4
+"""The most plans that one transaction of the national review changes. The worker takes more of them one by one."""

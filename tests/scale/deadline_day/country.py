@@ -67,8 +67,8 @@ class Country:
 
     @property
     def positions(self) -> list[str]:
-        """The positions that have somebody in them."""
-        in_units = [position for unit in self.units for position in positions_of(unit)]
+        """The positions that have somebody in them. Clusters come first, or a governor would become their head."""
+        in_units = [position for unit in reversed(self.units) for position in positions_of(unit)]
         return [*in_units, *_NATIONAL_POSITIONS, *(f"regional_subcommittee@{region}" for region in regions())]
 
     @property

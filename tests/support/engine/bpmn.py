@@ -160,6 +160,11 @@ class Builder(Outline):
         """An intermediate event that throws a message."""
         return self.throw(key, message=message, key_=key_)
 
+    def send_to_each(self, key: str, *, message: str, each: str) -> Builder:
+        """A send task that is repeated for each item of a list, which is the message's correlation key."""
+        attributes = {"messageRef": self._message(message, "=item")}
+        return self._place(Node(key, "sendTask", attributes, inner=loop_characteristics(each, {"item": "item"})))
+
     def receive(self, key: str, *, message: str, key_: str | None = None, starts: bool = False) -> Builder:
         """A receive task; with `starts` it begins a run."""
         attributes = {"messageRef": self._message(message, key_)} | ({"instantiate": "true"} if starts else {})

@@ -120,6 +120,7 @@ TABLE_LABELS: Final[dict[str, LazyString]] = {
     "plan_cycle_rules": _l("Criteria adopted for a cycle"),
     "content_finding_rule": _l("Findings that block a step"),
     "plan_pin": _l("Remarks that were pinned to parts of a plan"),
+    "plan_delivery": _l("Decisions that are being delivered"),
     "plan_edition": _l("Editions that were started"),
     "plan_enclosure_rule": _l("File requirements of steps"),
     "plan_sending": _l("Editions that were submitted"),

@@ -7,7 +7,7 @@ from workflows.plans.models.cluster import ClusterInput, DataReturn
 from workflows.plans.models.consultation import Attendance, Consultation, Invitation
 from workflows.plans.models.cycle import Cycle, CycleDue, CycleRescheduling, CycleUnit
 from workflows.plans.models.cycle_rules import CycleRules
-from workflows.plans.models.decision import IS_CURRENT_DECISION, Decision, Observation, Pin, SkippedPlanStep
+from workflows.plans.models.decision import IS_CURRENT_DECISION, Decision, Delivery, Observation, Pin, SkippedPlanStep
 from workflows.plans.models.document import Document, Edition, PlanFile, Sending, Withholding
 from workflows.plans.models.enclosure import RequiredFileRule
 from workflows.plans.models.exchange import IssuedFile, PackageKind, ReceivedFile
@@ -33,6 +33,7 @@ __all__ = [
     "CycleUnit",
     "DataReturn",
     "Decision",
+    "Delivery",
     "Document",
     "Edition",
     "Effect",

@@ -51,6 +51,22 @@ IS_CURRENT_DECISION: Final = ~exists().where(_LATER.c.corrects == Decision.id)
 """The SQL condition that no correction has replaced a decision."""
 
 
+class Delivery(Base):
+    """A meeting's decision that the worker is recording plan by plan. It is deleted after the last plan."""
+
+    __tablename__ = "plan_delivery"
+
+    digest: Mapped[Txt] = mapped_column(primary_key=True)  # of the cycle, the body and all that the meeting decided
+    instance_id: Mapped[Ref]  # the national review
+    task_id: Mapped[Txt | None]
+    words: Mapped[Txt]  # JSON: the labels of the outcomes in the task's form
+    plans: Mapped[Txt]  # the keys of the agenda's plans, separated by spaces
+    delivered: Mapped[int]  # how many of them have their decision
+    actor: Mapped[Txt]
+    capacity: Mapped[Txt]
+    at: Mapped[Moment]
+
+
 class SkippedPlanStep(Base):
     """A step that was skipped. A trigger makes the table append-only."""
 

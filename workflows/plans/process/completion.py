@@ -29,6 +29,8 @@ from workflows.plans.handover.shown_content import (
     find_changes_since_shown,
     parse_shown_editions,
 )
+from workflows.plans.review.national_review import ensure_agenda_intact
+from workflows.plans.states import PLANS_AT_ONCE
 from workflows.processes.tasks.approvers import notify_approvers
 from workflows.processes.tasks.assignment import why_not_work_on
 from workflows.processes.tasks.drafts import Draft, DraftAnswers, drop_draft, mark_draft_unsent
@@ -79,6 +81,12 @@ def why_not_complete(
     return next(_unseen_changes(read, task, actor, submission), None) if submission else None
 
 
+def check_ahead_of_locks(uow: UnitOfWork, submission: Submission) -> None:
+    """Read the seals of an agenda's plans, which takes seconds, before the task is locked. `complete_task` refuses."""
+    with suppress(DomainError):
+        ensure_agenda_intact(uow.session, submission.values)
+
+
 def complete_task(uow: UnitOfWork, task: Task, submission: Submission) -> Completion:
     """Complete a task and run its process on, or raise what `why_not_complete` returns.
 
@@ -87,11 +95,25 @@ def complete_task(uow: UnitOfWork, task: Task, submission: Submission) -> Comple
     Only a submission from the task page can be withdrawn, and only it includes the draft. Any other leaves the draft
     for its author to read.
     """
-    if submission.chosen_edition is not None or editions_for_task(uow.session, task):
+    editions = editions_for_task(uow.session, task)
+    if submission.chosen_edition is not None or editions:
         with suppress(TaskNotActive):  # The engine tells a repeated submission from a late one.
             if refusal := why_not_complete(uow, uow.tasks.hold(task.id), uow.actor, submission):
                 raise refusal
             ensure_screened_edition_intact(uow.session, task, submission.outcome)
+    completion = _complete_with_draft(uow, task, submission)
+    if len(editions) > PLANS_AT_ONCE and completion.is_new:
+        # Many plans are locked only now, just before the commit, and so must be compared again.
+        seen = parse_shown_editions(submission.shown)
+        changed = find_changes_since_shown(
+            uow.session, task, seen, chosen_edition=None, capacity=uow.actor.capacity, lock=True
+        )
+        if changed:
+            raise changed
+    return completion
+
+
+def _complete_with_draft(uow: UnitOfWork, task: Task, submission: Submission) -> Completion:
     if submission.inputs is None:
         completed = _complete_in_engine(uow, task, submission)
         _leave_draft_to_author(uow, task)
@@ -165,8 +187,9 @@ def _unseen_changes(read: UnitOfWork, task: Task, actor: Actor, submission: Subm
     if not decided and chosen is None:
         return
     seen = parse_shown_editions(submission.shown)
+    is_locked_now = not is_reading(session) and len(decided) <= PLANS_AT_ONCE
     changed = find_changes_since_shown(
-        session, task, seen, chosen_edition=chosen, capacity=actor.capacity, lock=not is_reading(session)
+        session, task, seen, chosen_edition=chosen, capacity=actor.capacity, lock=is_locked_now
     )
     if changed:
         yield changed

@@ -13,7 +13,7 @@ from functools import partial
 from sqlalchemy.orm import Session
 
 from engine import BpmnError, HandlerContext, TaskHandler, before_commit
-from workflows.core.form_values import code, mapping, number, rows, text
+from workflows.core.form_values import code, mapping, number, text
 from workflows.notifications.new_tasks import record_sent_back
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.consultation.parties import Parties
@@ -33,8 +33,9 @@ from workflows.plans.review.decision_sources import (
     ensure_decided,
     ensure_decided_by,
 )
+from workflows.plans.review.delivery import deliver
 from workflows.plans.schedule import cycles
-from workflows.plans.signing.decision_authority import ensure_review_recorded, one_plan_per_position
+from workflows.plans.signing.decision_authority import ensure_review_recorded
 from workflows.plans.states import CycleState, DecisionSubject, DocumentState, PlanLevel
 
 HandlerResult = Mapping[str, object] | None
@@ -311,25 +312,12 @@ class Handlers:
     def record_outcomes(self, context: HandlerContext) -> HandlerResult:
         """Record a body's outcome for each plan."""
         body = code(DecisionBody, context.headers["body"])
-        decision = decision_with_source(context)
-        actor = context.actor
-        keys = [text(row, "plan_key") for row in rows(decision.get("plans"))]
-        for key in one_plan_per_position(context.session, body, keys):
-            actor = ensure_decided_by(context, body, lifecycle.get_document(context.session, key))
+        cycle = _get_cycle(context)
+        decided = deliver(context, cycle, body, partial(plan_endings.allows_rejection_answer, context))
         # Without this header, a postponed plan goes to the next batch.
         defers_to_next_meeting = context.headers.get("postponed") == "next_meeting"
-        record = batches.record_meeting if defers_to_next_meeting else review.record_outcomes
-        cycle = _get_cycle(context)
-        can_answer_rejection = partial(plan_endings.allows_rejection_answer, context)
-        return record(
-            context.session,
-            cycle,
-            body,
-            decision,
-            can_answer_rejection=can_answer_rejection,
-            actor=actor,
-            now=context.now,
-        )
+        results = batches.meeting_results if defers_to_next_meeting else review.meeting_results
+        return results(context.session, cycle, body, decided)
 
     def check_remaining_plans(self, context: HandlerContext) -> HandlerResult:
         """Return whether plans remain for a later batch."""

@@ -24,7 +24,6 @@ from workflows.plans.editions.lifecycle import (
     files_of,
     find_document,
     find_edition,
-    get_document,
     get_edition,
     has_content,
     signer_of,
@@ -53,7 +52,7 @@ from workflows.plans.handover.seal_on_send import (
 )
 from workflows.plans.models import Cycle, Document, Edition, PaperRecordKind, PlanStep
 from workflows.plans.review.decisions import DecisionTarget, ensure_complete, ensure_may_end, record_decision
-from workflows.plans.review.national_review import screened_edition
+from workflows.plans.review.national_review import ensure_agenda_intact
 from workflows.plans.review.pinned_remarks import plan_keys_with_pins
 from workflows.plans.rules.paper_source import (
     RECORD_LETTER,
@@ -136,14 +135,7 @@ def _ensure_intact(session: Session, event: engine.events.TaskCompleted, outcome
 
     This includes the approval of each plan on an agenda.
     """
-    for row in rows(event.variables.get("outcomes")):
-        if text(row, "decision") not in CONSENTING_OUTCOMES:
-            continue
-        plan_key = text(row, "plan_key")
-        if has_content(session, plan_key):
-            plan = get_document(session, plan_key)
-            edition = screened_edition(session, plan)
-            ensure_intact(session, plan, edition.number if edition else None)
+    ensure_agenda_intact(session, event.variables)
     if (
         outcome in CONSENTING_OUTCOMES or event.element_id == ANNOUNCE_STEP
     ) and event.element_id not in UNIT_DECISION_STEPS:

@@ -16,17 +16,20 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor
-from workflows.core.form_values import code, mapping, number, rows, text
+from workflows.core.form_values import code, mapping, number
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.geography import regions
 from workflows.plans.editions.edition_status import last_outcomes
 from workflows.plans.models import IS_CURRENT_DECISION, Cycle, Decision, Document, PlanStep
-from workflows.plans.review.national_review import CanAnswerRejection, agenda_items, plans_of_cycle, record_outcomes
+from workflows.plans.review.national_review import agenda_items, plan_message, plans_of_cycle
 from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
 from workflows.plans.schedule.cycles import units_of
 from workflows.plans.states import ReviewStage, StepState
-from workflows.plans.tracking.decision_notifications import notify_intake_closed, withdraw_intake_closed
+from workflows.plans.tracking.decision_notifications import (
+    notify_intake_closed,
+    notify_meeting_results,
+    withdraw_intake_closed,
+)
 
 NEXT_BATCH_SUFFIX: Final = "next"
 """The suffix of the message key that notifies the intake that the next batch is open."""
@@ -143,34 +146,22 @@ def has_pending_plans(session: Session, cycle: Cycle) -> bool:
     return bool(_unbatched_plans(session, cycle, *_PENDING_STAGES))
 
 
-def record_meeting(
-    session: Session,
-    cycle: Cycle,
-    body: DecisionBody,
-    decision: object,
-    *,
-    can_answer_rejection: CanAnswerRejection,
-    actor: Actor,
-    now: dt.datetime,
+def meeting_results(
+    session: Session, cycle: Cycle, body: DecisionBody, decided: Sequence[tuple[Document, Decision]]
 ) -> dict[str, object]:
-    """Record what a body decided on each plan of its agenda.
+    """Notify related planners of a meeting's recorded decisions, and sort the plans by what follows for them.
 
     Returns:
         `told` holds the results that units receive at once. `settled` holds the Cabinet's final results, which units
             receive by circular. `again` holds the batch of postponed plans, if any, for the body's next meeting.
     """
-    results = rows(
-        record_outcomes(
-            session, cycle, body, decision, can_answer_rejection=can_answer_rejection, actor=actor, now=now
-        )["told"]
-    )
-    documents = {document.plan_key: document for document in plans_of_cycle(session, cycle)}
+    notify_meeting_results(session, cycle, decided)
     awaiting_answer = _asked_to_answer(session, cycle)
     immediate = []
     settled = []
     postponed = []
-    for row in results:
-        document = documents[text(row, "plan_key")]
+    for document, decision in decided:
+        row = plan_message(document, decision)
         review = mapping(row.get("review"))
         if body is not DecisionBody.CABINET or document.review_stage != ReviewStage.FINAL:
             immediate.append(row)

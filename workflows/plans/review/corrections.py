@@ -20,9 +20,10 @@ from workflows.core.form_values import code, day, join_points, split_into_points
 from workflows.organization.authority import CORRECT_ACTION
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.editions.lifecycle import find_edition
-from workflows.plans.errors import NotCorrectable, ReasonRequired
+from workflows.plans.errors import DecisionOnItsWay, NotCorrectable, ReasonRequired
 from workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, PlanStep
 from workflows.plans.review.decisions import DecisionTarget, add_observation, ensure_complete
+from workflows.plans.review.delivery import delivery_progress
 from workflows.plans.review.postponements import resend_postponement
 from workflows.plans.review.recorded_decisions import RecordedDecision, decisions_recorded_in_task, steps_after
 from workflows.plans.rules.meeting_numbers import meeting_number
@@ -103,6 +104,7 @@ def lock_correctable(
     Raises:
         NotAuthorized: The actor may not record this body's decisions.
         NotCorrectable: Somebody has acted on the decision, or a newer version exists.
+        DecisionOnItsWay: The worker is still delivering a decision of this review.
         ReasonRequired: `why` is blank.
     """
     uow.tasks.check(CORRECT_ACTION, task)
@@ -114,6 +116,8 @@ def lock_correctable(
         for task_id in (*open_task_ids, *(step.task_id for step in open_steps_after_decision(uow.session, decision))):
             with suppress(TaskNotActive):  # A task that was completed in the meantime is detected below.
                 uow.tasks.hold(task_id)
+    if delivery_progress(uow, task):
+        raise DecisionOnItsWay
     correctable = [recorded for recorded in decisions_recorded_in_task(uow.session, task.id) if recorded.is_correctable]
     target = next((recorded for recorded in correctable if recorded.current_version.id == decision_id), None)
     if target is None:

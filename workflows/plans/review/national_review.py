@@ -22,7 +22,7 @@ from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.editions.edition_status import signature_on
 from workflows.plans.editions.integrity import ensure_intact
-from workflows.plans.editions.lifecycle import get_edition, planner_group_of
+from workflows.plans.editions.lifecycle import get_document, get_edition, has_content, planner_group_of
 from workflows.plans.editions.submission_package import SIGNED_LETTER
 from workflows.plans.models import Cycle, Decision, Document, Edition
 from workflows.plans.review.decisions import DecisionTarget, record_decision
@@ -206,43 +206,28 @@ def national_item(session: Session, cycle: Cycle) -> dict[str, object]:
     }
 
 
-def record_outcomes(
-    session: Session,
-    cycle: Cycle,
-    body: DecisionBody,
-    decision: object,
-    *,
-    can_answer_rejection: CanAnswerRejection,
-    actor: Actor,
-    now: dt.datetime,
+def meeting_results(
+    session: Session, cycle: Cycle, body: DecisionBody, decided: Sequence[tuple[Document, Decision]]
 ) -> dict[str, object]:
-    """Record an outcome for each plan.
+    """Notify related planners of a meeting's recorded decisions, and return them as variables.
 
     The result has the message for each plan in `told`. For the policy committee, it also has the plans that go to the
     Cabinet in `forwarded`.
     """
-    values = mapping(decision)
-    messages: list[dict[str, object]] = []
-    decided: list[tuple[Document, Decision]] = []
-    documents = {document.plan_key: document for document in plans_of_cycle(session, cycle)}
-    for row in rows(values.get("plans")):
-        document = documents[text(row, "plan_key")]
-        target = DecisionTarget(cycle=cycle, body=body, document=document, edition=screened_edition(session, document))
-        if row.get("decision") == DecisionOutcome.REJECT and not can_answer_rejection(document):
-            document.state = DocumentState.REJECTED
-        recorded = _record_agenda_item(session, target, row, values, actor=actor, now=now)
-        decided.append((document, recorded))
-        final = body is DecisionBody.CABINET and recorded.outcome in ADVANCING_OUTCOMES
-        plan = {"plan_key": document.plan_key, "unit": document.unit, "name": document.title}
-        messages.append({**plan, "review": build_review_message(recorded, final=final)})
-    session.flush()
     notify_meeting_results(session, cycle, decided)
-    result: dict[str, object] = {"told": messages}
+    result: dict[str, object] = {"told": [plan_message(document, decision) for document, decision in decided]}
     if body is DecisionBody.POLICY_COMMITTEE:
         result["forwarded"] = _agenda_items_at_stage(
             session, cycle, ReviewStage.POLICY, code(DecisionOutcome, cycle.cabinet_verb)
         )
     return result
+
+
+def plan_message(document: Document, decision: Decision) -> dict[str, object]:
+    """Return a plan's key, unit and name, with the message that reports a meeting's decision to it."""
+    final = decision.body == DecisionBody.CABINET and decision.outcome in ADVANCING_OUTCOMES
+    plan = {"plan_key": document.plan_key, "unit": document.unit, "name": document.title}
+    return {**plan, "review": build_review_message(decision, final=final)}
 
 
 def count_rest(session: Session, cycle: Cycle) -> dict[str, object]:
@@ -255,7 +240,7 @@ def plans_of_cycle(session: Session, cycle: Cycle) -> Sequence[Document]:
     return session.scalars(select(Document).where(Document.cycle_id == cycle.id).order_by(Document.unit)).all()
 
 
-def _record_agenda_item(
+def record_agenda_item(
     session: Session,
     target: DecisionTarget,
     row: Mapping[str, object],
@@ -331,6 +316,18 @@ def _agenda_item(session: Session, document: Document, default_outcome: Decision
 
 def _optional_edition(session: Session, document: Document, edition: int | None) -> Edition | None:
     return get_edition(session, document, edition) if edition is not None else None
+
+
+def ensure_agenda_intact(session: Session, answers: Mapping[str, object]) -> None:
+    """Check the seal of each plan that a meeting's answers approve. A transaction checks each plan only once."""
+    checked: set[str] = session.info.setdefault(ensure_agenda_intact, set())
+    for row in rows(answers.get("outcomes")):
+        plan_key = text(row, "plan_key")
+        if text(row, "decision") in CONSENTING_OUTCOMES and plan_key not in checked and has_content(session, plan_key):
+            plan = get_document(session, plan_key)
+            edition = screened_edition(session, plan)
+            ensure_intact(session, plan, edition.number if edition else None)
+            checked.add(plan_key)
 
 
 def screened_edition(session: Session, document: Document) -> Edition | None:

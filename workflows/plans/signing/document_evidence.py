@@ -19,8 +19,10 @@ from workflows.plans.editions.files import Upload, with_successors
 from workflows.plans.editions.lifecycle import files_of, hash_files
 from workflows.plans.editions.printed_documents import list_generated_documents
 from workflows.plans.editions.submission_package import plan_level_files
-from workflows.plans.models import Decision, Document, Edition, PaperRecord, PlanFile
+from workflows.plans.errors import DecisionOnItsWay
+from workflows.plans.models import Decision, Delivery, Document, Edition, PaperRecord, PlanFile
 from workflows.plans.rules.paper_source import paper_audit_details
+from workflows.plans.states import DocumentState
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -90,11 +92,17 @@ def authority_details(session: Session, actor: Actor, now: dt.datetime) -> dict[
 
 @contextmanager
 def auditing_plan_files(uow: UnitOfWork, document: Document) -> Iterator[None]:
-    """Write an audit entry if the `with` block changes the plan-level files after a decision on an edition."""
+    """Write an audit entry if the `with` block changes the plan-level files after a decision on an edition.
+
+    Raises:
+        DecisionOnItsWay: A body has decided, and the record that will name these files is not written yet.
+    """
     session = uow.session
     if document.process_instance_id is not None:
         uow.instances.hold(str(document.process_instance_id))
     session.refresh(document, with_for_update=True)
+    if _awaits_delivery(uow, document):
+        raise DecisionOnItsWay
     before = [_file_details(file) for file in plan_level_files(session, document)]
     yield
     decided = select(Decision).where(Decision.document_id == document.id, Decision.edition_number.is_not(None))
@@ -116,6 +124,16 @@ def auditing_plan_files(uow: UnitOfWork, document: Document) -> Iterator[None]:
         "kept": [_file_details(file, successors) for file, successors in with_successors(plan_files)],
     }
     uow.history.attest(str(document.process_instance_id), PLAN_FILES_CHANGED, details, element_id=None)
+
+
+def _awaits_delivery(uow: UnitOfWork, document: Document) -> bool:
+    if document.state != DocumentState.SUBMITTED:
+        return False
+    return any(
+        document.plan_key in delivery.plans.split()[delivery.delivered :]
+        and uow.jobs.count_postponed(str(delivery.instance_id))
+        for delivery in uow.session.scalars(select(Delivery).where(Delivery.plans.contains(document.plan_key)))
+    )
 
 
 def _file_details(file: PlanFile, successors: tuple[Upload, ...] = ()) -> dict[str, object]:

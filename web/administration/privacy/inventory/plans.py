@@ -167,6 +167,12 @@ TABLES: Final = (
         OFFICIAL_RECORD_TERMS,
     ),
     table(
+        "plan_delivery",
+        Treatment.BY_LAW,
+        "plain:digest,task_id,words,plans,capacity person:actor",
+        OFFICIAL_RECORD_TERMS,
+    ),
+    table(
         "plan_edition", Treatment.BY_LAW, "plain:state,hash,capacity text:note person:created_by", OFFICIAL_RECORD_TERMS
     ),
     table(

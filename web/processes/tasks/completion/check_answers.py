@@ -27,7 +27,7 @@ from web.processes.tasks.page_sections.answers import describe_form_answers
 from web.processes.tasks.submission import TaskSubmission
 from workflows.deadlines.conversation.return_requests import is_asked_back
 from workflows.plans.process.action_preview import Effects, SideEffectKind, collect_side_effects
-from workflows.plans.process.completion import Completion, complete_task
+from workflows.plans.process.completion import Completion, check_ahead_of_locks, complete_task
 from workflows.plans.process.irreversible_steps import is_irreversible, opens_work_for_others
 from workflows.processes.claiming import claim_for_work
 from workflows.processes.tasks.approvals import RETURN
@@ -45,6 +45,7 @@ def complete_if_confirmed(submitted: SubmittedForm) -> tuple[Completion, Effects
 
     def attempt(uow: UnitOfWork) -> tuple[Completion, Effects]:
         uow.prepare_reads()
+        check_ahead_of_locks(uow, submission)
         if task.assignee != uow.actor.id and sent.is_from_page:
             with suppress(TaskNotActive):  # Completing the task tells a repeated submission from a late one.
                 claim_for_work(uow, task.id)

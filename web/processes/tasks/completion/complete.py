@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import flash
+from flask import flash, redirect, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import lazy_gettext as _l
 
@@ -37,6 +37,8 @@ from workflows.core.errors import DomainError
 from workflows.plans.process.action_preview import Effects
 from workflows.plans.process.completion import Completion
 from workflows.plans.process.irreversible_steps import is_irreversible
+from workflows.plans.review.agendas import AGENDA_STEPS
+from workflows.plans.review.delivery import delivery_progress
 
 blueprint.add_app_template_global(is_irreversible)
 
@@ -84,7 +86,7 @@ def _complete_form(submitted: SubmittedForm) -> ResponseReturnValue:
 
 
 def _open_next_task(submitted: SubmittedForm, completion: Completion, effects: Effects) -> ResponseReturnValue:
-    """Confirm the completion with a message, on the page of the user's next task."""
+    """Confirm the completion with a message, on the page of the user's next task or of its delivery's progress."""
     task = submitted.task
     submission = submitted.to_submission()
     outcome_label = labels.outcome_word({"outcome": submission.outcome, "words": submission.labels})
@@ -92,7 +94,10 @@ def _open_next_task(submitted: SubmittedForm, completion: Completion, effects: E
         work = OpenWork(read, task)
         open_tasks = work.in_instance(limit=MAX_OPEN_TASKS_READ)
         ended_at = completion.task.ended_at or read.now
-        response = work.redirect_to_next_task(ended_at)
+        if task.element_id in AGENDA_STEPS and delivery_progress(read, task):
+            response = redirect(url_for("tasks.show", task_id=task.id), code=303)
+        else:
+            response = work.redirect_to_next_task(ended_at)
         message = completion_message(
             read,
             task,

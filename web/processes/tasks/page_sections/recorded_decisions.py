@@ -21,6 +21,7 @@ from web.core.users.former_names import HistoricalNames
 from workflows.organization.authority import CORRECT_ACTION
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.queries.review.meetings import decided_in_tasks
+from workflows.plans.review.delivery import DeliveryProgress, delivery_progress
 from workflows.plans.review.recorded_decisions import decisions_recorded_in_task
 
 
@@ -35,18 +36,25 @@ class RecordedDecisionRow:
 
 @dataclass(frozen=True, slots=True)
 class RecordedInTask:
-    """All decisions that a task has recorded. `names` has the authors of their versions."""
+    """All decisions that a task has recorded. `names` has the authors of their versions.
+
+    During a `delivery`, no decision can be corrected, and the task's own are not listed until all plans have them.
+    """
 
     lines: list[RecordedDecisionRow]
     names: HistoricalNames
+    delivery: DeliveryProgress | None
 
 
 def decisions_recorded_by(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | None:
     """Return the decisions of a task, or None if it is open or has recorded none."""
-    records = decisions_recorded_in_task(read.session, task.id) if task.state is TaskState.COMPLETED else []
-    if not records:
+    if task.state is not TaskState.COMPLETED:
         return None
-    may_correct = read.tasks.refusal(CORRECT_ACTION, task, user.actor) is None
+    delivery = delivery_progress(read, task)
+    records = [] if delivery and delivery.total else decisions_recorded_in_task(read.session, task.id)
+    if not records and not delivery:
+        return None
+    may_correct = not delivery and read.tasks.refusal(CORRECT_ACTION, task, user.actor) is None
     rows = [
         RecordedDecisionRow(
             translated(record.document.title) if record.document else "",
@@ -56,7 +64,7 @@ def decisions_recorded_by(read: Reading, user: SignedIn, task: Task) -> Recorded
         for record in records
     ]
     people = sorted({version.actor for record in records for version in record.versions})
-    return RecordedInTask(rows, directory().names_then(read.session, people))
+    return RecordedInTask(rows, directory().names_then(read.session, people), delivery)
 
 
 def summarize_task_decisions(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:

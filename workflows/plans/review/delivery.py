@@ -1,0 +1,112 @@
+"""Records a national body's decision on each plan of its agenda, without locking many plans at once.
+
+The completed task holds the meeting's decision. A small agenda is recorded in that task's transaction. For a larger
+one, the task only stores a `Delivery`, and the worker then records one plan per transaction and counts it there, so
+that it continues after a crash and no plan is recorded twice. The review process waits at this step, so the next body
+and the circular get their tasks only afterwards. The engine then sends the messages to the plans in the same way.
+
+No decision of a review can be corrected during a delivery, because a message that is still to be sent would carry the
+old version, and a recalled plan could not be taken off an agenda that does not exist yet.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+
+from engine import Actor, CallAgain, HandlerContext, Task, make_final
+from workflows.core.form_values import mapping, rows, text
+from workflows.organization.bodies import DecisionBody, DecisionOutcome
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.models import Cycle, Decision, Delivery, Document
+from workflows.plans.review.decision_sources import ensure_decided_by
+from workflows.plans.review.decisions import DecisionTarget
+from workflows.plans.review.national_review import CanAnswerRejection, record_agenda_item, screened_edition
+from workflows.plans.signing.decision_authority import one_plan_per_position
+from workflows.plans.states import PLANS_AT_ONCE, DocumentState
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
+from workflows.processes.final_steps import FinalReason
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class DeliveryProgress:
+    """How many plans have a task's decision. Both are None while the worker sends messages or another decision."""
+
+    delivered: int | None = None
+    total: int | None = None
+
+
+def deliver(
+    context: HandlerContext, cycle: Cycle, body: DecisionBody, can_answer_rejection: CanAnswerRejection
+) -> list[tuple[Document, Decision]]:
+    """Record the meeting in the variable `decision`, and return each plan with its decision once all are recorded.
+
+    Raises:
+        CallAgain: Some plans are left to the worker.
+        DecidedByOthers: No task made this decision, or it is already recorded.
+    """
+    session = context.session
+    meeting = mapping(context.variables.get("decision"))
+    agenda = rows(meeting.get("plans"))
+    keys = [text(row, "plan_key") for row in agenda]
+    digest = hashlib.sha256(json.dumps([cycle.id, body, meeting], sort_keys=True, default=str).encode()).hexdigest()
+    stored = session.get(Delivery, digest)
+    delivery = stored or _new_delivery(context, body, keys, digest)
+
+    def record(row: Mapping[str, object]) -> tuple[Document, Decision]:
+        document = get_document(session, text(row, "plan_key"))
+        target = DecisionTarget(cycle=cycle, body=body, document=document, edition=screened_edition(session, document))
+        if row.get("decision") == DecisionOutcome.REJECT and not can_answer_rejection(document):
+            document.state = DocumentState.REJECTED
+        source = {"task_id": delivery.task_id, "words": json.loads(delivery.words)}
+        actor = Actor(delivery.actor, delivery.capacity)
+        return document, record_agenda_item(session, target, row, {**meeting, **source}, actor=actor, now=delivery.at)
+
+    if stored is None and len(agenda) <= PLANS_AT_ONCE:
+        return [record(row) for row in agenda]
+    if stored is None:
+        session.add(delivery)
+        make_final(session, FinalReason.DECIDED)
+        raise CallAgain
+    if delivery.delivered < len(agenda):
+        record(agenda[delivery.delivered])
+        delivery.delivered += 1
+        raise CallAgain
+    session.delete(delivery)
+    recorded = select(Document, Decision).join(Decision).where(Document.plan_key.in_(keys), Decision.body == body)
+    latest = {plan.plan_key: (plan, decision) for plan, decision in session.execute(recorded.order_by(Decision.id))}
+    return [latest[key] for key in keys]
+
+
+def delivery_progress(read: UnitOfWork, task: Task) -> DeliveryProgress | None:
+    """Return how far the worker is if it is delivering a decision in a task's review, and otherwise None."""
+    if task.process_id != NATIONAL_REVIEW_PROCESS or not read.jobs.count_postponed(task.instance_id):
+        return None
+    delivery = read.session.scalar(select(Delivery).where(Delivery.task_id == task.id))
+    return DeliveryProgress(delivery.delivered, len(delivery.plans.split())) if delivery else DeliveryProgress()
+
+
+def _new_delivery(context: HandlerContext, body: DecisionBody, keys: list[str], digest: str) -> Delivery:
+    """Check who decided, and keep what the worker cannot learn later."""
+    actor = context.actor
+    for key in one_plan_per_position(context.session, body, keys):
+        actor = ensure_decided_by(context, body, get_document(context.session, key))
+    return Delivery(
+        digest=digest,
+        instance_id=int(context.instance_id),
+        task_id=context.after.id if context.after else None,
+        words=json.dumps(dict(context.after.words) if context.after else {}, ensure_ascii=False),
+        plans=" ".join(keys),
+        delivered=0,
+        actor=actor.id,
+        capacity=actor.capacity,
+        at=context.now,
+    )
