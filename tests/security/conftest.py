@@ -51,7 +51,9 @@ def permission_site_of_session(
     folder = tmp_path_factory.mktemp("walls")
     copy_cached_folder(shared_folder / "walls", partial(_build, sqlite_template), to=folder)
     moment, known = pickle.loads((folder / "known").read_bytes())
-    product = Product(f"sqlite:///{folder / 'walls.db'}", folder / "data", morning=moment, prepared=True)
+    product = Product(
+        f"sqlite:///{folder / 'walls.db'}", folder / "data", morning=moment, prepared=True, units_manage_staff=True
+    )
     world = PermissionSite(product, folder / "walls.db", **known)
     world.keep()
     yield world

@@ -62,7 +62,9 @@ def _demo_settings(port: int | None) -> Settings:
     url = settings.database_url
     if "SAANPHAEN_DATABASE_URL" not in os.environ and not os.environ.get("DATABASE_URL"):
         url = settings.demo_database_url
-    return dataclasses.replace(settings, demo=True, database_url=url, port=settings.port if port is None else port)
+    return dataclasses.replace(
+        settings, demo=True, units_manage_staff=True, database_url=url, port=settings.port if port is None else port
+    )
 
 
 def _build_snapshot(settings: Settings, *, fresh: bool) -> None:
@@ -266,6 +268,7 @@ def _environment(settings: Settings) -> dict[str, str]:
         # An empty value keeps the child processes from reading a settings file.
         SETTINGS_FILE_VARIABLE: "",
         "SAANPHAEN_DEMO": "1",
+        "SAANPHAEN_UNITS_MANAGE_STAFF": "1",
         "SAANPHAEN_DATABASE_URL": settings.database_url,
         "SAANPHAEN_PORT": str(settings.port),
         "SAANPHAEN_WORKERS": "1",

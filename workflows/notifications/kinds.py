@@ -180,6 +180,7 @@ class AccountChangeKind(StrEnum):
     OPENED = "opened"  # the account was reopened, and its earlier credentials work again
     LEFT = "left"  # the owner is recorded as leaving the service at `until`
     STAYS = "stays"  # the recorded departure was undone
+    APPOINTED = "appointed"  # the owner was appointed to the position `group`
     DISMISSED = "dismissed"  # the owner's appointment to the position `group` was ended or undone
     REINSTATED = "reinstated"  # the end of the owner's appointment to the position `group` was withdrawn
 

@@ -1,4 +1,4 @@
-"""Notifies a person when someone else ends their appointment, or records or undoes their departure."""
+"""Notifies a person when someone else appoints or dismisses them, or records or undoes their departure."""
 
 from __future__ import annotations
 
@@ -19,6 +19,12 @@ def notify_of_service_change(uow: UnitOfWork, person: Person, *, approver: str, 
     until = person.left_at.isoformat() if person.left_at is not None else None
     change = AccountChangeKind.LEFT if until else AccountChangeKind.STAYS
     _notify_unless_actor(uow, person.id, {"what": str(change), "until": until, "reason": reason}, approver=approver)
+
+
+def notify_of_appointment(uow: UnitOfWork, appointment: PositionAppointment, *, approver: str) -> None:
+    """Urgently notify a person that they were appointed."""
+    details = {"what": str(AccountChangeKind.APPOINTED), "group": appointment.position}
+    _notify_unless_actor(uow, appointment.person_id, details, approver=approver)
 
 
 def notify_of_dismissal(uow: UnitOfWork, appointment: PositionAppointment, *, approver: str) -> None:

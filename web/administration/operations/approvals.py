@@ -1,4 +1,4 @@
-"""The pages on which a second administrator lists, reviews and answers change requests.
+"""The pages on which a second person lists, reviews and answers change requests.
 
 A change request is a change of rules or rights that needs two-person approval. The endpoint names call it an "asked
 act". The review does a dry run of the request, to show the approver what it changes or why it can no longer be
@@ -15,7 +15,7 @@ from http import HTTPStatus
 from itertools import groupby
 from typing import Any, Final, NamedTuple
 
-from flask import flash, redirect, render_template, url_for
+from flask import abort, flash, redirect, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -41,8 +41,9 @@ from web.core.pagination import Page, cursor_page, offset_page
 from web.core.permissions import expect
 from web.core.permissions.access_expectations import describe_route
 from web.core.permissions.approvals import may_approve_repair, waiting_proposals, waiting_repairs
-from web.core.permissions.route_guards import opens, requires_admin_or_auditor, requires_role
+from web.core.permissions.route_guards import opens, requires_admin_or_auditor, signed_in
 from web.core.record_forms import Form, LongText
+from workflows.core.database.ids import is_valid_id
 from workflows.core.errors import DomainError
 from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.core.thai import tidy
@@ -53,7 +54,8 @@ from workflows.organization.approvals.commands import ChangeCommand, command_of
 from workflows.organization.approvals.differences import ApprovalDifference, fingerprint, read_differences
 from workflows.organization.approvals.lifecycle import RequestAnswered, RequestOutdated
 from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.roles import ADMINISTRATOR
+from workflows.organization.authority import administers
+from workflows.organization.roles import ADMIN
 from workflows.organization.search_index import MAX_QUERY_LENGTH
 from workflows.plans.content.diff.word_diff import DiffSegment, redline
 
@@ -175,22 +177,24 @@ def found_acts() -> str:
 
 
 @blueprint.get("/approvals/<int:number>")
-@requires_admin_or_auditor
-@describe_route(_l("View an approval request"), expect.RECORD_ADMINS_AND_AUDITORS)
+@signed_in
+@describe_route(_l("View an approval request"), expect.CHANGE_READERS)
 def asked_act(number: int) -> str:
     """Show one change request."""
     return _render_request(number)
 
 
 @blueprint.post("/approvals/<int:number>/<any(approved, refused, withdrawn):answer>")
-@requires_role(ADMINISTRATOR)
-@describe_route(_l("Approve, reject or withdraw a request"), expect.RECORD_ADMINS)
+@signed_in
+@describe_route(_l("Approve, reject or withdraw a request"), expect.CHANGE_APPROVERS)
 def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     """Approve a change request, reject it with a reason, or withdraw it."""
     state = RequestState(answer)
     form = AnswerForm()
     with reading() as read:
-        change_request = get_change(read.session, number)
+        change_request, may_answer = _readable_request(read, number)
+        if not may_answer:
+            abort(403)
         may_approve = may_approve_repair(read, change_request.asked_by)
     outdated_reason = review(change_request).outdated_reason if state is RequestState.REFUSED and form.outdated else ""
     needs_reason = state is RequestState.REFUSED and change_request.is_waiting and not outdated_reason
@@ -215,7 +219,25 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
         _("Rejected. The requester has been notified.") if state is RequestState.REFUSED else _("Request withdrawn."),
         "done",
     )
-    return redirect(url_for("operations.asked_acts"), code=303)
+    return redirect(url_for("operations.asked_acts" if opens("operations.asked_acts") else "tasks.inbox"), code=303)
+
+
+def _readable_request(read: Reading, number: int) -> tuple[ChangeRequest, bool]:
+    """Return a request, and whether the user may send an answer to it.
+
+    Besides administrators and auditors, only the second people of the requester's unit and whoever answered see it.
+    """
+    change_request = get_change(read.session, number) if is_valid_id(number) else abort(404)
+    person = current_user.person_id
+    has_answered = person == change_request.answered_by != change_request.asked_by
+    may_answer = (
+        administers(current_user.actor.groups)
+        or person in changes.unit_approvers(read.session, change_request, read.now)
+        or (has_answered and change_request.answered_capacity != ADMIN)
+    )
+    if not may_answer and not opens("operations.asked_acts"):
+        abort(403 if administers(current_user.all_groups) else 404)
+    return change_request, may_answer
 
 
 def _render_list(text: str) -> str:
@@ -283,7 +305,7 @@ def _close_outdated(number: int, reason: str) -> Response:
 
 def _render_request(number: int, *, form: AnswerForm | None = None, problem: str = "") -> str:
     with reading() as read:
-        change_request = get_change(read.session, number)
+        change_request, may_answer = _readable_request(read, number)
     result = review(change_request)
     overview = command_overview(result.command, result.rows)
     with reading() as read:
@@ -291,7 +313,7 @@ def _render_request(number: int, *, form: AnswerForm | None = None, problem: str
         return render_template(
             "operations/asked_act.html",
             page=page,
-            may_answer=opens("operations.answer_act"),
+            may_answer=may_answer,
             outdated_reason=result.outdated_reason,
             change_request=change_request,
             title=request_action_label(change_request),

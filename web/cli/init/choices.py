@@ -74,6 +74,7 @@ def settings_text(choices: InstallationChoices, *, audit_key: Path) -> str:
         values["MAIL_FROM"] = choices.mail_from
     if choices.backup_dir is not None:
         values["BACKUP_DIR"] = str(choices.backup_dir)
+    values["UNITS_MANAGE_STAFF"] = "1"
     values["SECRET_KEY"] = secrets.token_urlsafe(48)
     values["AUDIT_KEY"] = str(audit_key)
     values |= {name: value for name, value in choices.from_environment.items() if name not in _ANSWERED}

@@ -231,6 +231,7 @@ SETTING_PARSERS: dict[str, Callable[[str], object]] = {
     "factor_key": _secret,
     "previous_key": _secret,
     "single_administrator": _flag,
+    "units_manage_staff": _flag,
     "governor_reads_drafts": _flag,
     "public_site": _flag,
     "substance_kinds": _object_kinds,

@@ -22,7 +22,6 @@ from werkzeug.wrappers import Response
 
 from engine import ConcurrentUpdate, UnitOfWork
 from web.core.composition import Reading, directory, reading, transact, trying
-from web.core.permissions.route_guards import opens
 from web.core.text.areas import area_name
 from web.core.text.escalation import role_display_name
 from web.core.text.formatting import long_date
@@ -31,6 +30,7 @@ from workflows.organization.approvals import changes, commands
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue
 from workflows.organization.approvals.models import ChangeRequest
+from workflows.organization.authority import administers
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.safeguards.two_person_rule import HEAD_ACTIONS, ApprovalMode, approval_mode_of
 
@@ -254,8 +254,8 @@ def done_alone(*actions: str, outside: bool = False) -> bool:
     `outside` means that the form fills a position that the head of an office may not fill alone.
     """
     head_actions = {"account_access", *(HEAD_ACTIONS if outside else ())}
-    # Only administrators can open the approval route. Other users here are heads of offices.
-    relevant_actions = actions if opens("operations.answer_act") else head_actions.intersection(actions)
+    # Users who are not administrators are heads of offices here.
+    relevant_actions = actions if administers(current_user.actor.groups) else head_actions.intersection(actions)
     if not relevant_actions:
         return False
     with reading() as read:
@@ -265,10 +265,20 @@ def done_alone(*actions: str, outside: bool = False) -> bool:
         )
 
 
+def who_is_asked(read: Reading, change_request: ChangeRequest) -> str:
+    """Return a sentence that tells the head of an office who can approve their waiting request."""
+    colleagues = changes.unit_approvers(read.session, change_request, read.now)
+    if not colleagues:
+        return str(_("An administrator has been asked to approve it."))
+    names = sorted(directory().names_of(read.session, colleagues).values())
+    return str(_("One of these colleagues can approve it from their inbox: %(names)s", names=", ".join(names)))
+
+
 def register(app: Flask) -> None:
     """Redirect requesters to their waiting request."""
     app.register_error_handler(WaitsForAnother, _redirect_to_pending_request)
     app.jinja_env.globals["done_alone"] = done_alone
+    app.jinja_env.globals["request_action_label"] = request_action_label
 
 
 def _summary(read: Reading, command: ChangeCommand[Any], rows: Sequence[ApprovalDifference]) -> str:
@@ -280,8 +290,9 @@ def _summary(read: Reading, command: ChangeCommand[Any], rows: Sequence[Approval
 
 def _redirect_to_pending_request(pending: WaitsForAnother) -> Response:
     """Redirect to the request, or back to the form, with a notice in the warning style ("due")."""
-    if not opens("operations.asked_act"):  # the head of an office
-        flash(_("Nothing has changed yet. An administrator has been asked to approve it."), "due")
+    if not administers(current_user.actor.groups):  # the head of an office
+        with reading() as read:
+            flash(f"{_('Nothing has changed yet.')} {who_is_asked(read, pending.asked)}", "due")
         return redirect(pending.back or request.script_root + request.path, code=303)
     flash(_("Nothing has changed yet. Another administrator has been asked to approve it."), "due")
     return redirect(url_for("operations.asked_act", number=pending.asked.id), code=303)

@@ -12,7 +12,7 @@ from flask_login import current_user
 
 from engine import Draft, DraftState, ObstacleCode, RepairPlan, RepairRefused, UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
-from workflows.organization.approvals.change_queries import find_changes
+from workflows.organization.approvals.changes import requests_to_answer
 from workflows.organization.approvals.models import ChangeRequest
 from workflows.organization.authority import administers
 from workflows.organization.safeguards.two_person_rule import is_exempt_from_approval
@@ -59,12 +59,8 @@ def waiting_repairs(read: Reading) -> list[RepairRequested]:
 
 
 def waiting_change_requests(read: Reading) -> list[ChangeRequest]:
-    """Return the change requests that the user may approve, newest first. Only administrators have any."""
-    if not administers(current_user.all_groups):
-        return []
-    return [
-        request for request in find_changes(read.session, waiting=True) if may_approve_repair(read, request.asked_by)
-    ]
+    """Return the change requests that the user may approve, newest first."""
+    return requests_to_answer(read.session, current_user.person_id, current_user.all_groups, read.now)
 
 
 def request_repair_approval(plan: RepairPlan, reason: str) -> RepairRequested:

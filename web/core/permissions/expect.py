@@ -90,6 +90,11 @@ RECORD_ADMINS_AND_AUDITORS: Final = managed_record(OVERSEERS)
 RECORD_ADMINS_AND_CYCLE_DESK: Final = managed_record(ADMINISTRATORS | CYCLE_DESK)
 OFFICE_HEADS: Final = managed_record(ADMINISTRATORS, in_own_unit=_HEADS)
 OFFICE_READERS: Final = managed_record(OVERSEERS, in_own_unit=_HEADS | PLANNERS)
+# The account of a planner, where units manage their own staff.
+OWN_UNIT_HEADS: Final = record(_HEADS)
+# An administrator's request for approval. Staff of a unit see only some requests of their own head.
+CHANGE_READERS: Final = record(OVERSEERS)
+CHANGE_APPROVERS: Final = record(ADMINISTRATORS, readers=AUDITORS)
 PERSON_READERS: Final = managed_record(OVERSEERS, in_own_unit=_HEADS)
 VACANCY_READERS: Final = managed_record(ADMINISTRATORS | CYCLE_DESK, in_own_unit=_HEADS)
 

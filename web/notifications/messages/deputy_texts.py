@@ -46,6 +46,7 @@ _ACCOUNT_CHANGE_TEXTS: Final[Mapping[str, LazyString]] = {
     AccountChangeKind.OPENED: _l("%(who)s has opened your account again."),
     AccountChangeKind.LEFT: _l("%(who)s has recorded that you are leaving the service."),
     AccountChangeKind.STAYS: _l("%(who)s has cancelled the record that you are leaving the service."),
+    AccountChangeKind.APPOINTED: _l("%(who)s has appointed you as %(position)s."),
     AccountChangeKind.DISMISSED: _l("%(who)s has ended your position as %(position)s."),
     AccountChangeKind.REINSTATED: _l("%(who)s has withdrawn the end of your position as %(position)s."),
     AccountChangeKind.NAME: _l(

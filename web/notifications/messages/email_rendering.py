@@ -329,9 +329,7 @@ def _placeholder_values(
 def _explain_recipient(read: Reading, message: NotificationMessage) -> str:
     """Return the sentence that explains why the recipient is getting this message."""
     by_kind = {
-        MessageKind.PROPOSAL_WAITS: _(
-            "You are receiving this because a second administrator has to approve changes of processes."
-        ),
+        MessageKind.PROPOSAL_WAITS: _("You are receiving this because a second person has to approve this change."),
         MessageKind.PROPOSAL_DECIDED: _("You are receiving this because you have proposed this change."),
         MessageKind.DRAFT_COMMENT: _(
             "You are receiving this because you have worked on this draft, or commented on it."

@@ -25,7 +25,7 @@ from web.core.runtime.context_locals import present_request
 from web.core.text.escalation import load_role_names
 from web.core.text.translated_names import load_translations
 from web.core.users.current_user import Capacity, SignedIn
-from web.organization.accounts.account_log import access_by_others_query
+from web.organization.accounts.account_log import access_by_others_query, admissions_query
 from web.organization.accounts.address_changes import StoredAccounts
 from web.organization.accounts.admin_views import blueprint as admin_blueprint
 from web.organization.accounts.authentication.forgotten_password import blueprint as forgotten_password_blueprint
@@ -41,6 +41,7 @@ from web.organization.accounts.credentials.permissions_stamp import (
 from web.organization.accounts.credentials.sessions import CONFIRMED_FOR, EndReason, OpenSession, SignInStage
 from web.organization.accounts.first_working_day import upcoming_position_of
 from web.organization.accounts.identities import may_use_password
+from web.organization.accounts.invitation_commands import welcome_appointed
 from web.organization.accounts.invites.views import blueprint as invites_blueprint
 from web.organization.accounts.models import can_sign_in_query, closed_accounts_query
 from web.organization.accounts.my_account.identities import blueprint as identities_blueprint
@@ -50,6 +51,7 @@ from web.organization.accounts.my_account.two_factor import blueprint as two_fac
 from web.organization.accounts.security_log import log_security_event
 from workflows.notifications.messages import prefetch_unread_count, unread_count
 from workflows.organization.positions.successions import positions_recorded_since, was_transferred
+from workflows.organization.safeguards.account_status import ADMISSIONS
 from workflows.organization.safeguards.closed_accounts import register_closed_accounts_query
 from workflows.organization.safeguards.last_administrator import protect_last_administrator
 from workflows.organization.safeguards.two_person_rule import set_single_administrator
@@ -81,7 +83,10 @@ def install_accounts(app: Flask) -> None:
     app.jinja_env.globals["current_user"] = current_user
     app.jinja_env.globals["office_accounts"] = lambda: bool(composition().settings.sign_in_providers)
     app_components: Composition = app.extensions[EXTENSION]
-    connect_accounts(app_components.engine, StoredAccounts(app_components.settings))
+    welcome = welcome_appointed if app_components.settings.units_manage_staff else None
+    connect_accounts(app_components.engine, StoredAccounts(app_components.settings, welcome))
+    if app_components.settings.units_manage_staff:
+        ADMISSIONS.register(app_components.engine, admissions_query())
     protect_last_administrator(app_components.engine, can_sign_in_query(demo=app_components.settings.demo))
     set_single_administrator(app_components.engine, enabled=app_components.settings.single_administrator)
     register_closed_accounts_query(app_components.engine, closed_accounts_query())

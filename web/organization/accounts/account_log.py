@@ -27,6 +27,7 @@ class AccountActionKind(StrEnum):
     MADE = "made"  # The account was created with a password that somebody else knows.
     ADMINISTRATOR = "administrator"  # The operator appointed an administrator without two-person approval.
     INVITED = "invited"  # The invitation was emailed.
+    INVITED_BY_UNIT = "invited_by_unit"  # It was emailed without any administrator's request or approval.
     INVITED_BY_SLIP = "invited_by_slip"  # The person who printed the slip has seen the link.
     SIGNED_OUT = "signed_out"
     LINK_SENT = "link_sent"  # A link was emailed to the address in the register.
@@ -48,6 +49,7 @@ FIRST_ACCESS_ACTIONS: Final = (
     AccountActionKind.READDRESSED_USED,
 )
 """The actions that give access to an account that nobody has used yet."""
+_EMAILED_INVITATIONS: Final = (AccountActionKind.INVITED, AccountActionKind.INVITED_BY_UNIT)
 _ACCESS_ACTIONS: Final = (
     *FIRST_ACCESS_ACTIONS,
     AccountActionKind.SLIP_USED,
@@ -84,7 +86,7 @@ def log_link_use(uow: UnitOfWork, account: Account, link_id: int) -> None:
         .order_by(AccountAction.id.desc())
         .limit(1)
     )
-    issues_link = AccountAction.kind.in_([*SLIP_USE_ACTIONS, AccountActionKind.INVITED, AccountActionKind.LINK_SENT])
+    issues_link = AccountAction.kind.in_([*SLIP_USE_ACTIONS, *_EMAILED_INVITATIONS, AccountActionKind.LINK_SENT])
     issuing_action = uow.session.scalar(latest_action.where(AccountAction.at == issued_at, issues_link))
     if issuing_action is not None and issuing_action.kind in SLIP_USE_ACTIONS:
         _log_follow_up(uow, issuing_action, SLIP_USE_ACTIONS[issuing_action.kind])
@@ -113,6 +115,14 @@ def access_by_others_query() -> Select[str, str, str, str, dt.datetime]:
         AccountAction.approved_by != AccountAction.person_id
     )
     return actions.where(AccountAction.kind.in_(_ACCESS_ACTIONS), by_another)
+
+
+def admissions_query() -> Select[str, str, bool]:
+    """Return a query for who let whom into an account, and whether that was a unit's own invitation."""
+    is_unit_invitation = AccountAction.kind == AccountActionKind.INVITED_BY_UNIT
+    return select(AccountAction.person_id, AccountAction.actor, is_unit_invitation).where(
+        AccountAction.kind.in_([*_ACCESS_ACTIONS, *_EMAILED_INVITATIONS, *SLIP_USE_ACTIONS])
+    )
 
 
 def operator_name() -> str:

@@ -24,7 +24,7 @@ from web.organization.accounts.owner_notifications import (
 from web.organization.accounts.sign_in_names import sign_in_names_of
 from workflows.notifications.kinds import AccountChangeKind
 from workflows.notifications.models import Delivery
-from workflows.organization.staffing.accounts import AccountUpdates, connected_accounts
+from workflows.organization.staffing.accounts import AccountUpdates, Welcome, connected_accounts
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,6 +32,7 @@ class StoredAccounts:
     """Implements `workflows.organization.staffing.accounts.Accounts` with the account tables."""
 
     settings: Settings
+    welcome: Welcome | None = None
 
     def in_use(self, session: Session, people: Collection[str]) -> set[str]:
         """Return the given people who have started to use an account."""

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
 from flask import flash
-from flask_babel import LazyString
+from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -23,6 +23,7 @@ from web.organization.accounts.commands import (
     SetAccountClosed,
     UnlinkIdentity,
 )
+from web.organization.accounts.invitation_commands import InvitePeople
 from web.organization.accounts.invites.invitations import IssuedLink
 from web.organization.accounts.invites.views import slips_page
 from web.organization.accounts.security_log import log_security_event
@@ -43,6 +44,8 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "earlier_links": _l("Earlier links of the same kind"),
     "valid": _l("Still valid"),
     "revoked": _l("No longer valid"),
+    "by_email": _l("Invitation by email"),
+    "by_slip": _l("Invitation on a slip, which you print and have delivered in person"),
     "slip": _l("Sign-in slip"),
     "slip_effect": _l("Whoever has the slip can sign in as this person. It is shown once, to whoever approves."),
 }
@@ -56,6 +59,7 @@ def account_error_message(error: DomainError) -> str:
         "own": _("This is your own account: another administrator can close it."),
         "reason": _("Write the reason, in at most %(num)s characters.", num=MAX_REASON_LENGTH),
         "no_factor": _("This account has no two-factor authentication."),
+        "in_use": _("No invitation is needed: the account is already in use, or it is closed."),
         "not_linked": _("It has already been unlinked."),
         "closed": _("The account is closed. Open it before you create a sign-in slip."),
     }
@@ -85,6 +89,22 @@ def report_account_change(command: AccountCommand[Any], result: IssuedLink | Non
     return None
 
 
+def report_invitations(command: InvitePeople, slips: Sequence[IssuedLink]) -> str | None:
+    """Confirm invitations to the user. If some are on paper, return the page that shows their slips."""
+    log_security_event("invited_on_request", by=current_user.account_id, count=len(command.people))
+    if slips:
+        return slips_page(slips)
+    flash(ngettext("Sending %(num)d invitation.", "Sending %(num)d invitations.", len(command.people)), "done")
+    return None
+
+
+def _invitation_title(read: Reading, command: InvitePeople) -> str:
+    first = with_positions(read, command.people[0])
+    if len(command.people) == 1:
+        return str(_("Invite %(name)s", name=first))
+    return str(_("Invite %(count)s people, including %(name)s", count=len(command.people), name=first))
+
+
 def _title(read: Reading, command: AccountCommand[Any]) -> str:
     account = get_account(read.session, command.account)
     name = with_positions(read, account.person_id) if account else "–"
@@ -109,3 +129,11 @@ def _register_presentation(*commands: type[AccountCommand[Any]]) -> None:
 
 register_value_kind("account_label", lambda _read, code: _LABELS[code])
 _register_presentation(SetAccountClosed, ResetSecondFactor, UnlinkIdentity, IssueSignInSlip)
+register_change_command(
+    InvitePeople,
+    title=_invitation_title,
+    done=report_invitations,
+    refusal=account_error_message,
+    needs_proof=True,
+    action=_l("Invite people"),
+)

@@ -6,7 +6,7 @@ table that the approver sees. A sign-in slip is a printed one-time link.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import ClassVar, TypeVar
 
@@ -25,9 +25,11 @@ from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.notifications.kinds import AccountChangeKind
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
+from workflows.organization.approvals.unit_staff import StaffConcern
 from workflows.organization.positions.capacities import capacities_of_any
 from workflows.organization.safeguards.last_administrator import is_appointed_administrator
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
+from workflows.organization.staffing.rules import StaffingRules
 
 Result = TypeVar("Result")
 
@@ -54,7 +56,7 @@ def closing_actions(read: UnitOfWork, account: Account, *, closes: bool) -> Sequ
 
 @dataclass(frozen=True)
 class AccountCommand(ChangeCommand[Result]):
-    """Changes one account. Only administrators may submit it."""
+    """Changes one account. Only administrators may submit it, unless a subclass says otherwise."""
 
     covers: ClassVar[tuple[str, ...]] = ("account_access",)
 
@@ -109,15 +111,25 @@ class SetAccountClosed(AccountCommand[None]):
 
 @dataclass(frozen=True)
 class ResetSecondFactor(AccountCommand[None]):
-    """Remove the second factor of an account, and end its sessions."""
+    """Remove the second factor of an account, and end its sessions. The head of the owner's unit may request it too."""
 
     kind: ClassVar[str] = "reset_second_factor"
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
-        super().check(uow)
+        if not StaffingRules(uow).own_staff(self.subjects(uow.session)):
+            super().check(uow)
         if two_factor.find(uow.session, self.account) is None:
             raise AccountChangeRefused(why="no_factor")
+
+    @override
+    def subjects(self, session: Session, /) -> Collection[str]:
+        account = service.get_account(session, self.account)
+        return [account.person_id] if account else []
+
+    @override
+    def staff_concern(self, session: Session, /) -> StaffConcern:
+        return StaffConcern(self.subjects(session))
 
     @override
     def differences(self, _uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:

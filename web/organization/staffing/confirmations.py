@@ -15,8 +15,11 @@ from flask_babel import ngettext
 from web.core.composition import Reading, directory, reading
 from web.core.forms.change_commands import presentation_of, submit_change
 from web.core.text.formatting import long_date
+from web.organization.accounts.invites.requests import uninvited_or_unused, waiting_invitations
+from web.organization.accounts.invites.views import invitations_of
 from web.organization.staffing.barred_signers import barred_signer_warnings
 from workflows.organization.positions.appointments import get_person
+from workflows.organization.safeguards.account_status import units_manage_staff
 from workflows.organization.staffing.accounts import AccountUpdates
 from workflows.organization.staffing.appointments import (
     AddMember,
@@ -75,12 +78,30 @@ def appointed(command: AppointPerson | AddMember | NameSuccessor | TransferPerso
             name = name_of(read, result.person)
             title = title_of(read, command.position)
             flash(_("%(who)s: %(position)s from %(date)s on.", who=name, position=title, date=date), "done")
+        if invitation := describe_invitation(read, result.person):
+            flash(*invitation)
         if result.kept:
             retained = title_of(read, *result.kept)
             flash(_("%(positions)s continues: whoever heads that office ends it.", positions=retained), "due")
         if result.vacated:
             vacant = title_of(read, *result.vacated)
             flash(_("From then on nobody is %(position)s. Name a successor there, too.", position=vacant), "due")
+
+
+def describe_invitation(read: Reading, person: str) -> tuple[str, str] | None:
+    """Return a message about the invitation of somebody who cannot sign in yet, and its flash style."""
+    invitees = uninvited_or_unused(read, [person]) if units_manage_staff(read.session) else []
+    if not invitees:
+        return None
+    (invitee,) = invitees
+    if any(person in people for people in waiting_invitations(read.session).values()):
+        return _("An administrator has been asked to invite this person."), "due"
+    status = invitations_of(read.session, {person: invitee.account_id})[person] if invitee.account_id else None
+    if status is None or status.ends_at is None or status.ends_at <= read.now:
+        return _("This person cannot sign in until an administrator invites them under “Accounts”."), "due"
+    if status.email_state is None:
+        return None
+    return _("The invitation goes to %(address)s.", address=invitee.email), "done"
 
 
 def order_issued(command: IssueActingOrder, result: AppointmentResult) -> None:

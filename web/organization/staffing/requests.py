@@ -1,4 +1,4 @@
-"""Lists and withdraws an office head's change requests that are waiting for an administrator."""
+"""Lists and withdraws an office head's change requests that are waiting for approval."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, transact
+from web.core.forms.change_commands import who_is_asked
 from web.core.http.preferences import safe_page_url
 from web.core.http.submitted_forms import form_source_url
 from web.core.permissions import expect
@@ -34,8 +35,8 @@ _TERM_INPUTS: Final = ("which", "after", "v:holding")
 
 
 @blueprint.app_template_global()
-def own_requests(about: str = "") -> list[ChangeRequest]:
-    """Return the user's pending requests, optionally only those about one person or position.
+def own_requests(about: str = "") -> list[tuple[ChangeRequest, str]]:
+    """Return the user's pending requests and who can approve each, optionally only about one person or position.
 
     The list is empty for users who can see their requests on the approvals page.
     """
@@ -43,7 +44,9 @@ def own_requests(about: str = "") -> list[ChangeRequest]:
         return []
     with current_or_new_reading() as read:
         waiting = find_changes(read.session, waiting=True, requester=current_user.person_id)
-        return [change for change in waiting if not about or about in _subjects(read, change)]
+        return [
+            (change, who_is_asked(read, change)) for change in waiting if not about or about in _subjects(read, change)
+        ]
 
 
 def _subjects(read: Reading, request: ChangeRequest) -> Collection[str]:

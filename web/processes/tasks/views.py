@@ -23,7 +23,6 @@ from engine import (
     TaskNotFound,
 )
 from web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
-from web.core.forms.change_commands import ACTION_LABELS
 from web.core.http.double_submit import was_just_done_by_user
 from web.core.inputs import Code
 from web.core.permissions import expect
@@ -158,7 +157,6 @@ def inbox() -> str:
             pane_query=urlencode({"pane": 1, **listing.criteria.query()}),
             proposals=proposals if shows_to_do else (),
             repairs=repairs if shows_to_do else (),
-            action_labels=ACTION_LABELS,
             change_requests=change_requests if shows_to_do else (),
             confirmations=confirmations if shows_to_do else (),
             absence_notice=absence_notice_for(read, current_user.person_id),

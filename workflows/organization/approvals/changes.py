@@ -9,12 +9,13 @@ form instead of a command.
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 
-from sqlalchemy import select
+from sqlalchemy import or_, select
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import InvalidArgument, NotAuthorized
@@ -31,12 +32,21 @@ from workflows.organization.approvals.differences import (
 from workflows.organization.approvals.lifecycle import RequestOutdated, RequestQueue, as_requester
 from workflows.organization.approvals.models import ChangeRequest, RequestState
 from workflows.organization.approvals.stored_forms import convert_stored_form
+from workflows.organization.approvals.unit_staff import headed_unit, is_office_position, office_holders, second_people
+from workflows.organization.authority import administers
+from workflows.organization.roles import split_group
+from workflows.organization.safeguards.account_status import units_manage_staff
 from workflows.organization.safeguards.last_administrator import (
     can_sign_in,
     check_administrator_remains,
     lock_administration,
 )
-from workflows.organization.safeguards.two_person_rule import ApprovalMode, SecondPersonNeeded, approval_mode_of
+from workflows.organization.safeguards.two_person_rule import (
+    ApprovalMode,
+    SecondPersonNeeded,
+    approval_mode_of,
+    is_exempt_from_approval,
+)
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -74,7 +84,7 @@ class ChangeOutcome(Generic[Result]):
 
 
 class _ChangeQueue(RequestQueue[ChangeRequest]):
-    """The queue of change requests, which administrators answer."""
+    """The queue of change requests. Administrators may answer all of them, and a unit some about its own staff."""
 
     table = ChangeRequest
     prefix = "act"
@@ -83,8 +93,49 @@ class _ChangeQueue(RequestQueue[ChangeRequest]):
     def facts(self, _uow: UnitOfWork, request: ChangeRequest, /) -> Mapping[str, object]:
         return {"act": request.id, "name": request.says.partition("\n")[0]}
 
+    @override
+    def approvers(self, session: Session, request: ChangeRequest, now: dt.datetime, /) -> set[str]:
+        return unit_approvers(session, request, now) or super().approvers(session, request, now)
+
+    @override
+    def notified(self, session: Session, request: ChangeRequest, now: dt.datetime, /) -> set[str]:
+        unit_staff = office_holders(session, headed_unit(request.capacity), now)
+        return unit_staff | super().approvers(session, request, now)
+
+    @override
+    def may_answer(self, uow: UnitOfWork, request: ChangeRequest, /) -> bool:
+        return super().may_answer(uow, request) or uow.actor.id in unit_approvers(uow.session, request, uow.now)
+
 
 _QUEUE: Final = _ChangeQueue()
+
+
+def unit_approvers(session: Session, request: ChangeRequest, now: dt.datetime) -> set[str]:
+    """Return who in the requester's unit may answer a request now. If nobody may, it is a task for administrators."""
+    if not request.kind or not headed_unit(request.capacity) or not units_manage_staff(session):
+        return set()
+    concern = command_of(request).staff_concern(session)
+    return second_people(session, request.asked_by, request.capacity, concern, now) if concern else set()
+
+
+def requests_to_answer(
+    session: Session, person: str, positions: Collection[str], now: dt.datetime
+) -> list[ChangeRequest]:
+    """Return the waiting requests that are a task for a person with these positions, newest first."""
+    is_administrator = administers(positions)
+    units = {split_group(position)[1] for position in positions if is_office_position(position)}
+    if not is_administrator and not (units and units_manage_staff(session)):
+        return []
+    query = select(ChangeRequest).filter_by(state=RequestState.WAITING).order_by(ChangeRequest.id.desc())
+    if not is_administrator:
+        query = query.where(or_(*(ChangeRequest.capacity.contains(f"@{unit}") for unit in sorted(units))))
+
+    def is_task(request: ChangeRequest) -> bool:
+        if colleagues := unit_approvers(session, request, now):
+            return person in colleagues
+        return is_administrator and (request.asked_by != person or is_exempt_from_approval(session, person))
+
+    return list(filter(is_task, session.scalars(query).all()))
 
 
 def submit(
@@ -236,6 +287,6 @@ def _apply(uow: UnitOfWork, command: ChangeCommand[Result], request_id: int | No
     uow.session.flush()  # rows get the request id when they are inserted
     # While the command runs, it may make the writes that the two-person rule guards for its actions.
     with applying_command(command.covers, request_id):
-        result = command.apply(uow)
+        result = command.run(uow)
         uow.session.flush()
     return result

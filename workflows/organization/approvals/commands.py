@@ -24,6 +24,7 @@ from workflows.organization.authority import administers
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
+    from workflows.organization.approvals.unit_staff import StaffConcern
 
 Result = TypeVar("Result")
 
@@ -128,6 +129,10 @@ class ChangeCommand(ABC, Generic[Result]):
         """Return the people and positions on whose pages the waiting request is listed."""
         return ()
 
+    def staff_concern(self, _session: Session, /) -> StaffConcern | None:
+        """Return whom the change concerns if a second person of the requester's unit may approve it, or else None."""
+        return None
+
     @abstractmethod
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         """Return everything that `apply` would change now. The same data must give the same rows at any time."""
@@ -135,6 +140,10 @@ class ChangeCommand(ABC, Generic[Result]):
     @abstractmethod
     def apply(self, uow: UnitOfWork, /) -> Result:
         """Make the change. Only `workflows.organization.approvals.changes` calls this."""
+
+    def run(self, uow: UnitOfWork, /) -> Result:
+        """Apply the change with the consequences that a preview of its differences leaves out, such as invitations."""
+        return self.apply(uow)
 
 
 COMMANDS_BY_KIND: Final[dict[str, type[Command | ChangeCommand[Any]]]] = {}

@@ -103,6 +103,10 @@ class RequestQueue(ABC, Generic[R]):
         """Return the people who are asked to answer a request."""
         return approvers(session, now)
 
+    def notified(self, session: Session, request: R, now: dt.datetime, /) -> set[str]:
+        """Return everybody who may have been asked to answer a request while it waited."""
+        return self.approvers(session, request, now)
+
     def requesters(self, request: R, /) -> set[str]:
         """Return the people who are notified of the answer."""
         return {request.asked_by}
@@ -166,7 +170,7 @@ class RequestQueue(ABC, Generic[R]):
         request.answered_at = now
         session.flush()
         WITHDRAW_REQUEST_NOTICES.get()(
-            session, self._notification_key(request), self.approvers(session, request, now), now
+            session, self._notification_key(request), self.notified(session, request, now), now
         )
 
     def _notify(self, uow: UnitOfWork, request: R, people: Collection[str]) -> None:

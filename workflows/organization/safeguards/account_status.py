@@ -50,3 +50,14 @@ The columns are the account's owner, the kind of action, the requester, the appr
 """
 RECENT_ACCESS_PERIOD: Final = dt.timedelta(days=30)
 """How long a new appointment or new access to an account counts as recent."""
+ADMISSIONS: Final = HostQuery()
+"""Finds who has invited somebody, or let them into their account in another way.
+
+The columns are the account's owner, who did it, and whether it was an invitation that no administrator requested or
+approved. The host registers this query only if units manage their own staff.
+"""
+
+
+def units_manage_staff(session: Session) -> bool:
+    """Return whether the operator lets provinces and clusters look after their own staff."""
+    return ADMISSIONS.query_for(session) is not None

@@ -50,11 +50,17 @@ def is_only_administrator(session: Session, person_id: str, at: dt.datetime | No
 
 def is_appointed_administrator(session: Session, person_id: str, at: dt.datetime) -> bool:
     """Return whether a person is an administrator, or will become one."""
+    return person_id in appointed_administrators(session, at)
+
+
+def appointed_administrators(session: Session, at: dt.datetime) -> set[str]:
+    """Return the people who are administrators or will become one, whether or not they can sign in."""
     is_unexpired = or_(PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > at)
-    appointments = select(PositionAppointment.id).where(
-        PositionAppointment.person_id == person_id, PositionAppointment.position == ADMIN, is_unexpired
+    return set(
+        session.scalars(
+            select(PositionAppointment.person_id).where(PositionAppointment.position == ADMIN, is_unexpired)
+        )
     )
-    return session.scalar(appointments.limit(1)) is not None
 
 
 def administrators(session: Session, at: dt.datetime | None) -> list[str]:

@@ -19,6 +19,8 @@ from engine import SYSTEM, Actor, NotAuthorized
 from workflows.core.database.running_command import running_actions
 from workflows.core.errors import N_
 from workflows.organization.models import SecondPersonRule
+from workflows.organization.roles import ADMIN
+from workflows.organization.safeguards.account_status import units_manage_staff
 from workflows.organization.safeguards.last_administrator import (
     administrators,
     is_only_administrator,
@@ -93,10 +95,20 @@ def is_exempt_from_approval(session: Session, person_id: str) -> bool:
 
 
 def approval_mode_of(session: Session, action: str, actor: Actor) -> ApprovalMode:
-    """Decide whether somebody needs a second person for an action."""
-    if actor.id == SYSTEM.id or action not in ALWAYS_TWO_PERSON | actions_needing_approval(session):
+    """Decide whether somebody needs a second person for an action.
+
+    Where units manage their own staff, no administrator sees a head's invitations. A head then needs approval for new
+    terms even if there is only one administrator, and for access to an account whatever the rule and the settings say.
+    """
+    if actor.id == SYSTEM.id:
         return ApprovalMode.FREE
-    if action in HEAD_ACTIONS and len(administrators(session, session.info.get("now"))) <= 1:
+    invites_alone = ADMIN not in actor.groups and units_manage_staff(session)
+    if invites_alone and action == "account_access":
+        return ApprovalMode.TWO
+    if action not in ALWAYS_TWO_PERSON | actions_needing_approval(session):
+        return ApprovalMode.FREE
+    head_actions = {"dismiss"} if invites_alone else HEAD_ACTIONS
+    if action in head_actions and len(administrators(session, session.info.get("now"))) <= 1:
         return ApprovalMode.ALONE
     return ApprovalMode.ALONE if is_exempt_from_approval(session, actor.id) else ApprovalMode.TWO
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import TYPE_CHECKING, Final, Protocol, TypeAlias
 from weakref import WeakKeyDictionary
 
 from sqlalchemy import Engine
@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 
 if TYPE_CHECKING:
     from engine import ProcessEngine, UnitOfWork
+    from workflows.organization.models import PositionAppointment
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,8 +24,15 @@ class AccountUpdates:
     login: str = ""  # the new sign-in name, if exactly one address changed
 
 
+Welcome: TypeAlias = "Callable[[UnitOfWork, Sequence[PositionAppointment]], None]"
+
+
 class Accounts(Protocol):
     """The host's accounts."""
+
+    @property
+    def welcome(self) -> Welcome | None:
+        """The function that invites newly appointed people, or None if appointments invite nobody."""
 
     def in_use(self, session: Session, people: Collection[str]) -> set[str]:
         """Return the given people who have started to use an account."""

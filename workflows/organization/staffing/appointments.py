@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
+from workflows.organization.approvals.unit_staff import StaffConcern
 from workflows.organization.directory.staff import people_named
 from workflows.organization.directory.vacancies import filter_vacant_positions
 from workflows.organization.errors import OrderRefused
@@ -86,6 +87,10 @@ class AppointPerson(StaffingCommand[AppointmentResult]):
     @override
     def subjects(self, _session: Session, /) -> Collection[str]:
         return self.position, self.person
+
+    @override
+    def staff_concern(self, _session: Session, /) -> StaffConcern:
+        return StaffConcern([self.person], [self.position])
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AppointmentResult:
@@ -172,6 +177,10 @@ class AddMember(_CandidateCommand):
         return self.position, self.candidate.person
 
     @override
+    def staff_concern(self, _session: Session, /) -> StaffConcern:
+        return StaffConcern([self.candidate.person], [self.position])
+
+    @override
     def apply(self, uow: UnitOfWork, /) -> AppointmentResult:
         leaving, retained_positions = self._appointments_to_leave(uow)
         person = self._prepare(uow, leaving)
@@ -204,6 +213,14 @@ class NameSuccessor(_CandidateCommand):
     def subjects(self, session: Session, /) -> Collection[str]:
         replaced = [get_appointment(session, self.after).person_id] if self.after else []
         return self.position, self.candidate.person, *replaced
+
+    @override
+    def staff_concern(self, session: Session, /) -> StaffConcern:
+        replaced = [get_appointment(session, number) for number in (self.after, *self.also) if number is not None]
+        return StaffConcern(
+            [self.candidate.person, *(term.person_id for term in replaced)],
+            [self.position, *(term.position for term in replaced)],
+        )
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AppointmentResult:

@@ -10,7 +10,7 @@ import datetime as dt
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, ClassVar, Final, TypeAlias, TypeVar
 
-from sqlalchemy import event, select
+from sqlalchemy import event, func, select
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import instance_state
 from typing_extensions import override
@@ -19,11 +19,12 @@ from workflows.core.calendar import day_of
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, dry_run, text
 from workflows.organization.delegation.dependent_terms import update_dependent_terms
-from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit
+from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit, overlaps
 from workflows.organization.positions.acting_orders import displayed_acting_kind
 from workflows.organization.positions.dates import last_day
 from workflows.organization.roles import split_group
 from workflows.organization.safeguards.last_administrator import check_administrator_remains
+from workflows.organization.staffing.accounts import connected_accounts
 from workflows.organization.staffing.notices import STAFF_NOTIFIER
 
 if TYPE_CHECKING:
@@ -46,6 +47,23 @@ class StaffingCommand(ChangeCommand[Result]):
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         return register_differences(uow, self.apply)
+
+    @override
+    def run(self, uow: UnitOfWork, /) -> Result:
+        """Apply the command, and invite the people whom it has appointed if the installation does so."""
+        accounts = connected_accounts(uow.session)
+        if accounts is None or accounts.welcome is None:
+            return self.apply(uow)
+        newest = uow.session.scalar(select(func.max(PositionAppointment.id))) or 0
+        result = self.apply(uow)
+        added = select(PositionAppointment).where(
+            PositionAppointment.id > newest,
+            PositionAppointment.recorded_by == uow.actor.id,
+            overlaps(PositionAppointment, uow.now, None),
+        )
+        if appointments := uow.session.scalars(added.order_by(PositionAppointment.id)).all():
+            accounts.welcome(uow, appointments)
+        return result
 
     @override
     def as_of(self, value: CodedValue, requested_on: dt.date, today: dt.date, /) -> CodedValue:

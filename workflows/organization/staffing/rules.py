@@ -14,6 +14,13 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from engine import Actor, NotAuthorized
+from workflows.organization.approvals.unit_staff import (
+    PROTECTED_ROLES,
+    headed_unit,
+    left_to_administrators,
+    managing_unit,
+    may_have_set_up,
+)
 from workflows.organization.authority import (
     Authority,
     administers,
@@ -33,6 +40,7 @@ from workflows.organization.positions.reversals import (
     transfer_destinations,
 )
 from workflows.organization.roles import ADMINISTRATOR, split_group
+from workflows.organization.safeguards.account_status import units_manage_staff
 from workflows.organization.staffing.accounts import account_users
 
 if TYPE_CHECKING:
@@ -86,6 +94,23 @@ class StaffingRules:
         )
         return any(map(self.heads_unit, {NATION, *(split_group(position)[1] for position in positions)}))
 
+    def own_staff(self, people: Collection[str]) -> set[str]:
+        """Return the given people who have a present or future appointment in the unit that the actor heads.
+
+        The result is empty unless the installation lets units manage their staff.
+        """
+        if not (unit := self._managed_unit):
+            return set()
+        query = select(PositionAppointment.person_id, PositionAppointment.position).where(
+            PositionAppointment.person_id.in_(people), overlaps(PositionAppointment, self._now, None)
+        )
+        return {person for person, position in self._session.execute(query) if managing_unit(position) == unit}
+
+    def ordinary_staff(self, people: Collection[str]) -> set[str]:
+        """Return those of the actor's own staff whose accounts are not left to administrators."""
+        staff = self.own_staff(people)
+        return staff - left_to_administrators(self._session, self._managed_unit, staff, self._now)
+
     def may_record_departure(self, person: Person) -> bool:
         """Return whether the actor staffs all of a person's positions or, if none is left, one of the earlier ones."""
         if appointments := unexpired_appointments(self._read, person.id):
@@ -128,6 +153,8 @@ class StaffingRules:
             orders: The positions for which the change issues an acting order.
             ends: The positions in which a term ends or is shortened. Removing a signer also changes who may sign.
             gaining: The people who get the term or the order. An acting head needs approval to give themselves either.
+                Any head needs it to give a protected position other than their own to an account that they may have
+                set up themselves.
         """
         groups = self._actor.groups
         # The stricter checks on self-interest and rank apply only to somebody who works under an acting order.
@@ -137,11 +164,19 @@ class StaffingRules:
         def affects_peers(positions: Collection[str]) -> bool:
             return own_positions is not None and reaches_own_rank(own_positions, positions)
 
+        def is_gain(positions: Collection[str]) -> bool:
+            is_protected = any(split_group(position)[0] in PROTECTED_ROLES for position in positions)
+            return own_gain or (is_protected and may_have_set_up(self._session, self._actor.id, gaining))
+
         applicable = {
             "appoint": begins is not None
-            and (own_gain or appoints_outside_own_unit(groups, begins) or affects_peers(begins)),
+            and (appoints_outside_own_unit(groups, begins) or affects_peers(begins) or is_gain(begins)),
             "acting_order": orders is not None
-            and (own_gain or delegates_outside_own_authority(groups, orders) or affects_peers(orders)),
+            and (
+                delegates_outside_own_authority(groups, orders)
+                or affects_peers(orders)
+                or is_gain(set(orders) - groups)
+            ),
             "dismiss": ends is not None and (appoints_outside_own_unit(groups, ends) or affects_peers(ends)),
         }
         return [action for action, applies in applicable.items() if applies]
@@ -161,7 +196,10 @@ class StaffingRules:
         """
         held_positions = set() if administers(self._actor.groups) else self._positions_of(people, PositionAppointment)
         roles = {split_group(position)[0] for position in self._positions_of(people, PositionAppointment, ActingOrder)}
-        gives_access = roles & _DECIDERS or account_users(self._session, set(people) - {self._actor.id})
+        others = set(people) - {self._actor.id}
+        invites_alone = not administers(self._actor.groups) and units_manage_staff(self._session)
+        # A head who can invite people must not also be able to redirect the invitation.
+        gives_access = roles & _DECIDERS or (others and invites_alone) or account_users(self._session, others)
         return [*self.actions(begins=held_positions or None), *(["account_access"] if gives_access else [])]
 
     def departure_actions(self, person: str) -> list[str]:
@@ -218,6 +256,12 @@ class StaffingRules:
             for field in ("name", "email")
         )
         return [*dict.fromkeys([*self.rename_actions(renamed), *term_actions, *self.email_change_actions(readdressed)])]
+
+    @cached_property
+    def _managed_unit(self) -> str:
+        """The province or cluster whose staff the actor looks after in their capacity, or an empty string."""
+        unit = headed_unit(self._actor.capacity)
+        return unit if unit and units_manage_staff(self._session) and self.heads_unit(unit) else ""
 
     @cached_property
     def _own_positions(self) -> Sequence[str] | None:

@@ -19,6 +19,7 @@ from workflows.core.calendar import day_of
 from workflows.core.database.entry_notes.commands import note_withdrawal
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.change_queries import approver_of_running_change
+from workflows.organization.approvals.unit_staff import StaffConcern
 from workflows.organization.errors import PeriodRefused, StaffingRefused, UnknownRecord
 from workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
 from workflows.organization.positions.acting_orders import withdraw_order
@@ -189,6 +190,11 @@ class TransferPerson(AppointmentCommand[AppointmentResult]):
     @override
     def subjects(self, session: Session, /) -> Collection[str]:
         return self.position, *super().subjects(session)
+
+    @override
+    def staff_concern(self, session: Session, /) -> StaffConcern:
+        appointment = self.row(session)
+        return StaffConcern([appointment.person_id], [self.position, appointment.position])
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AppointmentResult:

@@ -45,6 +45,7 @@ from web.organization.accounts.invites.invitees import (
     positions_of,
 )
 from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
+from web.organization.accounts.invites.requests import close_fulfilled_requests
 from web.organization.accounts.models import OneTimeLink
 from web.organization.accounts.reauthentication import carried_fields, requires_reauthentication
 from web.organization.accounts.security_log import log_security_event
@@ -218,6 +219,7 @@ def send() -> str | Response:
         issued_links = invite(uow.session, reachable, now=uow.now, settings=settings, made_by=current_user.account_id)
         action_kind = AccountActionKind.INVITED if by_mail else AccountActionKind.INVITED_BY_SLIP
         log_account_action(uow, [link.person_id for link in issued_links], action_kind, by=uow.actor.id)
+        close_fulfilled_requests(uow, [link.person_id for link in issued_links])
         if by_mail:
             queue_link_emails(
                 uow.session, issued_links, Purpose.INVITATION, now=uow.now, settings=settings, by=current_user.person_id

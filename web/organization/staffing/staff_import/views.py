@@ -50,6 +50,7 @@ from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.roles import ADMINISTRATOR
+from workflows.organization.safeguards.account_status import units_manage_staff
 
 if TYPE_CHECKING:
     from web.organization.staffing.staff_import.store import StaffReader
@@ -172,6 +173,7 @@ class StaffImporter(TableImporter):
             acts=" ".join(rules_for_current_user(read).import_actions(proposal)),
             reason_form=reason_form,
             states=LINE_STATE_LABELS,
+            invites=units_manage_staff(read.session),
             staffing=describe_staffing(report_of(proposal)),
             notices=file_notices(staff_list.findings),
             remarks=[
@@ -236,6 +238,7 @@ class StaffImporter(TableImporter):
             total=total,
             names=directory().names_of(read.session, person_ids),
             most=MAX_NAMES_SHOWN,
+            has_invited=units_manage_staff(read.session),
             may_invite=may_open(current_app, "inviting.show", current_user),
         )
 

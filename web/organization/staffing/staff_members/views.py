@@ -29,6 +29,7 @@ from web.organization.staffing.edit_conflicts import RegisterEditForm
 from web.organization.staffing.forms import StaffingForm, staffing_field_error
 from web.organization.staffing.inputs import StaffingAction
 from web.organization.staffing.permissions import describe_appointers, rules_for_current_user
+from web.organization.staffing.staff_members.account_help import account_help
 from web.organization.staffing.staff_members.corrections import (
     CORRECT,
     CORRECTION_ACTIONS,
@@ -203,6 +204,8 @@ def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = No
     return render_template(
         "staffing/person.html",
         person=member,
+        account=account_help(read, member.id),
+        now=read.now,
         last_day=last_day(member.left_at),
         terms=terms,
         titles=directory().group_titles(session, {term.position for term in terms}),
