@@ -11,7 +11,7 @@ from alembic.operations import Operations
 from sqlalchemy import delete, select, text, update
 
 from workflows import install
-from workflows.core.search.indexing import Indexer
+from workflows.core.search.indexing import Indexer, queue_record
 from workflows.core.search.models import SearchEntry
 from workflows.core.search.queries import NEAR_SCOPES, ReadableEntries, find_entries, similar_texts
 from workflows.core.search.terms import SearchTerms
@@ -100,6 +100,24 @@ def test_old_text_leaves_in_the_transaction_that_changes_or_deletes_it(engine):
     execute(engine, delete(Partnership))
     with engine.reading() as read:
         assert read.session.scalars(select(SearchEntry)).all() == []
+
+
+@pytest.mark.both_databases
+def test_a_record_that_is_queued_again_is_written_only_if_its_entries_differ(engine):
+    indexer = install.search_indexer(engine)
+    indexer.run_due()
+    execute(engine, update(SearchEntry).filter_by(scope="TH-50").values(title="outdated"))
+    with engine.unit_of_work() as uow:
+        before = uow.session.scalar(select(SearchEntry.id).filter_by(scope="TH-52"))
+        for record in uow.session.scalars(select(Partnership.id)).all():
+            queue_record(uow.session, "agreement", record)
+
+    indexer.run_due()
+
+    with engine.reading() as read:
+        entries = read.session.scalars(select(SearchEntry).order_by(SearchEntry.id)).all()
+        assert [(entry.scope, entry.id == before) for entry in entries] == [("TH-52", True), ("TH-50", False)]
+        assert entries[0].title == entries[1].title
 
 
 @pytest.mark.both_databases

@@ -7,9 +7,9 @@ empty `part`, all of it. An `IndexSource` turns the records of one kind into ind
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 import orjson
 from sqlalchemy import ColumnElement, Row, delete, func, insert, select, true, tuple_
@@ -167,11 +167,6 @@ def _save(session: Session, source: str, batch: Batch, rows: list[EntryValues]) 
     if not change_ids or connection.scalar(select(func.count()).where(in_batch)) != len(change_ids):
         return False
     connection.execute(delete(SearchChange).where(in_batch))
-    fully_changed_records = {record for record, parts in changes.items() if "" in parts}
-    outdated = delete(SearchEntry).filter_by(source=source)
-    connection.execute(outdated.where(SearchEntry.record.in_(fully_changed_records)))
-    for record in changes.keys() - fully_changed_records:
-        connection.execute(outdated.where(SearchEntry.record == record, SearchEntry.part.in_(changes[record])))
     # A text that was changed or erased since it was read must not come back.
     later = select(SearchChange.record, SearchChange.part).where(SearchChange.source + "" == source)
     stale = {tuple(change) for change in connection.execute(later.where(SearchChange.id > max(change_ids)))}
@@ -181,6 +176,37 @@ def _save(session: Session, source: str, batch: Batch, rows: list[EntryValues]) 
         keys = {(row["record"], row["part"]), (row["record"], "")}
         if stale.isdisjoint(keys) and not requested.isdisjoint(keys):
             current.append(row)
-    if current:
-        insert_entries(session, current)
+    outdated = delete(SearchEntry).filter_by(source=source)
+    for record, parts in changes.items():
+        if "" not in parts:
+            connection.execute(outdated.where(SearchEntry.record == record, SearchEntry.part.in_(parts)))
+    whole_records = [record for record, parts in changes.items() if "" in parts]
+    if new := _remove_outdated_scopes(session, source, whole_records, current):
+        insert_entries(session, new)
     return True
+
+
+def _remove_outdated_scopes(
+    session: Session, source: str, records: Sequence[int], rows: list[EntryValues]
+) -> list[EntryValues]:
+    """Delete the entries of each record and scope that differ from `rows`, and return the rows that are still missing.
+
+    Writing entries costs far more than reading them, and a sealed edition is queued at every change of its state.
+    """
+    columns = [column for column in SearchEntry.__table__.columns if column.name != "id"]
+    of_records = (SearchEntry.source == source, SearchEntry.record.in_(records))
+    connection = session.connection()
+    stored = _by_scope(connection.execute(select(*columns).where(*of_records).order_by(SearchEntry.id)).mappings())
+    wanted = _by_scope(rows)
+    unchanged = {scope for scope, entries in stored.items() if entries == wanted.get(scope)}
+    if outdated := sorted(stored.keys() - unchanged):
+        is_outdated = tuple_(SearchEntry.record, SearchEntry.scope).in_(outdated)
+        connection.execute(delete(SearchEntry).where(*of_records, is_outdated))
+    return [row for row in rows if (row["record"], row["scope"]) not in unchanged]
+
+
+def _by_scope(rows: Iterable[Mapping[Any, Any]]) -> dict[tuple[int, str], list[EntryValues]]:
+    groups: dict[tuple[int, str], list[EntryValues]] = {}
+    for row in rows:
+        groups.setdefault((row["record"], row["scope"]), []).append(dict(row))
+    return groups
