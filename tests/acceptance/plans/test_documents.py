@@ -83,7 +83,7 @@ def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) ->
 @pytest.mark.both_databases
 def test_word_and_excel_follow_the_decision_in_the_version_of_the_pdfs(story: Story, monkeypatch) -> None:
     sent_on(story)
-    monkeypatch.setattr(print_data, "render_forms", lambda form, *given: f"{form} {given[-1].version}".encode())
+    monkeypatch.setattr(print_data, "render_forms", lambda form, *given: f"{form} {given[2].version}".encode())
     FormRenderer(story.engine, site="").print_due()
     resolve(story)
     with story.engine.unit_of_work() as uow:

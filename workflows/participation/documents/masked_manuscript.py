@@ -19,4 +19,5 @@ def masked_manuscript(manuscript: Manuscript, content: Content) -> Manuscript:
         file=file_of_items(content.frame, items),
         imprint=replace(manuscript.imprint, title=imprint.title, unit=imprint.unit),
         annex=mask_content(manuscript.annex),
+        earlier_books=(),
     )

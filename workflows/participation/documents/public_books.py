@@ -122,7 +122,7 @@ class PublicBookPrinter(LeasedRunner):
             self._finish(lease)
             return
         files, _style = manuscript.print_book(
-            lambda _version, _error: None, lambda _steps: self._renew(lease), files=self._files
+            lambda _version, _error: None, lambda _steps: self._renew(lease), files=self._files, with_word=False
         )
         pdf = files[BookFormat.PDF]
         # Also queue the office's own, unmasked book.

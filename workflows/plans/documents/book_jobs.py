@@ -48,6 +48,7 @@ if TYPE_CHECKING:
 DRAFT_BOOK_RETENTION: Final = dt.timedelta(days=1)
 """How long the book of a working copy is kept. The book of a sealed edition is kept permanently."""
 _MAX_EARLIER_BOOKS: Final = 1_000
+_MAX_REUSABLE: Final = 2  # an unsigned book, and the signed one that replaced it
 _STEPS_BEFORE_OFFICE_SEAL: Final = 3
 
 
@@ -174,9 +175,21 @@ def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.date
     ]
     trees = load_reference_trees(session, content_from_file(manuscript.file), sealed_at=edition.sealed_at)
     manuscript = replace(manuscript, annex=annex, references=ReferenceNames.of(trees))
+    if manuscript.annual is None:
+        manuscript = replace(manuscript, earlier_books=_reusable_books(session, file))
     if printing is None or printing.state != PrintState.READY:
         return manuscript
     return replace(manuscript, styles=printed_styles(session, file, printing))
+
+
+def _reusable_books(session: Session, file: PlanFile) -> list[bytes]:
+    """Return the latest intact PDFs of a content file's book."""
+    current = session.get(BookPrinting, file.id)
+    books: list[BookPrinting | EarlierBook] = [
+        *([current] if current and current.hashes else []),
+        *earlier_books(session, file),
+    ]
+    return [book.pdf for book in books[:_MAX_REUSABLE] if hashlib.sha256(book.pdf).hexdigest() == book.pdf_sha256]
 
 
 class BookRenderer(DocumentRenderer):

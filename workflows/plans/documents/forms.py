@@ -124,16 +124,21 @@ def _build_forms(formatter: ContentFormatter, imprint: Imprint, *, briefs: bool 
     )
 
 
-def render_forms(form: Format, file: bytes, imprint: Imprint, style: DocumentStyle) -> bytes:
+def render_forms(form: Format, file: bytes, imprint: Imprint, style: DocumentStyle, full_pdf: bytes = b"") -> bytes:
     """Render the forms of a content file in one format.
+
+    `full_pdf` may be the same forms as `Format.PDF`, whose first pages are the summary.
 
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
     from workflows.plans.documents.rendering.excel import as_excel
+    from workflows.plans.documents.rendering.reused_pages import first_sheets
     from workflows.plans.documents.rendering.word import as_word
 
     forms = fill_forms(file, imprint, style, briefs=form.has_briefs)
+    if form is Format.SUMMARY and full_pdf and forms.summary and style.has_builtin_template:
+        return first_sheets(full_pdf, len(forms.summary))
     if form.suffix == Format.PDF:
         return as_pdf(forms, style, file)
     return as_word(forms, style) if form is Format.DOCX else as_excel(forms, style)
@@ -183,8 +188,10 @@ def render_book(
     images: Mapping[str, bytes] | None = None,
     references: ReferenceNames | None = None,
     warn: Warn = lambda _warning: None,
+    earlier: Sequence[bytes] = (),
+    with_word: bool = True,
 ) -> BookFiles:
-    """Render the plan book as PDF and Word files.
+    """Render the plan book as PDF and Word files. Pages of the `earlier` PDFs are reused if they are still right.
 
     `on_progress` is called with 1 after the layout, and with 2 after the PDF is rendered.
 
@@ -196,8 +203,8 @@ def render_book(
 
     book = lay_out_book(file, imprint, style, images, annex=annex, references=references)
     on_progress(1)
-    pdf, pages = as_pdf_book(book, style, file, warn)
+    pdf, pages = as_pdf_book(book, style, file, warn, earlier)
     for warning in find_book_warnings(book):
         warn(warning)
     on_progress(2)
-    return {BookFormat.PDF: pdf, BookFormat.DOCX: as_word_book(book, style, pages)}
+    return {BookFormat.PDF: pdf} | ({BookFormat.DOCX: as_word_book(book, style, pages)} if with_word else {})

@@ -9,7 +9,7 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import TypeVar
 
@@ -65,11 +65,14 @@ class Manuscript:
     annex: Sequence[Sheet] = ()  # The sheets of the book's annex.
     annual: AnnualEdition | None = None  # Set only for an action plan.
     references: ReferenceNames | None = None  # for the book's table of links
+    earlier_books: Sequence[bytes] = field(default=(), repr=False)  # PDFs whose pages a new book may reuse
 
     def print(
-        self, form: Format, failed: FailureCallback = lambda _version, _error: None
+        self, form: Format, failed: FailureCallback = lambda _version, _error: None, full_pdf: bytes = b""
     ) -> tuple[bytes, DocumentStyle]:
         """Render a document with the first version that works, and return the file and that version.
+
+        `full_pdf` may be `Format.PDF` in the manuscript's only version. The summary then reuses its pages.
 
         Raises:
             NotPrinted: Every version fails.
@@ -79,7 +82,7 @@ class Manuscript:
                 self.annual, lambda printer: printer.print(annual_document_for(form), form.suffix), failed
             )
         return render_with_fallback(
-            self.styles, lambda style: render_forms(form, self.file, self.imprint, style), failed
+            self.styles, lambda style: render_forms(form, self.file, self.imprint, style, full_pdf), failed
         )
 
     def document(self, file_id: int, form: Format, body: bytes) -> GeneratedDocument:
@@ -103,6 +106,7 @@ class Manuscript:
         on_progress: ProgressCallback = lambda _steps: None,
         *,
         files: FileStore | None = None,
+        with_word: bool = True,
     ) -> tuple[BookFiles, DocumentStyle]:
         """Render the plan book, falling back through the versions as `print` does.
 
@@ -112,10 +116,11 @@ class Manuscript:
             SealBroken: An image is missing from `files`, or has been altered.
         """
         if self.annual:
+            formats = [*BookFormat] if with_word else [BookFormat.PDF]
             return self.print_annual(
                 self.annual,
                 lambda printer: {
-                    book_format: printer.print(AnnualDocument.BOOK, book_format.suffix) for book_format in BookFormat
+                    book_format: printer.print(AnnualDocument.BOOK, book_format.suffix) for book_format in formats
                 },
                 failed,
             )
@@ -134,6 +139,8 @@ class Manuscript:
             images=stored_images,
             references=self.references,
             warn=partial(failed, ""),
+            earlier=self.earlier_books,
+            with_word=with_word,
         )
         return render_with_fallback(self.styles, render, failed)
 

@@ -23,7 +23,7 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents.editable_forms import EditableFormRenderer
 from workflows.plans.documents.errors import NotPrinted, PrintProblem
 from workflows.plans.documents.forms import DECISION_FORMATS, Format
-from workflows.plans.documents.models import GeneratedDocument, Printing, PrintState, RenderingJob
+from workflows.plans.documents.models import Printing, PrintState, RenderingJob
 from workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
 from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.rendering.turns import printing_turn
@@ -103,21 +103,19 @@ class FormRenderer(DocumentRenderer):
         with self._engine.reading() as read:
             file = read.session.get_one(PlanFile, lease.job_id)
             manuscript = load_manuscript(read.session, file, site=self._site, now=read.now)
-        documents: list[GeneratedDocument] = []
-        for form in DECISION_FORMATS:
-            if documents:
-                self._renew(lease, made=len(documents))
-            body, style = self._render(lease.job_id, manuscript, form, failed)
-            manuscript = replace(manuscript, styles=[style])  # All documents must use the same version.
-            documents.append(manuscript.document(lease.job_id, form, body))
+        full_pdf, style = self._render_full_pdf(lease.job_id, manuscript, failed)
+        self._renew(lease, made=1)
+        summary, _style = replace(manuscript, styles=[style]).print(Format.SUMMARY, failed, full_pdf)
+        bodies = zip(DECISION_FORMATS, (full_pdf, summary), strict=True)
+        documents = [manuscript.document(lease.job_id, form, body) for form, body in bodies]
 
         def save(uow: UnitOfWork) -> None:
             uow.session.add_all(documents)
             EditableFormRenderer.order(uow, lease.job_id)
 
-        self._finish(lease, save, state=PrintState.READY, made=len(documents), version=manuscript.styles[0].version)
+        self._finish(lease, save, state=PrintState.READY, made=len(documents), version=style.version)
 
-    def _render(
-        self, _file_id: int, manuscript: Manuscript, form: Format, failed: FailureCallback, /
+    def _render_full_pdf(
+        self, _file_id: int, manuscript: Manuscript, failed: FailureCallback, /
     ) -> tuple[bytes, DocumentStyle]:
-        return manuscript.print(form, failed)
+        return manuscript.print(Format.PDF, failed)

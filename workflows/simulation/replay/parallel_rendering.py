@@ -13,7 +13,7 @@ from sqlalchemy import select
 from typing_extensions import override
 
 from workflows.plans.documents.editable_forms import EditableFormRenderer
-from workflows.plans.documents.forms import DECISION_FORMATS, Format, render_forms
+from workflows.plans.documents.forms import Format, render_forms
 from workflows.plans.documents.models import Printing
 from workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
 from workflows.plans.documents.render_job import FormRenderer
@@ -32,7 +32,7 @@ class ParallelRenderer(FormRenderer):
         self._editable = EditableFormRenderer(engine, site=site)
         self._pool = pool
         self._plan_key_by_file_id: dict[int, str] = {}
-        self._results: dict[tuple[int, Format], Future[bytes]] = {}
+        self._results: dict[int, Future[bytes]] = {}
 
     def start(self) -> None:
         """Start rendering the newly sealed editions. Without a pool, render and store them now."""
@@ -48,11 +48,9 @@ class ParallelRenderer(FormRenderer):
                 manuscript = load_manuscript(read.session, file, site=self._site, now=read.now)
                 if manuscript.annual:  # `finish` renders action plans
                     continue
-                for file_format in DECISION_FORMATS:
-                    future = self._pool.submit(
-                        render_forms, file_format, manuscript.file, manuscript.imprint, manuscript.styles[0]
-                    )
-                    self._results[file_id, file_format] = future
+                self._results[file_id] = self._pool.submit(
+                    render_forms, Format.PDF, manuscript.file, manuscript.imprint, manuscript.styles[0]
+                )
 
     def finish(self, plan_key: str | None = None) -> None:
         """Wait for the files of one plan, or of all plans, and store them."""
@@ -62,10 +60,10 @@ class ParallelRenderer(FormRenderer):
             del self._plan_key_by_file_id[file_id]
 
     @override
-    def _render(
-        self, file_id: int, manuscript: Manuscript, form: Format, failed: FailureCallback
+    def _render_full_pdf(
+        self, file_id: int, manuscript: Manuscript, failed: FailureCallback
     ) -> tuple[bytes, DocumentStyle]:
-        future = self._results.pop((file_id, form), None)
+        future = self._results.pop(file_id, None)
         if future is None or future.exception() is not None:  # the normal path retries and records the failure
-            return super()._render(file_id, manuscript, form, failed)
+            return super()._render_full_pdf(file_id, manuscript, failed)
         return future.result(), manuscript.styles[0]

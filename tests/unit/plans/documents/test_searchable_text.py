@@ -87,7 +87,7 @@ def test_the_pages_look_the_same_and_the_bytes_repeat(monkeypatch):
     repaired = typeset(template)
     assert typeset(template) == repaired
 
-    monkeypatch.setattr(searchable_text, "with_searchable_text", lambda pdf: pdf)
+    monkeypatch.setattr(searchable_text, "with_searchable_text", lambda pdf, _information: pdf)
     original = typeset(template)
 
     assert "ตัวชี้วัด" not in without_spans(original)

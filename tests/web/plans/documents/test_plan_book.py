@@ -56,7 +56,7 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
     def shown(path: str) -> list[str]:
         return html.fromstring(planner.get(f"{papers}/book/progress").text).xpath(path)
 
-    def set_pages(book, _style, _file, _warn) -> tuple[bytes, list[int]]:
+    def set_pages(book, *_others) -> tuple[bytes, list[int]]:
         steps.extend(shown("//progress/@value"))
         if len(steps) == 1:
             raise NotPrinted(PrintProblem.TIME, "")

@@ -183,6 +183,6 @@ def _content_printer(
     """Return a function that prints the content as a plan book, or as official forms if it has no chapters."""
     if FileRole.PLAN in find_substituted_roles(session, [file]).get(file.id, ()):
         book = book_manuscript(session, file, site=site, now=now)
-        return lambda: book.print_book(lambda _version, _error: None, files=store)[0][BookFormat.PDF]
+        return lambda: book.print_book(lambda _version, _error: None, files=store, with_word=False)[0][BookFormat.PDF]
     forms = stored_document_or_manuscript(session, file, Format.PDF, site=site, now=now)
     return lambda: forms if isinstance(forms, bytes) else forms.print(Format.PDF)[0]

@@ -128,7 +128,7 @@ class _SheetWriter:
         )
         set_value(excel_cell, cell.text if cell.value is None else cell.value)
         if across > 1 or cell.down > 1:
-            page.merge_cells(None, row, column, row + cell.down - 1, column + across - 1)
+            self._merge(excel_cell, across, cell.down, framed=framed)
         width = sum(self._widths[column - 1 : column - 1 + across])
         line_count = sum(
             ceil(len(_MARKS.sub("", line)) * _WRAP_ALLOWANCE / width) or 1 for line in cell.text.split("\n")
@@ -138,6 +138,15 @@ class _SheetWriter:
         dimensions.height = min(
             max(dimensions.height or 0, _LINE_HEIGHT * ceil(line_count / cell.down) + 2), _MAX_ROW_HEIGHT
         )
+
+    def _merge(self, first: Any, across: int, down: int, *, framed: bool) -> None:
+        """Merge cells, and give them the first one's borders. `merge_cells` would take most of a workbook's time."""
+        from openpyxl.worksheet.cell_range import CellRange
+
+        merged = CellRange(None, first.column, first.row, first.column + across - 1, first.row + down - 1)
+        self._page.merged_cells.ranges.add(merged)
+        for row, column in merged.cells if framed else ():
+            self._page.cell(row, column)._style = copy(first._style)  # noqa: SLF001
 
     def _apply_format(self, excel_cell: Any, cell_format: tuple[str, str, bool, bool, bool]) -> None:
         """Format a cell. A format that was used before is copied, which is ten times as fast."""

@@ -150,13 +150,26 @@
   for note in sheet.words.slice(sheet.lines.len()) { block(above: 4mm, kept(note)) }
 }
 
+// The height of a sheet if no line had to be broken. Counting lines is much faster than measuring them.
+#let least-height(sheet, share) = {
+  let count(said) = said.split("\n").filter(line => line.trim() != "").len()
+  let height = 21.3pt * (sheet.form, ..sheet.title, ..sheet.lines.map(array.last)).map(count).sum()
+  for one in sheet.tables {
+    for cells in one.head + one.rows {
+      let counts = cells.filter(it => it.down == 1 and it.parts == ()).map(it => count(it.text))
+      if counts != () { height += 6pt + (17.3pt * calc.max(..counts) - 1.3pt) * one.scale * share }
+    }
+  }
+  height
+}
+
 // Sets a sheet's tables in smaller type if that keeps its last few lines from taking a page of their own.
-#let fitted(sheet) = context {
+#let fitted(sheet) = if least-height(sheet, 0.85) > 252mm { sheet-body(sheet, 1) } else { context {
   let pages(share) = measure(sheet-body(sheet, share), width: 170mm).height / 252mm
   let length = pages(1)
   let share = if 1 < length and length < 1.35 { (0.92, 0.85).find(share => pages(share) <= 1) }
   sheet-body(sheet, if share == none { 1 } else { share })
-}
+} }
 
 #let sheets(some, level: 1, fits: false) = for sheet in some {
   show heading: none

@@ -92,13 +92,42 @@ def as_pdf(forms: Forms, style: DocumentStyle, content: bytes) -> bytes:
 
 
 def as_pdf_book(
-    book: Book, style: DocumentStyle, content: bytes, warn: Warn = lambda _warning: None
+    book: Book, style: DocumentStyle, content: bytes, warn: Warn = lambda _warning: None, earlier: Sequence[bytes] = ()
 ) -> tuple[bytes, list[int]]:
     """Return a plan book, and the page of each entry of its contents.
+
+    If one of the `earlier` PDFs differs from the book only in lacking the signature, only the cover is typeset.
 
     Raises:
         NotPrinted: The template fails, or needs too much time or memory.
     """
+    from workflows.plans.documents.rendering.reused_pages import FINGERPRINT_KEY, book_fingerprint, find_book
+
+    is_plain = book.is_plain and not any(passage.landscape for passage in book.passages)
+    if not (style.supports_books if is_plain else style.supports_rich_books):
+        if style.supports_books:
+            warn(NotPrinted(PrintProblem.OLD_TEMPLATE, style.version))
+        style = replace(style, source=shipped_source())
+    output = None
+    information = {}
+    if style.has_builtin_template:
+        fingerprint = book_fingerprint(book, style)
+        if unsigned := find_book(earlier, fingerprint):
+            output = _reuse_book(unsigned, book, style)
+        if not book.forms.imprint.signature:
+            information[FINGERPRINT_KEY] = fingerprint
+    (pdf,), missing, not_archival = output or _typeset_book(book, style, content, information)
+    pages = [int(page) for keywords in _TOC_PAGES.findall(pdf)[-1:] for page in keywords.split()]
+    if len(pages) != len(book.entries):
+        raise NotPrinted(PrintProblem.TEMPLATE, f"its keywords name {len(pages)} pages of {len(book.entries)}")
+    if missing and (places := _describe_missing_characters(missing, book)):
+        warn(NotPrinted(PrintProblem.CHARACTER, places))
+    if not_archival:
+        warn(NotPrinted(PrintProblem.NOT_ARCHIVAL, not_archival[:_MAX_MESSAGE_LENGTH]))
+    return pdf, pages
+
+
+def _typeset_book(book: Book, style: DocumentStyle, content: bytes, information: Mapping[str, str]) -> _Output:
     from workflows.plans.documents.rendering.passages import CAPTION_LISTS, Appendix
 
     book_data = {
@@ -112,24 +141,22 @@ def as_pdf_book(
             for appendix in book.appendices
         ],
     }
-    is_plain = book.is_plain and not any(passage.landscape for passage in book.passages)
-    if not (style.supports_books if is_plain else style.supports_rich_books):
-        if style.supports_books:
-            warn(NotPrinted(PrintProblem.OLD_TEMPLATE, style.version))
-        style = replace(style, source=shipped_source())
     images = svg_images(book)
     seconds = 2 * CPU_SECONDS + len(images)
-    (pdf,), missing, not_archival = _render_template(
-        book.forms, style, content, {"book": book_data}, seconds, images=images
+    return _render_template(
+        book.forms, style, content, {"book": book_data}, seconds, images=images, information=information
     )
-    pages = [int(page) for keywords in _TOC_PAGES.findall(pdf)[-1:] for page in keywords.split()]
-    if len(pages) != len(book.entries):
-        raise NotPrinted(PrintProblem.TEMPLATE, f"its keywords name {len(pages)} pages of {len(book.entries)}")
-    if missing and (places := _describe_missing_characters(missing, book)):
-        warn(NotPrinted(PrintProblem.CHARACTER, places))
-    if not_archival:
-        warn(NotPrinted(PrintProblem.NOT_ARCHIVAL, not_archival[:_MAX_MESSAGE_LENGTH]))
-    return pdf, pages
+
+
+def _reuse_book(unsigned: bytes, book: Book, style: DocumentStyle) -> _Output | None:
+    """Return an earlier print with the book's signature, if any, on its cover. None means that it cannot be used."""
+    from workflows.plans.documents.rendering.reused_pages import with_cover
+
+    if not book.forms.imprint.signature:
+        return _Output([unsigned], frozenset(), "")
+    empty = _typeset_book(replace(book, passages=(), appendices=()), style, b"{}", {})
+    signed = with_cover(unsigned, empty.files[0])
+    return empty._replace(files=[signed]) if signed and not empty.pdfa_error else None
 
 
 def _describe_missing_characters(characters: frozenset[str], book: Book) -> str:
@@ -193,6 +220,7 @@ def _render_template(
     seconds: int,
     *,
     images: Mapping[str, bytes] | None = None,
+    information: Mapping[str, str] | None = None,
 ) -> _Output:
     """Render the style's template with the title, the footer and the data in `pages`.
 
@@ -219,9 +247,8 @@ def _render_template(
         "inputs": {"forms": orjson.dumps(data, default=str).decode(), "content": content.decode()},
         "at": calendar.timegm(forms.imprint.day.timetuple()),
     }
-    return _render_files(
-        order, style.font_files, seconds + CPU_SECONDS * (len(forms.briefs) // _PROJECTS_PER_ALLOWANCE), images
-    )
+    seconds += CPU_SECONDS * (len(forms.briefs) // _PROJECTS_PER_ALLOWANCE)
+    return _render_files(order, style.font_files, seconds, images, information)
 
 
 def render_builtin_template(source: str, template_data: Mapping[str, object], suffix: str, day: dt.date) -> bytes:
@@ -247,9 +274,16 @@ def as_pngs(charts: Sequence[str]) -> list[bytes]:
 
 
 def _render_files(
-    order: Mapping[str, object], custom_fonts: Sequence[bytes], seconds: int, images: Mapping[str, bytes] | None = None
+    order: Mapping[str, object],
+    custom_fonts: Sequence[bytes],
+    seconds: int,
+    images: Mapping[str, bytes] | None = None,
+    information: Mapping[str, str] | None = None,
 ) -> _Output:
-    """Typeset an order with the given and the bundled fonts, and make the text of any PDFs searchable."""
+    """Typeset an order with the given and the bundled fonts, and make the text of any PDFs searchable.
+
+    Only a PDF without warnings gets the document `information`, which marks it for reuse.
+    """
     fonts = [*custom_fonts, *(path.read_bytes() for path in sorted(_HERE.glob("fonts/*.ttf")))]
     report, output = _typeset(order, fonts, seconds, images)
     if "error" in report:
@@ -261,7 +295,9 @@ def _render_files(
     if order.get("format", "pdf") == "pdf":
         from workflows.plans.documents.rendering.searchable_text import with_searchable_text
 
-        files = [with_searchable_text(file) for file in files]
+        if not information or report["missing"] or "not_archival" in report:
+            information = {}
+        files = [with_searchable_text(file, information) for file in files]
     return _Output(files, frozenset(report["missing"]), report.get("not_archival", ""))
 
 

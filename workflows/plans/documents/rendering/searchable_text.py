@@ -17,6 +17,7 @@ import io
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cache, partial
 from typing import Any, Final, NamedTuple
 
 from pypdf import PdfWriter
@@ -26,6 +27,8 @@ from workflows.plans.documents.rendering.character_codes import CharacterCodes
 _SARA_AM: Final = "ำ"  # drawn as a ring above the consonant and the glyph of า
 _NO_TEXT: Final = "\u200b"  # Readers skip a zero-width space, but show an empty text as a control character.
 _THAI_CLUSTER: Final = re.compile(r"[^\u0e31\u0e33-\u0e3a\u0e47-\u0e4e][\u0e31\u0e33-\u0e3a\u0e47-\u0e4e]+")
+_START_OF_TEXT: Final = b"\nBT"
+_END_OF_TEXT: Final = b"\nET"
 _END_OF_SPAN: Final = b"EMC\n"
 _PER_EM: Final = 1000
 
@@ -67,10 +70,11 @@ class _RepairedRun:
     unplaced_marks: str  # characters of that cluster whose glyphs follow in the next run
 
 
-def with_searchable_text(pdf: bytes) -> bytes:
-    """Return a PDF from Typst in which every reader finds the text that was typed."""
+def with_searchable_text(pdf: bytes, information: Mapping[str, str]) -> bytes:
+    """Return a PDF from Typst in which every reader finds the typed text, with more document `information`."""
     writer = PdfWriter(clone_from=io.BytesIO(pdf), keep_initial_header=True)
     fonts: dict[int, _FontRepair] = {}
+    repairs: dict[tuple[object, ...], _StreamRepair] = {}
     visited: set[int] = set()
     for page in writer.pages:
         for stream, resources in _streams(page["/Contents"], page["/Resources"], visited):
@@ -81,9 +85,11 @@ def with_searchable_text(pdf: bytes) -> bytes:
                 if reference.idnum in fonts:
                     by_name[name[1:].encode()] = fonts[reference.idnum]
             if by_name:
-                stream.set_data(_repair_stream(stream.get_data(), by_name))
+                repair = repairs.setdefault(tuple(by_name.items()), _StreamRepair(by_name))
+                stream.set_data(repair.apply(stream.get_data()))
     for font in fonts.values():
         font.codes.store()
+    writer.add_metadata(dict(information))
     output = io.BytesIO()
     writer.write(output)
     return output.getvalue()
@@ -101,8 +107,48 @@ def _streams(stream: Any, resources: Any, visited: set[int]) -> Iterator[tuple[A
             yield from _streams(drawing, drawing["/Resources"], visited)
 
 
-def _repair_stream(content: bytes, fonts: Mapping[bytes, _FontRepair]) -> bytes:
-    """Return a content stream in which every run of glyphs in one of `fonts` is repaired."""
+class _StreamRepair:
+    """Repairs content streams that give their fonts the same names.
+
+    Typst draws each word as a text object of its own, so each distinct text object is repaired once. Only objects that
+    share a cluster are repaired together every time, because the result depends on their positions.
+    """
+
+    def __init__(self, fonts: Mapping[bytes, _FontRepair]) -> None:
+        self._continues = cache(partial(_may_continue_cluster, fonts=fonts))
+        self._repair = partial(_repair_runs, fonts=fonts)
+        self._repair_once = cache(self._repair)
+
+    def apply(self, content: bytes) -> bytes:
+        """Return the repaired stream."""
+        repaired: list[bytes] = []
+        later: list[bytes] = []  # the objects that continue the current one, last first
+        for piece in reversed(content.split(_END_OF_TEXT)):
+            before, start, text_object = piece.rpartition(_START_OF_TEXT)
+            if self._continues(text_object):
+                later.append(piece)
+            elif later:
+                repaired.append(self._repair(_END_OF_TEXT.join([piece, *reversed(later)])))
+                later.clear()
+            else:
+                repaired.append(before + start + self._repair_once(text_object))
+        if later:
+            repaired.append(self._repair(_END_OF_TEXT.join(reversed(later))))
+        return _END_OF_TEXT.join(reversed(repaired))
+
+
+def _may_continue_cluster(text_object: bytes, fonts: Mapping[bytes, _FontRepair]) -> bool:
+    """Return whether a text object begins with a mark or a part of ำ, or has no run that would end a cluster."""
+    for run in _GLYPH_RUN.finditer(text_object):
+        if font := fonts.get(run["font"]):
+            text, glyphs = font.clusters_of(run["text"], run["glyphs"])[0]
+            is_partial = text.endswith(_SARA_AM) and font.count_spacing(glyphs) <= 1
+            return is_partial or not font.codes.width_of(glyphs[0].id)
+    return True
+
+
+def _repair_runs(content: bytes, fonts: Mapping[bytes, _FontRepair]) -> bytes:
+    """Return a part of a content stream in which every run of glyphs in one of `fonts` is repaired."""
     parts: list[bytes] = []
     copied_until = 0
     open_text = ""
@@ -198,7 +244,7 @@ class _FontRepair:
         operators = b""
         if clusters[0].text == open_text and (lacks_vowel or not self.codes.width_of(glyphs[0].id)):
             detached = clusters.pop(0).glyphs
-            lacks_vowel = lacks_vowel and not self._count_spacing(detached)
+            lacks_vowel = lacks_vowel and not self.count_spacing(detached)
             operators = b"[%g]TJ\n" % -self._advance(detached) if clusters else b"\n"
         width = self._advance(glyphs)
         unplaced_marks = ""
@@ -211,7 +257,7 @@ class _FontRepair:
         if clusters:
             last = clusters[-1]
             open_text = last.text if _THAI_CLUSTER.fullmatch(last.text) else ""
-            lacks_vowel = open_text.endswith(_SARA_AM) and self._count_spacing(last.glyphs) == 1
+            lacks_vowel = open_text.endswith(_SARA_AM) and self.count_spacing(last.glyphs) == 1
             width += sum(glyph.kerning for glyph in last.glyphs[1:])
         return _RepairedRun(operators, detached, open_text, lacks_vowel, width, unplaced_marks)
 
@@ -264,7 +310,7 @@ class _FontRepair:
         """Return how far the glyphs move the text position, in thousandths of an em."""
         return sum(self.codes.width_of(glyph.id) - glyph.kerning for glyph in glyphs)
 
-    def _count_spacing(self, glyphs: Sequence[_Glyph]) -> int:
+    def count_spacing(self, glyphs: Sequence[_Glyph]) -> int:
         """Count the glyphs that have a width, as opposed to marks above or below a consonant."""
         return sum(self.codes.width_of(glyph.id) > 0 for glyph in glyphs)
 
@@ -287,7 +333,7 @@ def _origin_seen_from(base: re.Match[bytes], run: re.Match[bytes]) -> tuple[floa
 def _transform_of(run: re.Match[bytes]) -> list[float]:
     """Return the matrix of a run's text object. Typst saves the graphics state and sets the matrix anew for each."""
     content = run.string
-    text_object = content.rfind(b"\nBT", 0, run.start())
+    text_object = content.rfind(_START_OF_TEXT, 0, run.start())
     transform = _TRANSFORM.match(content, content.rfind(b"q", 0, text_object))
     return [float(number) for number in transform[1].split()] if transform else [1, 0, 0, 1, 0, 0]
 

@@ -74,6 +74,11 @@ class DocumentStyle:
     font_files: tuple[bytes, ...] = field(default=(), repr=False)
 
     @property
+    def has_builtin_template(self) -> bool:
+        """Whether the Typst template is the one that is shipped."""
+        return self.source == shipped_source()
+
+    @property
     def supports_books(self) -> bool:
         """Whether the template can typeset the plan book. If not, the built-in template is used for the book."""
         return "forms.book" in self.source

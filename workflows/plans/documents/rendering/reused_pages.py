@@ -1,0 +1,88 @@
+"""Takes pages from a finished PDF of the built-in template, so that Typst need not typeset them again.
+
+An office's own template may place anything on any page, so its documents are always typeset in full.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any, Final
+
+import orjson
+from pypdf import PdfReader, PdfWriter
+from pypdf.generic import ArrayObject, NameObject, NumberObject
+
+if TYPE_CHECKING:
+    from workflows.plans.documents.rendering.passages import Book
+    from workflows.plans.documents.rendering.style import DocumentStyle
+
+FINGERPRINT_KEY: Final = "/SaanphaenFingerprint"
+"""The entry of a PDF's document information that marks an unsigned book whose pages can be reused."""
+_PAGE_COUNT: Final = re.compile(rb"(?<=<xmpTPg:NPages>)\d+")
+_COVER_AND_CONTENTS: Final = 2
+
+
+def first_sheets(pdf: bytes, count: int) -> bytes:
+    """Return the first sheets of the forms, with their bookmarks. Each sheet has a bookmark and begins a page."""
+    reader = PdfReader(io.BytesIO(pdf))
+    root: Any = reader.root_object
+    outline, pages = root["/Outlines"], root["/Pages"]
+    if outline["/Count"] <= count:
+        return pdf
+    last = outline["/First"]
+    for _ in range(count - 1):
+        last = last["/Next"]
+    page_count = pages["/Kids"].index(last.pop("/Next").get_object()["/Dest"][0])
+    outline.update({NameObject("/Last"): last.indirect_reference, NameObject("/Count"): NumberObject(count)})
+    kept = ArrayObject(pages["/Kids"][:page_count])
+    pages.update({NameObject("/Kids"): kept, NameObject("/Count"): NumberObject(page_count)})
+    root["/Metadata"].set_data(_PAGE_COUNT.sub(b"%d" % page_count, root["/Metadata"].get_data()))
+    return _write(reader)
+
+
+def book_fingerprint(book: Book, style: DocumentStyle) -> str:
+    """Return a hash of everything that decides how a book looks, except the signature on its cover."""
+    imprint = book.forms.imprint
+    # The appendices repeat the sheets of the forms, and the passages name their images by hash.
+    forms = replace(book.forms, imprint=replace(imprint, signature=()), summary=(), briefs=())
+    unsigned = replace(book, forms=forms, cover=book.cover[: len(book.cover) - len(imprint.signature)], images={})
+    fonts = [hashlib.sha256(font).hexdigest() for font in style.font_files]
+    facts = (unsigned, style.source, style.digits, style.font, fonts)
+    return hashlib.sha256(orjson.dumps(facts, default=str)).hexdigest()
+
+
+def find_book(pdfs: Iterable[bytes], fingerprint: str) -> bytes | None:
+    """Return the book that has a fingerprint, if there is one."""
+    entry = re.compile(rb"%b ?\(%b\)" % (FINGERPRINT_KEY.encode(), fingerprint.encode()))
+    return next(filter(entry.search, pdfs), None)
+
+
+def with_cover(book: bytes, empty_book: bytes) -> bytes | None:
+    """Return an unsigned book with the cover of a signed one that has no chapters.
+
+    Return None if that cover takes more than one page. Otherwise the shorter unsigned cover has one page too.
+    """
+    empty = PdfReader(io.BytesIO(empty_book))
+    if len(empty.pages) != _COVER_AND_CONTENTS:
+        return None
+    reader = PdfReader(io.BytesIO(book))
+    trailer: Any = reader.trailer
+    first_page = trailer["/Root"]["/Pages"]["/Kids"][0].get_object()
+    first_page.update({NameObject(key): empty.pages[0].raw_get(key) for key in ("/Contents", "/Resources")})
+    del trailer["/Info"][FINGERPRINT_KEY]
+    # pypdf warns if it finds more objects than the trailer announces.
+    trailer[NameObject("/Size")] = NumberObject(trailer["/Size"] + empty.trailer["/Size"])
+    return _write(reader)
+
+
+def _write(reader: PdfReader) -> bytes:
+    """Return a changed document as a new file, without the objects to which nothing refers any more."""
+    writer = PdfWriter(clone_from=reader, keep_initial_header=True)
+    writer.generate_file_identifiers()
+    output = io.BytesIO()
+    writer.write(output)
+    return output.getvalue()
