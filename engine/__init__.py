@@ -197,6 +197,7 @@ if TYPE_CHECKING:
         head_revision,
         knows_revision,
         upgrade,
+        upgrade_within,
     )
     from engine.store.sqlite import sqlite3
     from engine.store.tables import EngineTables
@@ -452,6 +453,7 @@ __all__ = [
     "sqlite3",
     "touched_parts",
     "upgrade",
+    "upgrade_within",
     "validate",
     "validate_each",
     "verify_chains_of",

@@ -17,6 +17,7 @@ MODULES: Final = {
     "head_revision": "engine.store.schema",
     "knows_revision": "engine.store.schema",
     "upgrade": "engine.store.schema",
+    "upgrade_within": "engine.store.schema",
     "sqlite3": "engine.store.sqlite",
     "DiagramSteps": "engine.bpmn.steps",
     "Step": "engine.bpmn.steps",

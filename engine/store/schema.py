@@ -114,6 +114,13 @@ def upgrade(engine: Engine, revision: str = "head", *, engine_only: bool | None 
         _copy_tables(engine, engine_only=engine_only)
 
 
+def upgrade_within(connection: Connection, revision: str) -> None:
+    """Upgrade the database schema to `revision` in the caller's transaction, which can then fill it or roll it back."""
+    from alembic import command
+
+    command.upgrade(_config_for(connection), revision)
+
+
 def downgrade(engine: Engine, revision: str) -> None:
     """Downgrade the database schema to `revision` in one transaction. The revision `base` drops the tables.
 
@@ -163,23 +170,27 @@ def _migrate(engine: Engine, revision: str, *, up: bool) -> None:
     from alembic import command
 
     with _changing_schema(engine) as connection:
-        config = _config()
         if is_engine_only(connection):
             shared = inspect(connection).has_table(_VERSION_TABLE) or inspect(connection).has_table(
                 _FALLBACK_VERSION_TABLE
             )
             add_product_tables(
                 connection,
-                config,
+                _config(),
                 str(_read_current_revision(connection)),
                 _FALLBACK_VERSION_TABLE if shared else _VERSION_TABLE,
             )
-        config.attributes["connection"] = connection
-        config.attributes["version_table"] = _version_table(connection)
         if up:
-            command.upgrade(config, revision)
+            upgrade_within(connection, revision)
         else:
-            command.downgrade(config, revision)
+            command.downgrade(_config_for(connection), revision)
+
+
+def _config_for(connection: Connection) -> Config:
+    config = _config()
+    config.attributes["connection"] = connection
+    config.attributes["version_table"] = _version_table(connection)
+    return config
 
 
 def _read_current_revision(connection: Connection) -> str | None:

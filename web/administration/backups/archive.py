@@ -9,15 +9,16 @@ import re
 import struct
 import zipfile
 import zlib
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Generator, Iterator
+from contextlib import closing, contextmanager
 from dataclasses import replace
 from pathlib import Path
 from typing import IO, Final
 
 from web.administration.backups.errors import BackupRefused, NoBackup
-from web.administration.backups.manifest import MANIFEST_NAME, UPLOADS_PREFIX, Manifest, Member
+from web.administration.backups.manifest import FILE_LIST_NAME, MANIFEST_NAME, UPLOADS_PREFIX, Manifest, Member
 from web.administration.backups.postgresql_versions import read_dump_version
+from web.administration.backups.upload_folder import SHA256, sync_directory
 
 ProgressCallback = Callable[[str, int, int], None]
 """A callback that receives the current activity, the amount done and the total.
@@ -26,7 +27,9 @@ Amounts are in bytes, files or hash chains. A total of 0 means that it is unknow
 """
 
 DUMPS: Final = {"sqlite": "database.sqlite", "postgresql": "database.dump"}
-_MEMBER_NAME: Final = re.compile(r"(?:database\.(?:sqlite|dump)|files/[0-9a-f]{2}/[0-9a-f]{2}/[0-9a-f]{64})\Z")
+_MEMBER_NAME: Final = re.compile(
+    r"(?:database\.(?:sqlite|dump)|files\.txt|files/[0-9a-f]{2}/[0-9a-f]{2}/[0-9a-f]{64})\Z"
+)
 _CHUNK: Final = 1024 * 1024
 _MAX_MANIFEST_BYTES: Final = 512 * 1024 * 1024
 _CORRUPTION_ERRORS: Final = (
@@ -89,7 +92,7 @@ def write_archive(path: Path) -> Iterator[BackupWriter]:
             raw.flush()
             os.fsync(raw.fileno())
         temporary_path.rename(path)
-        _sync_directory(path.parent)
+        sync_directory(path.parent)
     finally:
         temporary_path.unlink(missing_ok=True)
 
@@ -111,6 +114,18 @@ class BackupReader:
         """The members that are uploaded files."""
         return [member for member in self.manifest.members if member.name.startswith(UPLOADS_PREFIX)]
 
+    def stored_hashes(self) -> list[str]:
+        """Return the hashes of the backup's files in the file store. A self-contained backup has none.
+
+        Raises:
+            NoBackup: The list is damaged.
+        """
+        lists = (member for member in self.manifest.members if member.name == FILE_LIST_NAME)
+        hashes = b"".join(chunk for member in lists for chunk in self.read(member)).decode("ascii", "replace").split()
+        if len(hashes) != self.manifest.stored_files or not all(map(SHA256.match, hashes)):
+            raise NoBackup("Expected the list of the backup's files, but it cannot be read.")
+        return hashes
+
     def check(self, report_progress: ProgressCallback) -> None:
         """Read every member once.
 
@@ -120,7 +135,7 @@ class BackupReader:
         total = sum(member.size for member in self.manifest.members)
         done = 0
         for member in self.manifest.members:
-            for chunk in self._read(member):
+            for chunk in self.read(member):
                 done += len(chunk)
                 report_progress("Checking the file", done, total)
 
@@ -130,13 +145,18 @@ class BackupReader:
         Raises:
             NoBackup: The member does not match the manifest.
         """
-        with target.open("xb") as file:
-            for chunk in self._read(member):
+        with target.open("xb") as file, closing(self.read(member)) as chunks:
+            for chunk in chunks:
                 file.write(chunk)
             file.flush()
             os.fsync(file.fileno())
 
-    def _read(self, member: Member) -> Iterator[bytes]:
+    def read(self, member: Member) -> Generator[bytes]:
+        """Yield a member's content in chunks.
+
+        Raises:
+            NoBackup: The member does not match the manifest.
+        """
         digest = hashlib.sha256()
         size = 0
         damage_message = f"Expected {member.name} as it was written, but it was damaged."
@@ -202,12 +222,3 @@ def _refuse_if_corrupt(message: str) -> Iterator[None]:
 
 def _read_chunk(file: IO[bytes]) -> bytes:
     return file.read(_CHUNK)
-
-
-def _sync_directory(folder: Path) -> None:
-    """Flush a directory to disk, so that a rename in it survives a power loss."""
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import importlib.metadata
-import re
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC
 from pathlib import Path
@@ -16,14 +15,15 @@ from web.administration.backups.archive import DUMPS, BackupWriter, ProgressCall
 from web.administration.backups.database_kinds import store_at
 from web.administration.backups.disk_space import refuse_if_disk_full
 from web.administration.backups.errors import BackupRefused
-from web.administration.backups.manifest import UPLOADS_PREFIX, Manifest
-from web.administration.backups.stores import Dump, sha256_of
+from web.administration.backups.file_store import FileStore, StoreUpdate
+from web.administration.backups.manifest import FILE_LIST_NAME, FORMAT, FORMAT_WITH_FILE_STORE, UPLOADS_PREFIX, Manifest
+from web.administration.backups.stores import Dump
+from web.administration.backups.upload_folder import UploadFolder, sha256_of
 from web.core.config.databases import describe_database, ensure_installed
 
 _WRITING: Final = "Writing the file"
 # empty in a new database
 _USER_DATA_TABLES: Final = ("org_person", "web_account", "bpm_process_instance", "bpm_draft")
-_STORED_FILE_NAME: Final = re.compile(r"[0-9a-f]{64}\Z")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -33,10 +33,21 @@ class BackupResult:
     manifest: Manifest
     size: int  # bytes of the file
     findings: tuple[AuditFinding, ...]  # the first failures of the audit log's verification
+    referenced: frozenset[str]  # the uploaded files that the database names
+    store_update: StoreUpdate | None
 
 
-def make_backup(path: Path, *, database_url: str, data_dir: Path, report_progress: ProgressCallback) -> BackupResult:
+def make_backup(
+    path: Path,
+    *,
+    database_url: str,
+    data_dir: Path,
+    report_progress: ProgressCallback,
+    file_store: FileStore | None = None,
+) -> BackupResult:
     """Write a backup while the installation keeps running, and verify it by reading it back.
+
+    With `file_store`, the uploaded files go there, and the backup only lists them.
 
     Raises:
         DatabaseUnavailable: There is no installation, or it does not answer.
@@ -46,6 +57,7 @@ def make_backup(path: Path, *, database_url: str, data_dir: Path, report_progres
         raise BackupRefused(f"Expected a folder for the backup, but there is no {path.parent}.")
     store = store_at(database_url)
     ensure_installed(database_url)
+    uploads = UploadFolder.of_installation(data_dir)
     with (
         refuse_if_disk_full(
             f"Expected room for the backup in {path.parent}, but the disk is full; nothing was left there."
@@ -60,10 +72,16 @@ def make_backup(path: Path, *, database_url: str, data_dir: Path, report_progres
                 " nobody has an account and nothing was ever begun. Is it the right one?"
             )
         # Files are listed after the dump. A file is stored before the row that refers to it, so none can be missed.
-        uploaded = list(_find_uploads(data_dir / "files"))
-        total = dump.path.stat().st_size + sum(file.stat().st_size for file in uploaded)
-        _write_members(writer, dump, uploaded, total=total, report_progress=report_progress)
-        present = {file.name for file in uploaded}
+        if file_store is None:
+            update = None
+            present = frozenset(uploads.hashes())
+            paths = map(uploads.path_of, sorted(present))
+            files = {f"{UPLOADS_PREFIX}{file.relative_to(uploads.root)}": file for file in paths}
+        else:
+            update = file_store.update(uploads, report_progress, check_day=SystemClock().now().date())
+            present = update.held & (update.uploads | dump.files)
+            files = {FILE_LIST_NAME: _write_list(Path(name) / FILE_LIST_NAME, sorted(present))}
+        _write_members(writer, dump, files, report_progress)
         manifest = Manifest(
             made_at=SystemClock().now().astimezone(UTC).isoformat(timespec="seconds"),
             product=importlib.metadata.version("saanphaen"),
@@ -75,16 +93,27 @@ def make_backup(path: Path, *, database_url: str, data_dir: Path, report_progres
             counts=dump.counts,
             members=tuple(writer.members),
             missing=tuple(sorted(dump.files - present)),
+            stored_files=0 if file_store is None else len(present),
+            format=FORMAT if file_store is None else FORMAT_WITH_FILE_STORE,
         )
         writer.close_with(manifest)
     with open_archive(path) as backup:
         backup.check(report_progress)
-    return BackupResult(manifest=manifest, size=path.stat().st_size, findings=dump.findings)
+    return BackupResult(
+        manifest=manifest, size=path.stat().st_size, findings=dump.findings, referenced=dump.files, store_update=update
+    )
+
+
+def _write_list(path: Path, hashes: Sequence[str]) -> Path:
+    with path.open("w", encoding="ascii") as file:
+        file.writelines(f"{name}\n" for name in hashes)
+    return path
 
 
 def _write_members(
-    writer: BackupWriter, dump: Dump, uploaded: list[Path], *, total: int, report_progress: ProgressCallback
+    writer: BackupWriter, dump: Dump, files: Mapping[str, Path], report_progress: ProgressCallback
 ) -> None:
+    total = sum(file.stat().st_size for file in (dump.path, *files.values()))
     done = 0
 
     def count_bytes(count: int) -> None:
@@ -97,15 +126,5 @@ def _write_members(
         dump.path
     ):
         raise BackupRefused("Expected the dump as it was written, but the disk gave back something else.")
-    for file in uploaded:
-        writer.add(
-            f"{UPLOADS_PREFIX}{file.parent.parent.name}/{file.parent.name}/{file.name}",
-            file,
-            compress=False,
-            report_progress=count_bytes,
-        )
-
-
-def _find_uploads(folder: Path) -> Iterator[Path]:
-    """Find the stored files. Unfinished uploads have a temporary name and are skipped."""
-    return (file for file in sorted(folder.glob("??/??/*")) if _STORED_FILE_NAME.match(file.name) and file.is_file())
+    for name, file in files.items():
+        writer.add(name, file, compress=name == FILE_LIST_NAME, report_progress=count_bytes)

@@ -12,6 +12,10 @@ from sqlalchemy.exc import DBAPIError
 from engine import sqlite3
 from web.administration.backups.errors import DiskFull
 
+SERVER_DISK_FULL: Final = (
+    "Expected room on the disk of the PostgreSQL server, but it is full. Nothing was changed. Free some space there and"
+    " repeat the command."
+)
 _FULL: Final = frozenset({errno.ENOSPC, errno.EDQUOT})
 
 

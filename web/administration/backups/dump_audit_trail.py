@@ -83,6 +83,8 @@ def _copy_audit_tables(path: Path, pg_restore: str, dump: Path) -> None:
                 f"Expected a dump of PostgreSQL, but: {' '.join(error_output.split()) or 'it cannot be read.'}"
             )
     except (sqlite3.Error, ValueError, UnicodeError, OverflowError) as error:
+        if "disk is full" in str(error):
+            raise  # The dump is not at fault.
         raise NoBackup("Expected the audit trail in the dump, but it cannot be read.") from error
     finally:
         if process.poll() is None:

@@ -66,3 +66,30 @@ class DiskFull(BackupRefused):
     """
 
     code = "disk_full"
+
+
+class ValueNotMovable(BackupRefused):
+    """Expected values that PostgreSQL can store, but the SQLite backup has another; nothing was changed.
+
+    A row of the SQLite backup cannot be stored in PostgreSQL. Correct it and make a new backup.
+    """
+
+    code = "value_not_movable"
+
+
+class StoredFilesMissing(BackupRefused):
+    """Expected the backup's uploaded files in the file store, but some are missing or damaged; nothing was changed.
+
+    The file store lacks files of this backup. Name another copy of it, or restore with `--despite-missing-files`.
+    """
+
+    code = "stored_files_missing"
+
+
+class FileStoreBusy(BackupRefused):
+    """Expected to update the file store, but another backup is updating it.
+
+    Another backup is updating the file store. The next update copies any files that it misses.
+    """
+
+    code = "file_store_busy"

@@ -11,6 +11,8 @@ from web.administration.backups.errors import NoBackup
 from web.administration.backups.postgresql_versions import major_version
 
 FORMAT: Final = "saanphaen-backup/1"
+FORMAT_WITH_FILE_STORE: Final = "saanphaen-backup/2"  # Earlier releases must refuse it, as they would omit its files.
+FILE_LIST_NAME: Final = "files.txt"  # the hashes of the files in the file store, one on each line
 MANIFEST_NAME: Final = "manifest.json"
 UPLOADS_PREFIX: Final = "files/"  # the archive's folder for uploaded files
 
@@ -50,7 +52,8 @@ class Manifest:
     audit: AuditState
     counts: Mapping[str, int]  # rows by table
     members: tuple[Member, ...]
-    missing: tuple[str, ...] = ()  # files that the database names and the data folder does not have
+    missing: tuple[str, ...] = ()  # files that the database names and the backup does not have
+    stored_files: int = 0  # the number of its files that are in the file store
     format: str = field(default=FORMAT)
 
     @property
@@ -58,6 +61,11 @@ class Manifest:
         """The names of the uploaded files whose SHA-256 no longer equals their name."""
         uploaded = (member for member in self.members if member.name.startswith(UPLOADS_PREFIX))
         return tuple(name for member in uploaded if (name := member.name.rpartition("/")[2]) != member.sha256)
+
+    @property
+    def uses_file_store(self) -> bool:
+        """Whether the uploaded files are in the file store instead of the backup itself."""
+        return self.format == FORMAT_WITH_FILE_STORE
 
     @property
     def has_newer_client(self) -> bool:
@@ -87,7 +95,7 @@ class Manifest:
         """
         try:
             fields: dict[str, Any] = json.loads(content)
-            if fields.get("format") != FORMAT:
+            if fields.get("format") not in (FORMAT, FORMAT_WITH_FILE_STORE):
                 raise NoBackup(f"Expected a backup in the form {FORMAT}, but it says {fields.get('format')!r}.")
             return cls(
                 made_at=str(fields["made_at"]),
@@ -103,6 +111,8 @@ class Manifest:
                     for member in fields["members"]
                 ),
                 missing=tuple(str(name) for name in fields["missing"]),
+                stored_files=int(fields.get("stored_files", 0)),
+                format=fields["format"],
             )
         except (ValueError, KeyError, TypeError, AttributeError) as error:
             raise NoBackup("Expected the manifest of a backup, but it cannot be read.") from error

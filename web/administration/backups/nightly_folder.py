@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -54,6 +55,25 @@ def last_sound_backup_at(folder: Path | None) -> dt.datetime | None:
         return next((backup.created_at for backup in list_backups(folder) if backup.is_sound), None)
     except OSError:
         return None
+
+
+def files_of_kept_backups(folder: Path) -> Iterator[str]:
+    """Yield the hashes that the folder's backups need from the file store. This includes renamed backups.
+
+    Raises:
+        NoBackup: A backup cannot be read, so nobody knows which files it needs.
+    """
+    from web.administration.backups.archive import open_archive
+
+    for path in [path for path in folder.iterdir() if path.suffix == ".backup"]:
+        try:
+            with open_archive(path) as backup:
+                yield from backup.stored_hashes()
+        except (NoBackup, OSError) as error:
+            raise NoBackup(
+                f"Expected to read which files {path} needs, but it is damaged or not readable. The new backup is"
+                " complete, but the file store drops no file until you move that one out of the folder."
+            ) from error
 
 
 def delete_old_backups(folder: Path, *, keep: int) -> list[Path]:

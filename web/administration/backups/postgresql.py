@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import subprocess
 import tempfile
@@ -16,9 +17,10 @@ from sqlalchemy.engine import URL
 
 from engine import open_database
 from web.administration.backups.archive import DUMPS, ProgressCallback
+from web.administration.backups.disk_space import SERVER_DISK_FULL
 from web.administration.backups.dump_audit_trail import as_sqlite
-from web.administration.backups.errors import BackupRefused, NoBackup, ProgramMissing, TargetInUse
-from web.administration.backups.manifest import AuditState
+from web.administration.backups.errors import BackupRefused, DiskFull, NoBackup, ProgramMissing, TargetInUse
+from web.administration.backups.manifest import AuditState, Manifest
 from web.administration.backups.postgresql_clients import choose_client, installation_advice
 from web.administration.backups.postgresql_versions import major_version, read_dump_version
 from web.administration.backups.stores import (
@@ -31,6 +33,7 @@ from web.administration.backups.stores import (
 
 _COPYING: Final = "Copying the database"
 _LOADING: Final = "Loading the database"
+_NO_SPACE: Final = b"No space left on device"
 _POLL_SECONDS: Final = 0.2
 _SCRIPT_HEADER_BYTES: Final = 4096
 _TRANSACTION_TIMEOUT_SINCE: Final = 17
@@ -99,21 +102,6 @@ class PostgresqlStore:
             files=files,
         )
 
-    def prove(self, dump: Path, folder: Path, report_progress: ProgressCallback) -> AuditState:
-        """Verify the audit trail inside a dump."""
-        version = _version_of_dump(dump)
-        client = choose_client(version)
-        try:
-            with as_sqlite(client.pg_restore, dump, folder) as dumped:
-                return verify_audit_log(dumped, report_progress)[0]
-        except NoBackup as error:
-            if client.version >= major_version(version):
-                raise
-            raise ProgramMissing(
-                f"Expected client programs that can read a dump of pg_dump {version}, but pg_restore has version "
-                f"{client.version}: {installation_advice(major_version(version))}"
-            ) from error
-
     @contextmanager
     def target(self) -> Iterator[PostgresqlTarget]:
         """Open the database as the target of a restore."""
@@ -152,7 +140,25 @@ class PostgresqlStore:
                     process.wait()
             if process.returncode:
                 error_output.seek(0)
-                raise BackupRefused(f"Expected pg_dump to copy the database, but: {_last_line(error_output.read())}")
+                errors = error_output.read()
+                _raise_if_no_space(errors)
+                raise BackupRefused(f"Expected pg_dump to copy the database, but: {_last_line(errors)}")
+
+
+def verify_postgresql_dump(dump: Path, report_progress: ProgressCallback) -> AuditState:
+    """Verify the audit trail inside a dump. This writes a temporary file beside the dump."""
+    version = _version_of_dump(dump)
+    client = choose_client(version)
+    try:
+        with as_sqlite(client.pg_restore, dump, dump.parent) as dumped:
+            return verify_audit_log(dumped, report_progress)[0]
+    except NoBackup as error:
+        if client.version >= major_version(version):
+            raise
+        raise ProgramMissing(
+            f"Expected client programs that can read a dump of pg_dump {version}, but pg_restore has version "
+            f"{client.version}: {installation_advice(major_version(version))}"
+        ) from error
 
 
 class PostgresqlTarget:
@@ -180,14 +186,17 @@ class PostgresqlTarget:
         finally:
             database.dispose()
 
-    def load(
-        self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, report_progress: ProgressCallback
-    ) -> str:
+    def load(self, dump: Path, manifest: Manifest, report_progress: ProgressCallback) -> str:
         """Drop the tables, load the dump and check it in one transaction, which any mismatch rolls back.
 
         The returned note about the old database is empty, because PostgreSQL's old tables are not kept.
         """
         self.ensure_unused()
+        if manifest.store == "sqlite":
+            from web.administration.backups.move import move_to_postgresql  # It needs the optional driver.
+
+            move_to_postgresql(dump, self._url, manifest, drop_script=self._drop_sql, report_progress=report_progress)
+            return ""
         client = choose_client(self._server_version, dump_version=_version_of_dump(dump))
         report_progress(_LOADING, 0, 0)
         with tempfile.TemporaryDirectory(dir=dump.parent) as name:
@@ -196,7 +205,7 @@ class PostgresqlTarget:
             before = Path(name) / "before.sql"
             after = Path(name) / "after.sql"
             before.write_text(self._drop_sql, "utf-8")
-            after.write_text(_verification_script(counts, audit), "utf-8")
+            after.write_text(_verification_script(manifest.counts, manifest.audit), "utf-8")
             files = [part for file in (before, script, after) for part in ("--file", str(file))]
             result = subprocess.run(  # noqa: S603 - a program of PostgreSQL, found on the path
                 [
@@ -216,6 +225,8 @@ class PostgresqlTarget:
                 check=False,
             )
         if result.returncode:
+            if _NO_SPACE in result.stderr:
+                raise DiskFull(SERVER_DISK_FULL)
             raise NoBackup(f"Expected the dump to load, but: {_first_error(result.stderr)} Nothing was changed.")
         return ""
 
@@ -235,6 +246,7 @@ class PostgresqlTarget:
             check=False,
         )
         if result.returncode:
+            _raise_if_no_space(result.stderr)
             raise NoBackup(f"Expected a dump of PostgreSQL, but: {_first_error(result.stderr)}")
         if major_version(self._server_version) < _TRANSACTION_TIMEOUT_SINCE:
             _disable_transaction_timeout(script)
@@ -290,6 +302,12 @@ def _environment(url: URL) -> dict[str, str]:
     password = url.normalized_query.get("password", (url.password,))[-1]
     credentials = {"PGPASSWORD": str(password)} if password is not None else {}
     return {**os.environ, "PGTZ": "UTC", "LC_ALL": "C", "PGAPPNAME": "saanphaen backup", **credentials}
+
+
+def _raise_if_no_space(error_output: bytes) -> None:
+    """Report that a client program filled this machine's disk, which says nothing about the backup."""
+    if _NO_SPACE in error_output:
+        raise OSError(errno.ENOSPC, _NO_SPACE.decode())
 
 
 def _last_line(error_output: bytes) -> str:

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import os
 import tempfile
-from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -13,14 +11,19 @@ from engine import head_revision, knows_revision, open_database
 from web.administration.backups.archive import BackupReader, ProgressCallback, open_archive
 from web.administration.backups.database_kinds import store_at
 from web.administration.backups.disk_space import refuse_if_disk_full
-from web.administration.backups.errors import BackupRefused, NewerBackup, NoBackup, TargetNotEmpty
-from web.administration.backups.file_ownership import copy_ownership
-from web.administration.backups.manifest import UPLOADS_PREFIX, Manifest
-from web.administration.backups.stores import Store, count_rows_by_table, sha256_of, verify_audit_log
+from web.administration.backups.errors import BackupRefused, NewerBackup, NoBackup, StoredFilesMissing, TargetNotEmpty
+from web.administration.backups.file_store import FileStore
+from web.administration.backups.manifest import Manifest
+from web.administration.backups.postgresql import verify_postgresql_dump
+from web.administration.backups.restore_files import FileRestorer
+from web.administration.backups.sqlite import verify_sqlite_dump
+from web.administration.backups.stores import RestoreTarget, Store, count_rows_by_table, verify_audit_log
+from web.administration.backups.upload_folder import UploadFolder
 from web.core.config.databases import describe_database
 
 _DISK_FULL_MESSAGE: Final = (
     "Expected room for the database and the uploaded files, but a disk is full; the database is as it was."
+    " Free some space and repeat the command."
 )
 
 
@@ -30,6 +33,8 @@ class RestoreResult:
 
     manifest: Manifest
     files: int  # the number of uploaded files that were added
+    missing: tuple[str, ...]  # the backup's files that the file store lacks
+    is_moved: bool  # a backup of SQLite was loaded into PostgreSQL
     previous_database_note: str  # a message that says where the previous database was kept, or empty
     is_outdated: bool  # the database needs `saanphaen db upgrade`
 
@@ -42,8 +47,12 @@ def restore_backup(
     report_progress: ProgressCallback,
     force: bool = False,
     despite_audit: bool = False,
+    file_store: Path | None = None,
+    despite_missing_files: bool = False,
 ) -> RestoreResult:
     """Restore a backup into an empty database, or replace an existing database with it.
+
+    A backup of SQLite can also be restored into PostgreSQL.
 
     Args:
         path: The backup.
@@ -52,45 +61,48 @@ def restore_backup(
         report_progress: Receives progress reports.
         force: Replace a database that holds data.
         despite_audit: Also accept a backup whose audit log failed verification when the backup was made.
+        file_store: The file store, if the backup needs one and it is not beside the backup.
+        despite_missing_files: Also accept a backup of which the file store lacks files.
 
     Raises:
-        BackupRefused: The backup or the target is unsuitable. The database is then unchanged.
+        BackupRefused: The backup or the target is unsuitable. The database is then unchanged, and no file is added.
     """
     store = store_at(database_url)
+    stored = FileStore(path.parent).files if file_store is None else UploadFolder(file_store)
+    files = FileRestorer(data_dir, report_progress)
     with open_archive(path) as backup:
-        _ensure_compatible(backup.manifest, store, despite_audit=despite_audit)
+        manifest = backup.manifest
+        _ensure_compatible(manifest, store, despite_audit=despite_audit)
         backup.check(report_progress)
+        hashes = backup.stored_hashes()
         with store.target() as target:
-            if not target.is_empty and not force:
-                raise TargetNotEmpty(
-                    f"Expected an empty database, but {describe_database(database_url)}"
-                    " holds data; `--force` replaces them."
-                )
-            if not target.is_empty and not target.is_ours:
-                raise BackupRefused(
-                    f"Expected an empty database or one of Saanphaen, but {describe_database(database_url)}"
-                    " holds other tables."
-                )
-            staging_dir = _staging_directory(database_url, data_dir)
+            _ensure_replaceable(target, database_url, force=force)
+            if not despite_missing_files:
+                _refuse_if_missing(files.find_unavailable(hashes, stored), stored)
             with (
                 refuse_if_disk_full(_DISK_FULL_MESSAGE),
-                tempfile.TemporaryDirectory(prefix=".saanphaen-restore-", dir=staging_dir) as name,
+                tempfile.TemporaryDirectory(
+                    prefix=".saanphaen-restore-", dir=_staging_directory(database_url, data_dir)
+                ) as name,
+                files.undone_on_failure(),
             ):
-                folder = Path(name)
-                dump = folder / backup.dump.name
-                backup.extract(backup.dump, dump)
-                _verify_dump(backup.manifest, store, dump, folder, report_progress)
-                added = _restore_files(backup, data_dir / "files", report_progress)
-                previous_database_note = target.load(
-                    dump, counts=backup.manifest.counts, audit=backup.manifest.audit, report_progress=report_progress
-                )
-        _verify_restored_database(backup.manifest, database_url, report_progress)
-        return RestoreResult(
-            manifest=backup.manifest,
-            files=added,
-            previous_database_note=previous_database_note,
-            is_outdated=backup.manifest.revision != head_revision(),
-        )
+                dump = _extract_dump(backup, Path(name), report_progress)
+                files.copy_from_backup(backup)
+                missing = files.copy_from_store(hashes, stored)
+                if not despite_missing_files:
+                    _refuse_if_missing(missing, stored)
+                previous_database_note = target.load(dump, manifest, report_progress)
+    is_moved = manifest.store != store.name
+    if not is_moved:  # A move has compared everything before its commit.
+        _verify_restored_database(manifest, database_url, report_progress)
+    return RestoreResult(
+        manifest=manifest,
+        files=files.added,
+        missing=tuple(missing),
+        is_moved=is_moved,
+        previous_database_note=previous_database_note,
+        is_outdated=manifest.revision != head_revision(),
+    )
 
 
 def _ensure_compatible(manifest: Manifest, store: Store, *, despite_audit: bool) -> None:
@@ -99,8 +111,11 @@ def _ensure_compatible(manifest: Manifest, store: Store, *, despite_audit: bool)
             f"Expected a backup of this version or an older one, but it is of {manifest.product} with the database "
             f"at {manifest.revision}; install that version first."
         )
-    if manifest.store != store.name:
-        raise BackupRefused(f"Expected a backup of {store.name}, but it is one of {manifest.store}.")
+    if manifest.store not in (store.name, "sqlite"):
+        raise BackupRefused(
+            f"Expected a backup of {store.name}, but it is one of {manifest.store}, which cannot move to SQLite. Put"
+            " the URL of a PostgreSQL database in SAANPHAEN_DATABASE_URL."
+        )
     if not manifest.audit.verified and not despite_audit:
         raise BackupRefused(
             "Expected a backup with an intact audit trail, but it was broken when the backup was made; "
@@ -108,9 +123,36 @@ def _ensure_compatible(manifest: Manifest, store: Store, *, despite_audit: bool)
         )
 
 
-def _verify_dump(manifest: Manifest, store: Store, dump: Path, folder: Path, report_progress: ProgressCallback) -> None:
-    if store.prove(dump, folder, report_progress) != manifest.audit:
+def _ensure_replaceable(target: RestoreTarget, database_url: str, *, force: bool) -> None:
+    name = describe_database(database_url)
+    if not target.is_empty and not target.is_ours:
+        raise TargetNotEmpty(
+            f"Expected an empty database or one of Saanphaen, but {name} holds other tables; create another database."
+        )
+    if not target.is_empty and not force:
+        raise TargetNotEmpty(
+            f"Expected an empty database, but {name} holds data. Nothing was changed. Name an empty database, or add"
+            " `--force` to replace the data."
+        )
+
+
+def _refuse_if_missing(missing: list[str], store: UploadFolder) -> None:
+    if missing:
+        raise StoredFilesMissing(
+            f"Expected the backup's uploaded files in {store.root}, but {len(missing):,} of them are missing or"
+            f" damaged, such as {missing[0]}. Nothing was changed. Name a complete copy of the file store with"
+            " `--file-store`, or restore the rest with `--despite-missing-files`."
+        )
+
+
+def _extract_dump(backup: BackupReader, folder: Path, report_progress: ProgressCallback) -> Path:
+    """Extract the database into a folder, and verify its audit trail."""
+    dump = folder / backup.dump.name
+    backup.extract(backup.dump, dump)
+    verify = verify_sqlite_dump if backup.manifest.store == "sqlite" else verify_postgresql_dump
+    if verify(dump, report_progress) != backup.manifest.audit:
         raise NoBackup("Expected the audit trail that the manifest describes, but the dump holds another one.")
+    return dump
 
 
 def _verify_restored_database(manifest: Manifest, database_url: str, report_progress: ProgressCallback) -> None:
@@ -123,31 +165,6 @@ def _verify_restored_database(manifest: Manifest, database_url: str, report_prog
         database.dispose()
     if audit != manifest.audit or counts != dict(manifest.counts):
         raise BackupRefused("Expected the database as it was when the backup was made, but it is not; do not use it.")
-
-
-def _restore_files(backup: BackupReader, folder: Path, report_progress: ProgressCallback) -> int:
-    """Restore the uploaded files, and return how many were added.
-
-    A file whose hash equals its name is intact, and is kept even if the backup holds a damaged copy.
-    """
-    added = 0
-    for number, member in enumerate(backup.files, start=1):
-        report_progress("Bringing the files", number, len(backup.files))
-        target = folder / member.name.removeprefix(UPLOADS_PREFIX)
-        if target.is_file() and sha256_of(target) == target.name:
-            continue
-        target.parent.mkdir(parents=True, exist_ok=True)
-        temporary_path = target.with_name(f"incoming-{os.getpid()}-{target.name}")
-        try:
-            backup.extract(member, temporary_path)
-            for created_path in (folder, target.parent.parent, target.parent, temporary_path):
-                copy_ownership(created_path, like=folder.parent)
-            temporary_path.replace(target)
-        finally:
-            with suppress(FileNotFoundError):
-                temporary_path.unlink()
-        added += 1
-    return added
 
 
 def _staging_directory(database_url: str, data_dir: Path) -> Path:

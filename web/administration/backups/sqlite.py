@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import UTC
 from pathlib import Path
@@ -17,7 +17,7 @@ from engine import SystemClock, open_database, sqlite3
 from web.administration.backups.archive import DUMPS, ProgressCallback
 from web.administration.backups.errors import BackupRefused, NoBackup, TargetInUse
 from web.administration.backups.file_ownership import copy_ownership
-from web.administration.backups.manifest import AuditState
+from web.administration.backups.manifest import AuditState, Manifest
 from web.administration.backups.stores import (
     Dump,
     count_rows_by_table,
@@ -66,13 +66,6 @@ class SqliteStore:
                 files=referenced_upload_hashes(connection),
             )
 
-    def prove(self, dump: Path, folder: Path, report_progress: ProgressCallback) -> AuditState:
-        """Verify the pages and the audit trail of a copy."""
-        del folder
-        with _connect_to_file(dump) as connection:
-            _check_integrity(connection)
-            return verify_audit_log(connection, report_progress)[0]
-
     @contextmanager
     def target(self) -> Iterator[SqliteTarget]:
         """Open the database file as the target of a restore."""
@@ -102,6 +95,13 @@ class SqliteStore:
         finally:
             copy.close()
             source.dispose()
+
+
+def verify_sqlite_dump(dump: Path, report_progress: ProgressCallback) -> AuditState:
+    """Verify the pages and the audit trail of a copy."""
+    with _connect_to_file(dump) as connection:
+        _check_integrity(connection)
+        return verify_audit_log(connection, report_progress)[0]
 
 
 class SqliteTarget:
@@ -144,14 +144,12 @@ class SqliteTarget:
         finally:
             connection.close()
 
-    def load(
-        self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, report_progress: ProgressCallback
-    ) -> str:
+    def load(self, dump: Path, manifest: Manifest, report_progress: ProgressCallback) -> str:
         """Verify the dump and rename it to the database's path. The old database is kept under another name."""
         with _connect_to_file(dump) as connection:
             if (
-                count_rows_by_table(connection) != dict(counts)
-                or verify_audit_log(connection, report_progress)[0].heads != audit.heads
+                count_rows_by_table(connection) != dict(manifest.counts)
+                or verify_audit_log(connection, report_progress)[0].heads != manifest.audit.heads
             ):
                 raise NoBackup("Expected the rows that the manifest counts, but the dump holds others.")
         self.ensure_unused()

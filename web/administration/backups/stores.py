@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
@@ -13,7 +12,7 @@ from sqlalchemy import Connection, inspect, text
 
 from engine import AuditFinding, verify_chains_of
 from web.administration.backups.archive import ProgressCallback
-from web.administration.backups.manifest import AuditState
+from web.administration.backups.manifest import AuditState, Manifest
 
 VERIFYING: Final = "Verifying the audit trail"
 MAX_FINDINGS: Final = 20
@@ -50,10 +49,6 @@ class Store(Protocol):
         """
         ...
 
-    def prove(self, dump: Path, folder: Path, report_progress: ProgressCallback) -> AuditState:
-        """Verify the audit trail inside a dump."""
-        ...
-
     def target(self) -> AbstractContextManager[RestoreTarget]:
         """Open the database as the target of a restore.
 
@@ -76,9 +71,7 @@ class RestoreTarget(Protocol):
         """Whether the database belongs to Saanphaen."""
         ...
 
-    def load(
-        self, dump: Path, *, counts: Mapping[str, int], audit: AuditState, report_progress: ProgressCallback
-    ) -> str:
+    def load(self, dump: Path, manifest: Manifest, report_progress: ProgressCallback) -> str:
         """Replace the database with a dump atomically. Return a message about the old database if it was kept.
 
         Raises:
@@ -141,9 +134,3 @@ def referenced_upload_hashes(connection: Connection) -> frozenset[str]:
     return frozenset(
         sha256 for name, query in queries.items() if name in tables for sha256 in connection.scalars(text(query))
     )
-
-
-def sha256_of(path: Path) -> str:
-    """Hash a file."""
-    with path.open("rb") as file:
-        return hashlib.file_digest(file, "sha256").hexdigest()

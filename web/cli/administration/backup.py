@@ -2,19 +2,27 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import asdict
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
 
 from web.cli.output import print_as_json, print_line, stage_progress
 
+if TYPE_CHECKING:
+    from web.administration.backups.create import BackupResult
+    from web.administration.backups.file_store import StoreUpdate
+    from web.core.config.settings import Settings
+
 
 @click.command("backup", short_help="Back up the database and uploads to one file.")
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path), required=False)
 @click.option("--json", "as_json", is_flag=True, help="Print the backup's manifest as JSON.")
+@click.option("--files-only", is_flag=True, help="Only copy new uploads to the file store, and delete nothing.")
 @click.pass_context
-def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
+def command(ctx: click.Context, *, file: Path | None, as_json: bool, files_only: bool) -> None:
     """Back up the database and uploaded files to FILE while the services keep running.
 
     The command verifies the audit log in the copy and reads FILE back to check it. If the audit log is broken, an
@@ -24,15 +32,19 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
 
     Without FILE, it creates a nightly backup in SAANPHAEN_BACKUP_DIR and keeps the newest SAANPHAEN_BACKUPS_KEPT good
     backups there. When root starts a nightly backup, it runs as the service account.
+
+    With SAANPHAEN_BACKUP_FILE_STORE=1, nightly backups share one copy of each upload in the folder `file-store` beside
+    them, and drop the files there that nothing needs. FILE always contains its uploads.
     """
     from engine import SystemClock
     from web.administration.backups.create import make_backup
-    from web.administration.backups.nightly_folder import delete_old_backups, new_backup_path
-    from web.administration.backups.postgresql_clients import installation_advice
-    from web.administration.backups.postgresql_versions import major_version
+    from web.administration.backups.file_store import FileStore
+    from web.administration.backups.nightly_folder import new_backup_path
     from web.cli.context import read_settings, report_database, switch_to_service_account
     from web.core.config.databases import url_without_pooler
 
+    if files_only and (file is not None or as_json):
+        raise click.UsageError("Expected --files-only without FILE and --json, because it writes no backup.")
     settings = read_settings()
     folder = None
     if file is None:
@@ -40,39 +52,122 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
         if folder is None:
             raise click.UsageError("Expected a FILE, or the folder of the nightly backups in SAANPHAEN_BACKUP_DIR.")
         switch_to_service_account(settings)
+        if files_only:
+            ctx.exit(0 if _update_file_store(folder, settings) else 1)
         file = new_backup_path(folder, SystemClock().now())
     url = url_without_pooler(settings.database_url, settings.database_server)
     with stage_progress() as report_progress:
         backup = make_backup(
-            file.absolute(), database_url=url, data_dir=settings.data_dir, report_progress=report_progress
+            file.absolute(),
+            database_url=url,
+            data_dir=settings.data_dir,
+            report_progress=report_progress,
+            file_store=FileStore(folder) if folder is not None and settings.backup_file_store else None,
         )
     report_database(url)
     if as_json:
         print_as_json(asdict(backup.manifest))
     else:
-        audit = backup.manifest.audit
-        files = sum(member.name.startswith("files/") for member in backup.manifest.members)
-        rows = sum(backup.manifest.counts.values())
-        revision = backup.manifest.revision
-        print_line(f"{file}: {backup.size:,} bytes, {rows:,} rows, {files} uploaded files, revision {revision}.")
-        print_line(f"Audit trail: {audit.lines} lines in {audit.chains} chains, heads {audit.heads}.")
-    for finding in backup.findings:
-        _print_problem(f"chain {finding.instance_id}, line {finding.seq}: {finding.reason}")
-    for name in backup.manifest.missing:
-        _print_problem(f"uploaded file {name}: the database names it, but it is not in the data folder.")
-    for name in backup.manifest.altered:
-        _print_problem(f"uploaded file {name}: its bytes are not those that were uploaded.")
-    if backup.manifest.has_newer_client:
-        server = major_version(backup.manifest.store_version)
+        _print_summary(file, backup)
+    problems = list(_problems_of(backup))
+    for problem in problems:
+        _print_problem(problem)
+    if folder is not None and backup.manifest.is_intact:
+        _delete_what_expired(folder, backup, settings)
+    ctx.exit(1 if problems or not backup.manifest.is_sound else 0)
+
+
+def _update_file_store(folder: Path, settings: Settings) -> bool:
+    """Copy new uploads to the file store without using the database. Return whether all is well."""
+    from web.administration.backups.errors import FileStoreBusy
+    from web.administration.backups.file_store import FileStore
+    from web.administration.backups.upload_folder import UploadFolder
+
+    if not settings.backup_file_store:
+        raise click.UsageError("Expected a file store for --files-only: set SAANPHAEN_BACKUP_FILE_STORE=1.")
+    uploads = UploadFolder.of_installation(settings.data_dir)
+    try:
+        with stage_progress() as report_progress:
+            update = FileStore(folder).update(uploads, report_progress, wait=False)
+    except FileStoreBusy:
+        print_line("Another backup is updating the file store, so there is nothing to do.")
+        return True
+    _print_update(update)
+    for name in update.altered:
+        _print_problem(_altered(name))
+    if update.lacks_source:
         _print_problem(
-            f"pg_dump {major_version(backup.manifest.client_version)} is newer than the server, PostgreSQL {server}, "
+            f"Expected uploaded files in {uploads.root}, but it is missing or empty. The file store keeps its files."
+            " Check that the disk is mounted, or bring them back with `saanphaen restore --files-only`."
+        )
+    return not update.altered and not update.lacks_source
+
+
+def _print_summary(file: Path, backup: BackupResult) -> None:
+    manifest = backup.manifest
+    files = manifest.stored_files + sum(member.name.startswith("files/") for member in manifest.members)
+    rows = sum(manifest.counts.values())
+    print_line(f"{file}: {backup.size:,} bytes, {rows:,} rows, {files} uploaded files, revision {manifest.revision}.")
+    audit = manifest.audit
+    print_line(f"Audit trail: {audit.lines} lines in {audit.chains} chains, heads {audit.heads}.")
+    if backup.store_update is not None:
+        _print_update(backup.store_update)
+
+
+def _print_update(update: StoreUpdate) -> None:
+    print_line(f"File store: {update.copied:,} files copied, {len(update.held):,} in all.")
+
+
+def _problems_of(backup: BackupResult) -> Iterator[str]:
+    from web.administration.backups.postgresql_clients import installation_advice
+    from web.administration.backups.postgresql_versions import major_version
+
+    manifest = backup.manifest
+    update = backup.store_update
+    altered = manifest.altered if update is None else update.altered
+    for finding in backup.findings:
+        yield f"chain {finding.instance_id}, line {finding.seq}: {finding.reason}"
+    for name in sorted(set(manifest.missing).difference(altered)):
+        yield f"uploaded file {name}: the database names it, but it is not in the data folder."
+    yield from map(_altered, altered)
+    if update is not None and (lost := update.held & (backup.referenced - update.uploads | set(altered))):
+        yield (
+            f"The data folder has lost {len(lost):,} uploaded files that the file store still has. Check that its disk"
+            " is mounted, or bring them back with `saanphaen restore --files-only`."
+        )
+    if manifest.has_newer_client:
+        server = major_version(manifest.store_version)
+        yield (
+            f"pg_dump {major_version(manifest.client_version)} is newer than the server, PostgreSQL {server}, "
             "so this backup may not load into it and does not count as good. Back up again with matching client "
             f"programs: {installation_advice(server)}"
         )
-    if folder is not None and backup.manifest.is_intact:
-        for path in delete_old_backups(folder, keep=settings.backups_kept):
-            click.echo(f"Removed, since {settings.backups_kept} later ones are kept: {path}", err=True)
-    ctx.exit(0 if backup.manifest.is_sound else 1)
+
+
+def _altered(name: str) -> str:
+    return f"uploaded file {name}: its bytes are not those that were uploaded."
+
+
+def _delete_what_expired(folder: Path, backup: BackupResult, settings: Settings) -> None:
+    """Delete old backups, and prune the file store. Erasure must reach it even after it was turned off."""
+    from engine import SystemClock
+    from web.administration.backups.file_store import FileStore
+    from web.administration.backups.nightly_folder import delete_old_backups, files_of_kept_backups
+    from web.administration.backups.upload_folder import UploadFolder
+
+    for path in delete_old_backups(folder, keep=settings.backups_kept):
+        click.echo(f"Removed, since {settings.backups_kept} later ones are kept: {path}", err=True)
+    store = FileStore(folder)
+    if store.files.root.is_dir() and (
+        dropped := store.prune(
+            UploadFolder.of_installation(settings.data_dir),
+            referenced=backup.referenced,
+            kept=files_of_kept_backups(folder),
+            now=SystemClock().now(),
+            window=settings.recovery_window,
+        )
+    ):
+        click.echo(f"Removed from the file store, since nothing needs them: {dropped:,} files", err=True)
 
 
 def _print_problem(message: str) -> None:

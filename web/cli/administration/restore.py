@@ -3,20 +3,41 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Sequence
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
 
 from web.cli.output import print_line, stage_progress
 
+if TYPE_CHECKING:
+    from web.administration.backups.restore import RestoreResult
+    from web.core.config.settings import Settings
+
 
 @click.command("restore", short_help="Restore a backup.")
-@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path), required=False)
 @click.option("--force", is_flag=True, help="Replace a database that already contains data.")
 @click.option(
     "--despite-audit", is_flag=True, help="Restore even if the backup's audit log was broken when it was made."
 )
-def command(*, file: Path, force: bool, despite_audit: bool) -> None:
+@click.option(
+    "--file-store",
+    type=click.Path(exists=True, file_okay=False, path_type=Path),
+    help="The file store. Default: `file-store` beside FILE or, with --files-only, in SAANPHAEN_BACKUP_DIR.",
+)
+@click.option("--despite-missing-files", is_flag=True, help="Restore even if the file store lacks files of the backup.")
+@click.option("--files-only", is_flag=True, help="Only bring back the uploads that the current database needs.")
+def command(
+    *,
+    file: Path | None,
+    force: bool,
+    despite_audit: bool,
+    file_store: Path | None,
+    despite_missing_files: bool,
+    files_only: bool,
+) -> None:
     """Restore the backup FILE into the configured database, which must be empty, and the data folder.
 
     Stop `serve` and `worker` first. The command checks the whole file and its audit log before it changes anything. It
@@ -24,13 +45,26 @@ def command(*, file: Path, force: bool, despite_audit: bool) -> None:
 
     With --force, an existing SQLite file is kept next to the new one; on PostgreSQL the tables are replaced in one
     transaction. After restoring a backup from an older version, run `saanphaen db upgrade`.
+
+    A backup of SQLite can be restored into PostgreSQL, which moves the installation. The command then compares every
+    row and builds the search indexes before it commits.
+
+    With --files-only and no FILE, the database stays as it is, and the services may run. The command copies missing and
+    damaged uploads from the file store, and exits with status 1 if it cannot find one.
     """
     from web.administration.backups.restore import restore_backup
     from web.cli.context import read_settings, report_database, settings_file
     from web.core.config.databases import sqlite_file, url_without_pooler
     from web.core.config.settings_file import MACHINE
 
+    if files_only and (file is not None or force or despite_audit or despite_missing_files):
+        raise click.UsageError("Expected --files-only without FILE, and with no other option than --file-store.")
+    if file is None and not files_only:
+        raise click.UsageError("Missing argument 'FILE'.")
     settings = read_settings()
+    if file is None:
+        _restore_files(file_store, settings)
+        return
     database_file = sqlite_file(settings.database_url)
     is_configured = settings_file() is not None or any(map(os.environ.get, ("SAANPHAEN_DATABASE_URL", "DATABASE_URL")))
     if not is_configured and database_file is not None and not database_file.exists():
@@ -47,11 +81,54 @@ def command(*, file: Path, force: bool, despite_audit: bool) -> None:
             report_progress=report_progress,
             force=force,
             despite_audit=despite_audit,
+            file_store=file_store,
+            despite_missing_files=despite_missing_files,
         )
     report_database(url)
+    _print_result(restored, settings)
+    _print_missing(restored.missing)
+
+
+def _restore_files(file_store: Path | None, settings: Settings) -> None:
+    from web.administration.backups.file_store import FileStore
+    from web.administration.backups.restore_files import restore_referenced_files
+    from web.administration.backups.upload_folder import UploadFolder
+    from web.cli.context import report_database
+
+    if file_store is not None:
+        store = UploadFolder(file_store)
+    elif settings.backup_dir is not None:
+        store = FileStore(settings.backup_dir).files
+    else:
+        raise click.UsageError("Expected --file-store, or the folder of the nightly backups in SAANPHAEN_BACKUP_DIR.")
+    with stage_progress() as report_progress:
+        restored = restore_referenced_files(
+            store, database_url=settings.database_url, data_dir=settings.data_dir, report_progress=report_progress
+        )
+    report_database(settings.database_url)
+    print_line(
+        f"The database names {restored.needed:,} uploaded files: {restored.added:,} added,"
+        f" {len(restored.missing):,} missing."
+    )
+    _print_missing(restored.missing)
+    if restored.missing:
+        raise click.ClickException(
+            f"Expected every file in {store.root}, but some are not there. Repeat the command with another copy of the"
+            " file store in `--file-store`."
+        )
+
+
+def _print_missing(hashes: Sequence[str]) -> None:
+    for name in hashes:
+        click.echo(f"uploaded file {name}: neither the data folder nor the file store has an intact copy.", err=True)
+
+
+def _print_result(restored: RestoreResult, settings: Settings) -> None:
     audit = restored.manifest.audit
     rows = sum(restored.manifest.counts.values())
     print_line(f"Restored as of {restored.manifest.made_at}: {rows:,} rows, {restored.files} uploaded files added.")
+    if restored.is_moved:
+        print_line("Moved from SQLite to PostgreSQL: all rows and audit heads match, and the search is rebuilt.")
     if audit.verified:
         print_line(f"Audit trail: {audit.lines} lines in {audit.chains} chains, every chain holds.")
     print_line(

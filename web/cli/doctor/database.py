@@ -43,6 +43,7 @@ from web.cli.doctor.findings import DoctorFinding, Status, failing, good, warnin
 from web.cli.doctor.office_key import office_key
 from web.cli.doctor.providers import emergency_account, single_sign_on
 from web.cli.doctor.queues import check_queues
+from web.cli.doctor.recovery import recovery
 from web.cli.doctor.report_email import addresses_of_administrators
 from web.core.composition import file_store
 from web.core.config.databases import is_read_only, read_schema_revision
@@ -114,6 +115,7 @@ def _check_open_database(settings: Settings, database: Engine) -> Iterator[Docto
     yield _check_search_index(database)
     with database.connect() as connection:
         yield from backup_client(connection, settings)
+        yield from recovery(connection, settings)
     engine = ProcessEngine.open(settings.database_url)
     try:
         with engine.reading() as read:

@@ -44,8 +44,9 @@ def ask_installation_choices(interview: Interview, *, default_data_dir: Path) ->
         "database",
         _("Database"),
         _(
-            "A SQLite file needs no set-up and is enough for a province on one machine. For several machines or a "
-            "whole country, give an existing, empty database: postgresql://user@host/name"
+            "A SQLite file needs no set-up and is enough for a province on one machine. PostgreSQL is recommended for "
+            "the whole country and needed for several machines. To use it, give an existing, empty database: "
+            "postgresql://user@host/name"
         ),
         default=f"sqlite:///{data_dir / 'saanphaen.db'}",
         read=_read_database,

@@ -32,7 +32,7 @@ from web.cli.init.ignored_options import report_ignored_options
 from web.cli.init.interview import Interview
 from web.cli.init.questions import ask_administrator, ask_database_password, ask_installation_choices, ask_scope
 from web.cli.init.services import write_services
-from web.core.config.databases import describe_database, read_schema_revision
+from web.core.config.databases import describe_database, read_schema_revision, sqlite_file
 from web.core.config.settings import Settings
 from web.core.config.settings_file import MACHINE, read_file, with_file_settings
 from web.core.config.system_user import acting_as, owner_of_first, unreadable_program
@@ -42,6 +42,7 @@ from web.organization.accounts.account_log import operator_name
 from web.organization.accounts.credentials.one_time_links import one_time_link_url
 from web.plans.seals.office_seal import office_seal
 from workflows.install import deploy_missing
+from workflows.organization.geography import NATION
 from workflows.plans.seals.sealing import OfficeSeal
 from workflows.processes.shipped.commands import customised_versions
 
@@ -122,7 +123,7 @@ def _initialise_and_invite(
         is_new = read_schema_revision(settings.database_url) is None
         with open_or_initialise(settings.database_url) as engine:
             _report_file(_("Database"), describe_database(settings.database_url), is_new=is_new)
-            click.echo(describe_scope(apply_scope(engine, served_unit)))
+            _report_scope(apply_scope(engine, served_unit), settings)
             _make_office_key(office_seal(engine, settings))
             deployed = deploy_missing(engine)
             if new_administrator is not None:
@@ -179,6 +180,17 @@ def _initialise_and_invite(
         _("Use this link to set the password. It is valid once, until %(day)s, and replaces earlier links:", day=until)
     )
     click.echo(one_time_link_url(invitation.token, site))
+
+
+def _report_scope(unit: str, settings: Settings) -> None:
+    click.echo(describe_scope(unit))
+    if unit == NATION and sqlite_file(settings.database_url) is not None:
+        click.echo(
+            _(
+                "PostgreSQL is recommended for the whole country, but this installation uses SQLite. "
+                "docs/administration/moving-to-postgresql.md says how to move it, now or later."
+            )
+        )
 
 
 def _make_office_key(seal: OfficeSeal) -> None:

@@ -274,6 +274,8 @@ SETTING_PARSERS: dict[str, Callable[[str], object]] = {
     "audit_mail_to": _addresses,
     "backup_dir": _optional_path,
     "backups_kept": _positive_count,
+    "backup_file_store": _flag,
+    "recovery_window": _days,
     "log_level": _level,
     "log_format": _log_format,
 }

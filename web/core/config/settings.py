@@ -52,6 +52,12 @@ class Settings:
     """The folder for [nightly backups](docs/administration/backups.md)."""
     backups_kept: int = 14
     """The number of good nightly backups to keep, regardless of their age."""
+    backup_file_store: bool = False
+    """Whether nightly backups share one copy of each upload in a
+    [file store](docs/administration/backups.md#copy-each-file-once), instead of each containing all uploads."""
+    recovery_window: timedelta = timedelta(days=14)
+    """The number of days for which the file store keeps a deleted upload, so that
+    [point-in-time recovery](docs/administration/point-in-time-recovery.md) finds it."""
 
     # --- Web server
     secret_key: str = field(default="", repr=False)

@@ -262,23 +262,15 @@ def test_a_database_of_somebody_else_is_never_replaced(
 
 
 @pytest.mark.both_databases
-def test_a_backup_of_the_other_kind_of_database_is_refused(backup: Path, tmp_path: Path, database_url: str) -> None:
-    wrong = "postgresql" if database_url.startswith("sqlite") else "sqlite"
-    told = {**manifest(backup), "store": wrong}
-    dump = "database.dump" if wrong == "postgresql" else "database.sqlite"
-    old = "database.sqlite" if wrong == "postgresql" else "database.dump"
-    members = [{**member, "name": dump} if member["name"] == old else member for member in told["members"]]  # type: ignore[attr-defined]
-    with zipfile.ZipFile(backup) as file:
-        content = file.read(old)
-    bad = rewritten(
-        backup,
-        {"manifest.json": json.dumps({**told, "members": members}).encode(), old: None, dump: content},
-        tmp_path / "bad.backup",
-    )
+def test_a_backup_of_postgresql_cannot_move_to_sqlite(postgres_url: str, tmp_path: Path) -> None:
+    source = Installation(postgres_url, tmp_path / "data")
+    source.work(1)
+    assert source("backup", str(tmp_path / "a.backup")).exit_code == 0
 
-    refused = Installation(database_url, tmp_path / "data")("restore", str(bad), "--force")
+    refused = Installation(f"sqlite:///{tmp_path / 'new.db'}", tmp_path)("restore", str(tmp_path / "a.backup"))
 
-    assert (refused.exit_code, f"it is one of {wrong}" in refused.stderr) == (1, True)
+    assert (refused.exit_code, "cannot move to SQLite" in refused.stderr) == (1, True)
+    assert not (tmp_path / "new.db").exists()
 
 
 def test_an_altered_and_a_missing_upload_are_told(installation: Installation, tmp_path: Path) -> None:
