@@ -305,7 +305,10 @@ def test_an_installation_that_has_lost_its_administrator_gets_a_new_one(alone: M
 def test_the_scope_changes_only_when_the_operator_names_one(machine: Machine) -> None:
     assert machine.begin("--serves", "NORTH").exit_code == 2
     assert not machine.settings.exists()
-    assert "Nan (TH-55)" in machine.begin("--serves", "TH-55").stdout
+    national = machine.begin().stdout
+    assert ("PostgreSQL is recommended" in national) == machine.url.startswith("sqlite")
+    provincial = machine.begin("--serves", "TH-55").stdout
+    assert ("Nan (TH-55)" in provincial, "PostgreSQL is recommended" in provincial) == (True, False)
     assert "Nan (TH-55)" in machine.begin().stdout
     assert "(NU2)" in machine.begin("--serves", "nu2").stdout
     assert machine("scope", "--serves", "TH-99").exit_code == 2
