@@ -64,6 +64,7 @@ _OTHER_ROLES: Final = (WORK, PLANS, FISCAL_YEAR, DEADLINES)
 MENUS: Final[Mapping[str, tuple[NavigationSection, ...]]] = {
     "system_admin": (WORK, PROCESSES, INCIDENTS, PEOPLE, SETUP),
     "auditor": (AUDIT, PLANS, FISCAL_YEAR, DEADLINES),
+    "budget_bureau": (PLANS, FISCAL_YEAR),
     "province_strategy": _PLANNERS,
     "cluster_office": _PLANNERS,
     "province_committee": _SECRETARIES,

@@ -26,7 +26,7 @@ from workflows.organization.assignees import (
 )
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from workflows.organization.positions.capacities import Directory, capacities_of, is_active
-from workflows.organization.roles import ADMIN, CYCLE_MANAGER, split_group, superiors_of
+from workflows.organization.roles import ADMIN, CYCLE_MANAGER, READ_ONLY_ROLES, split_group, superiors_of
 from workflows.organization.safeguards.excluded_people import (
     Exclusion,
     excluded_people,
@@ -315,8 +315,8 @@ class Authority:
     def check_unit(self, session: Session, act: str, actor: Actor, at: dt.datetime, *, unit: str) -> None:
         """Check an action that concerns a unit's work without doing it, such as a reminder or a remark.
 
-        The actor needs a position in the unit, or in the province, cluster, region or nation that contains it. Auditors
-        are read-only. Only the unit's own staff may explain a delay (`explain`) or read its working copy.
+        The actor needs a position in the unit, or in the province, cluster, region or nation that contains it. A
+        read-only role is not enough. Only the unit's own staff may `explain` a delay or read its working copy.
 
         Raises:
             NotAuthorized: The actor holds no such position in this capacity.
@@ -482,4 +482,4 @@ def _not_authorized_error(action: str, actor: Actor, task: Task) -> NotAuthorize
 def may_act_for_unit(groups: Iterable[str], act: str, unit: str) -> bool:
     """Apply the rule of `Authority.check_unit` to groups that are already loaded."""
     allowed_units = {unit} if act in OWN_UNIT_ACTIONS else {*areas_or_nation(unit), cluster_of(unit), unit}
-    return any(position_unit in allowed_units and role != AUDITOR for role, position_unit in map(split_group, groups))
+    return any(unit in allowed_units and role not in READ_ONLY_ROLES for role, unit in map(split_group, groups))

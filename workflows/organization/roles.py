@@ -82,6 +82,7 @@ _TABLE: Final = (
         name_en="Central Integration Team",
         superior="nesdc",
     ),
+    Role(code="budget_bureau", level=UnitKind.NATION, name_th="สำนักงบประมาณ", name_en="Budget Bureau", superior=None),
     Role(code="system_admin", level=UnitKind.NATION, name_th="ผู้ดูแลระบบ", name_en="System administrator", superior=None),
     Role(code="auditor", level=UnitKind.NATION, name_th="ผู้ตรวจสอบ", name_en="Auditor", superior=None),
     # the region
@@ -225,7 +226,7 @@ DECIDING_ROLES: Final = frozenset(
     | {"central_team", "regional_subcommittee", "policy_committee", "cabinet"}
 )
 """The roles that sign or record a body's decisions. Their tasks pass to others only by an acting order."""
-READ_ONLY_ROLES: Final = frozenset({"auditor"})
+READ_ONLY_ROLES: Final = frozenset({"auditor", "budget_bureau"})
 """The read-only roles, which get no steps or tasks."""
 ADMINISTRATOR: Final = "system_admin"
 ADMIN: Final = f"{ADMINISTRATOR}@{NATION}"

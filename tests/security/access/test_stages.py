@@ -31,7 +31,7 @@ from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileR
 MANUAL: Final = Path(__file__).parents[3] / "docs/organization/access-control.md"
 CLUSTER: Final = f"{CYCLE}/NU1"
 _ABOVE: Final = {
-    "Reviewers": ("central_team", "regional_subcommittee"),
+    "Reviewers": ("central_team", "regional_subcommittee", "budget_bureau"),
     "Auditors, administrators": ("auditor", "system_admin"),
 }
 WHO: Final = {

@@ -33,13 +33,13 @@ def test_every_role_finds_each_of_its_pages_once_and_in_the_same_section(office)
         for acting, others in product(every, [[], every]):
             user = SimpleNamespace(is_authenticated=True, capacity=acting, capacities=[acting, *others])
             allowed = {place.endpoint for place in PLACES if may_open(office.app, place.endpoint, user)}
-            if acting.role == "auditor":
+            if acting.role in {"auditor", "budget_bureau"}:
                 allowed.remove("tasks.inbox")
 
             menu = build_menu(user)
 
             assert all(page.section is entry.section for entry in menu for page in entry.pages)
-            assert menu[0].url == ("/audit" if acting.role == "auditor" else "/tasks")
+            assert menu[0].url == {"auditor": "/audit", "budget_bureau": "/plans"}.get(acting.role, "/tasks")
             assert sorted(place.endpoint for entry in menu for place in entry.pages) == sorted(allowed), acting
 
 

@@ -37,7 +37,8 @@ def command() -> None:
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option(
     "--province",
-    help="The list's province or cluster, such as TH-52. Default: the province named by most of its offices.",
+    help="The list's province or cluster, such as TH-52, or TH for the whole country."
+    " Default: the province named by most of its offices.",
 )
 @click.option("--dry-run", is_flag=True, help="Show what would change, without saving anything.")
 @click.option(
@@ -149,7 +150,7 @@ def _import_staff(
                     actor=uow.actor,
                     now=uow.now,
                 )
-            announce_offices(uow, province_code)
+            announce_offices(uow, province_code, *(office.province for office in applied.proposal.offices))
             if applied.new or applied.changed or applied.ended:
                 finish_import(stored, choice, applied, now=uow.now)
                 uow.session.add(stored)
@@ -173,9 +174,9 @@ def _read_staff_file(
     from web.organization.staffing.staff_import.store import StaffReader
     from workflows.imports.readers.formats.format_detection import load_file, open_file
     from workflows.imports.readers.interpretation.choices import reads_hidden
-    from workflows.organization.geography import clusters, provinces
+    from workflows.organization.geography import NATION, clusters, provinces
 
-    if province is not None and province not in provinces() and province not in clusters():
+    if province not in {None, NATION, *provinces(), *clusters()}:
         raise click.UsageError(f"Expected the code of a province, such as TH-52, but got {province!r}.")
     with report_unreadable(file):
         reader = StaffReader(province or "", file.name)

@@ -86,6 +86,7 @@ SIGNED_IN: Final = IN_OFFICE | {NO_POSITION, ELSEWHERE}
 EVERYBODY: Final = SIGNED_IN | {ANONYMOUS}
 ADMINISTRATORS: Final = frozenset({"system_admin"})
 AUDITORS: Final = frozenset({"auditor"})
+BUDGET_BUREAU: Final = frozenset({"budget_bureau"})
 OVERSEERS: Final = ADMINISTRATORS | AUDITORS
 """The roles that may read the system's rules: process versions, repairs, escalation policies and orders."""
 # NESDC, the national planning agency, runs the planning cycles.

@@ -23,6 +23,7 @@ from web.core.permissions.access_lines import (
 from web.core.permissions.access_terms import (
     ADMINISTRATORS,
     AUDITORS,
+    BUDGET_BUREAU,
     CLUSTER,
     CLUSTER_PLANNERS,
     CYCLE_DESK,
@@ -212,7 +213,7 @@ def _running_plan(own: frozenset[str] = NOBODY, *, anywhere: frozenset[str] = NO
 
 
 RUNNING_PLAN_VIEWERS: Final = _running_plan(anywhere=SIGNED_IN)
-RUNNING_PLAN_STAFF_AND_SUPERIORS: Final = _running_plan(anywhere=IN_OFFICE - GUESTS - AUDITORS)
+RUNNING_PLAN_STAFF_AND_SUPERIORS: Final = _running_plan(anywhere=IN_OFFICE - GUESTS - AUDITORS - BUDGET_BUREAU)
 RUNNING_PLAN_STAFF_AND_OVERSEERS: Final = _running_plan(PROVINCE, anywhere=OVERSEERS)
 RUNNING_PLAN_DRAFTERS: Final = _running_plan(PLANNERS)
 # The sample task is the planners', and is due on a date of the cycle.

@@ -51,6 +51,7 @@ from web.processes.tasks.page import (
 from web.processes.tasks.return_url import ListQuery, redirect_to_task
 from web.processes.tasks.withdrawal_offer import WithdrawalOffer, find_withdrawal_offer
 from workflows.organization.authority import administers
+from workflows.organization.roles import READ_ONLY_ROLES
 from workflows.plans.queries import any_cycle
 from workflows.processes.tasks.assignment import release_task
 
@@ -83,9 +84,11 @@ class TaskQuery(ListQuery):
 @signed_in
 @describe_route(_l("Home page"), expect.ANY_USER)
 def home() -> AnyResponse:
-    """Redirect to the inbox, to the audit log or, for an administrator without cycles, to the first steps."""
+    """Redirect to the inbox, to the main page of a role without tasks, or to an administrator's first steps."""
     if opens("audit.index"):  # an auditor has no tasks
         return redirect(url_for("audit.index"), code=303)
+    if current_user.capacity and current_user.capacity.role in READ_ONLY_ROLES:
+        return redirect(url_for("plans.index"), code=303)
     if administers(current_user.actor.groups):
         with reading() as read:
             if not any_cycle(read.session):

@@ -17,7 +17,7 @@ from workflows.organization.roles import IN_PROVINCES
 from workflows.organization.structure.installation_scope import served_units
 from workflows.organization.units import cluster_members_at
 
-OPTIONAL_ROLES: Final = frozenset({"deputy_governor", "auditor"})
+OPTIONAL_ROLES: Final = frozenset({"deputy_governor", "auditor", "budget_bureau"})
 """Roles that no plan needs in order to proceed."""
 
 

@@ -51,7 +51,7 @@ DEFAULT_SUBSTITUTES: Final[Mapping[str, Substitutes]] = {
 }
 """The shipped rules. A role that is not listed can be covered only by its own holders."""
 
-ROLES_WITHOUT_SUBSTITUTION: Final = frozenset({"system_admin", "auditor", "civil_society", "business"})
+ROLES_WITHOUT_SUBSTITUTION: Final = frozenset({"system_admin", "auditor", "budget_bureau", "civil_society", "business"})
 """Roles that never substitute for other roles or have them as substitutes. No rule can change this."""
 
 _SUBSTITUTE_LEVELS: Final[Mapping[UnitKind, frozenset[UnitKind]]] = {

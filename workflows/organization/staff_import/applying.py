@@ -13,7 +13,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import ColumnElement, or_, select
+from sqlalchemy import ColumnElement, or_, select, true
 from sqlalchemy.orm import Session
 
 from engine import Actor
@@ -163,7 +163,7 @@ def import_staff_list(
     Args:
         session: The database session.
         staff_list: The list to import.
-        province: The province or cluster that the list is about.
+        province: The province or cluster that the list is about, or `NATION`.
         choice: The user's answers and unticked lines.
         may_staff: Returns whether the actor may appoint people to a position.
         reason: The reason to record with every end and correction.
@@ -186,7 +186,7 @@ def import_staff_list(
         )
         if previewed.fingerprint != seen.fingerprint:
             raise ListChanged
-    offices = _create_offices(session, proposal, province)
+    offices = _create_offices(session, proposal)
     _require_data_from_newly_staffed_offices(
         session, proposal, today=register.today, reason=reason, actor=actor, now=now
     )
@@ -215,14 +215,14 @@ def import_staff_list(
     )
 
 
-def _create_offices(session: Session, proposal: StaffImportProposal, province: str) -> Mapping[str, str]:
+def _create_offices(session: Session, proposal: StaffImportProposal) -> Mapping[str, str]:
     """Create the new offices, and return their codes by their placeholders."""
     codes = {}
     for office in proposal.offices:
         owes_data = None if office.takes_part else False
         unit = add_office(
             session,
-            province,
+            office.province,
             kind=office.kind,
             name_th=office.name,
             sector=None if office.takes_part else "",
@@ -359,11 +359,15 @@ def _appoint(
 
 
 def load_register_snapshot(session: Session, scope: str, emails: Collection[str], now: dt.datetime) -> RegisterSnapshot:
-    """Load the register's data for a province, the clusters and the nation, and for people with these emails."""
+    """Load the register's data for a province, the clusters and the nation, and for people with these emails.
+
+    The scope `NATION` loads the whole register.
+    """
     session.flush()
     cluster = scope if scope in clusters() else ""
     province = lead_province_of(cluster) if cluster else scope
-    is_in_scope = or_(Unit.parent == province, Unit.code.in_([province, NATION, *clusters()]))
+    is_in_province = true() if scope == NATION else Unit.parent == province
+    is_in_scope = or_(is_in_province, Unit.code.in_([province, NATION, *clusters()]))
     units = session.execute(
         select(Unit.code, Unit.kind, Unit.name_th, Unit.closed_at, Unit.merged_into).where(
             is_in_scope, ~is_undone_office()
@@ -373,9 +377,7 @@ def load_register_snapshot(session: Session, scope: str, emails: Collection[str]
     renamed = select(RegisterCorrection.unit, RegisterCorrection.before).join(
         Unit, Unit.code == RegisterCorrection.unit
     )
-    for code, former_name in session.execute(
-        renamed.where(Unit.parent == province, RegisterCorrection.what == "name_th")
-    ):
+    for code, former_name in session.execute(renamed.where(is_in_province, RegisterCorrection.what == "name_th")):
         former_names[code].append(former_name)
     for unit in units:
         if unit.merged_into:

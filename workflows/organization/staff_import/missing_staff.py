@@ -95,7 +95,7 @@ def find_leaving(
     A list is complete if the user says so, or if it names at least half of the province's staff.
     """
     listed = {listed_person.person.id for listed_person in people.listed_people if listed_person.person}
-    offices = {office.code for office in register.offices.values() if office.code.startswith(register.unit)}
+    offices = {code for code in register.offices if register.is_national or code.startswith(register.unit)}
     unexpired = [term for term in register.terms if term.is_unexpired(register.now)]
     staff = {term.person for term in unexpired if split_group(term.position)[1] in offices}
     if answers.get(COMPLETE_LIST) != COMPLETE_LIST and 2 * len(staff & listed) < len(staff):

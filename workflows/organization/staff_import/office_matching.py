@@ -14,6 +14,7 @@ from typing import Final
 from workflows.organization.geography import provinces
 from workflows.organization.roles import IN_PROVINCES, UnitKind, group, split_group
 from workflows.organization.staff_import.names import name_key
+from workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
 from workflows.organization.staff_import.questions import (
     SKIP_LINES,
     QuestionKind,
@@ -49,6 +50,7 @@ class NewOffice:
     mark: str
     kind: UnitKind
     name: str
+    province: str
     takes_part: bool = True
     """Whether plans ask the office for data and invite it to consultations."""
 
@@ -67,18 +69,31 @@ class PositionMatches:
 
 
 def match_positions(
-    lines: Sequence[StaffLine], register: RegisterSnapshot, answers: Mapping[str, str]
+    lines: Sequence[StaffLine], register: RegisterSnapshot, answers: Mapping[str, str], *, only: Sequence[int] = ()
 ) -> PositionMatches:
-    """Match each line to a position."""
+    """Match each line to a position in a province or cluster. Lines of national and regional bodies are rejected.
+
+    `only` selects the unit's lines in a list of the whole country. The keys of its offices then start with its code.
+    """
+    selected = {number: lines[number] for number in only or range(len(lines))}
+    own = {
+        number: line
+        for number, line in selected.items()
+        if not find_national_body(line.unit or "", line.position or "")
+    }
     if register.cluster:
-        return _match_in_cluster(lines, register.cluster, answers)
-    return _PositionMatcher(lines, register, answers).matches
+        matches = _match_in_cluster(own, register.cluster, answers)
+    else:
+        matches = _PositionMatcher(own, register, answers, prefix=f"{register.province}/" if only else "").matches
+    for number in selected.keys() - own.keys():
+        matches.rejected_lines[number] = LineIssue(StaffImportReason.NATIONAL, "unit", lines[number].unit or "")
+    return matches
 
 
-def _match_in_cluster(lines: Sequence[StaffLine], cluster: str, answers: Mapping[str, str]) -> PositionMatches:
+def _match_in_cluster(lines: Mapping[int, StaffLine], cluster: str, answers: Mapping[str, str]) -> PositionMatches:
     """Match a cluster's list, which fills only the cluster's own positions and creates no offices."""
     matches = PositionMatches()
-    for number, line in enumerate(lines):
+    for number, line in lines.items():
         title = line.position or ""
         if is_acting(title):
             matches.rejected_lines[number] = LineIssue(StaffImportReason.ACTING, "position", title)
@@ -94,9 +109,12 @@ def _match_in_cluster(lines: Sequence[StaffLine], cluster: str, answers: Mapping
 class _PositionMatcher:
     """Matches all lines when it is created, and collects the result."""
 
-    def __init__(self, lines: Sequence[StaffLine], register: RegisterSnapshot, answers: Mapping[str, str]) -> None:
+    def __init__(
+        self, lines: Mapping[int, StaffLine], register: RegisterSnapshot, answers: Mapping[str, str], *, prefix: str
+    ) -> None:
         self.matches = PositionMatches()
         self._lines = lines
+        self._prefix = prefix
         self._register = register
         self._answers = answers
         self._new_office_names: dict[str, str] = {}  # by normalised name
@@ -105,7 +123,7 @@ class _PositionMatcher:
     def _parse_offices(self) -> dict[int, ParsedOffice]:
         """Parse the office of each line, and reject the lines that cannot be imported."""
         offices = {}
-        for number, line in enumerate(self._lines):
+        for number, line in self._lines.items():
             position = line.position or ""
             office_name = office_of(line.unit or "", position, self._register.province)
             office = read_office(office_name, self._register.province) if office_name else None
@@ -172,8 +190,8 @@ class _PositionMatcher:
         named_districts = districts - {""}
         if not district and len(named_districts) == 1:  # Another line gives the office's district.
             (district,) = named_districts
-        office_key = f"{key}/{district}" if len(named_districts) > 1 else key
-        default_answer = f"new:{office.kind}" if office.kind else ""
+        office_key = self._prefix + (f"{key}/{district}" if len(named_districts) > 1 else key)
+        default_answer = f"new:{office.kind}" if office.kind and not may_be_national(office.name) else ""
         similar_names: list[str] = []
         if existing or (len(named_districts) > 1 and not district):
             default_answer = ""
@@ -203,7 +221,9 @@ class _PositionMatcher:
         if question.answer == SKIP_LINES:
             self._reject_as_skipped(question)
         elif answer_kind == "new" and argument in IN_PROVINCES:
-            new_office = NewOffice(f"{NEW_OFFICE_PREFIX}{office_key}", UnitKind(argument), question.words)
+            new_office = NewOffice(
+                f"{NEW_OFFICE_PREFIX}{office_key}", UnitKind(argument), question.words, self._register.province
+            )
             self.matches.new_offices[new_office.mark] = new_office
             self._assign_office(new_office.mark, question.lines)
         elif answer_kind == "same" and (office_code := self._office_named(argument)):
@@ -247,11 +267,10 @@ class _PositionMatcher:
             existing = [
                 unit.code for unit in self._register.offices.values() if unit.name == office_name and not unit.is_closed
             ]
+            mark = f"{NEW_OFFICE_PREFIX}{self._prefix}{SEPARATE_OFFICE}"
             if not existing:
-                self.matches.new_offices[f"{NEW_OFFICE_PREFIX}{SEPARATE_OFFICE}"] = NewOffice(
-                    f"{NEW_OFFICE_PREFIX}{SEPARATE_OFFICE}", UnitKind.AGENCY, office_name, takes_part=False
-                )
-            self._assign_office(existing[0] if existing else f"{NEW_OFFICE_PREFIX}{SEPARATE_OFFICE}", numbers)
+                self.matches.new_offices[mark] = NewOffice(mark, UnitKind.AGENCY, office_name, code, takes_part=False)
+            self._assign_office(existing[0] if existing else mark, numbers)
             self.matches.is_planner_by_line.update(dict.fromkeys(numbers, False))
         elif answer_kind == "role" and role in roles:
             self.matches.position_by_line.update(dict.fromkeys(numbers, group(role, code)))
@@ -298,7 +317,8 @@ class _PositionMatcher:
         open_offices = [code for code in self._register.offices_by_name_key.get(key, ()) if self._is_open(code)]
         if open_offices:
             return open_offices[0]
-        return f"{NEW_OFFICE_PREFIX}{key}" if f"{NEW_OFFICE_PREFIX}{key}" in self.matches.new_offices else None
+        mark = f"{NEW_OFFICE_PREFIX}{self._prefix}{key}"
+        return mark if mark in self.matches.new_offices else None
 
     def _similar_names(self, name: str) -> list[str]:
         """Return the names of similar offices. A provincial office may also be misspelt within the list itself."""

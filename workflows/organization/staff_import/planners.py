@@ -18,7 +18,8 @@ from functools import lru_cache
 from typing import Final
 
 from workflows.core.calendar import day_of
-from workflows.organization.roles import IN_PROVINCES, ROLES, role_of, split_group
+from workflows.organization.geography import province_of, provinces
+from workflows.organization.roles import ROLES, UnitKind, role_of, split_group
 from workflows.organization.staff_import.office_matching import PositionMatches
 from workflows.organization.staff_import.people_matching import PeopleMatches
 from workflows.organization.staff_import.questions import (
@@ -145,7 +146,7 @@ class PlannerFinder:
         for number in sorted(numbers):
             position = self.position_matches.position_by_line[number]
             role = role_of(split_group(position)[0])
-            if role.level in IN_PROVINCES or role.code in _PLANNING_GROUPS:
+            if role.level not in {UnitKind.PROVINCE, UnitKind.CLUSTER} or role.code in _PLANNING_GROUPS:
                 grouped[position].append(number)
         return grouped
 
@@ -153,7 +154,7 @@ class PlannerFinder:
         self, position: str, numbers: Sequence[int], unexpired_terms: Sequence[KnownTerm]
     ) -> Iterator[int]:
         """Yield the lines that get the role. Unticked lines still count here, so unticking one promotes nobody."""
-        province = self.register.province
+        province = self._province_of(split_group(position)[1])
         jobs = {number: classify_job_title(self.lines[number].position or "", province) for number in numbers}
         present_jobs = {job for number, job in jobs.items() if self._is_still_employed(number)}
         present_jobs.update(classify_job_title(term.title, province) for term in unexpired_terms)
@@ -172,6 +173,13 @@ class PlannerFinder:
                 number, job in eligible_jobs
             ):
                 yield number
+
+    def _province_of(self, office: str) -> str:
+        """Return the province whose name a job title may leave out. Outside the provinces, any of them will do."""
+        if not self.register.is_national:
+            return self.register.province
+        new_office = self.position_matches.new_offices.get(office)
+        return new_office.province if new_office else province_of(office) or min(provinces())
 
     def _is_still_employed(self, number: int) -> bool:
         end = self.lines[number].end

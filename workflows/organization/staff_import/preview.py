@@ -1,7 +1,8 @@
 """Previews a staff import without writing anything: which lines are new, changed or unclear, and who is gone.
 
-A staff list is a spreadsheet of a province's employees. `propose` matches its lines to offices, then to people, and
-then to terms (appointments) in the staff register. Whatever is unclear becomes a question for the user.
+A staff list is a spreadsheet of the employees of a province, a cluster or the whole country. `propose` matches its
+lines to offices, then to people, and then to terms (appointments) in the staff register. Whatever is unclear
+becomes a question for the user.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ from enum import StrEnum
 from workflows.imports.readers.findings import Code
 from workflows.organization.geography import province_of
 from workflows.organization.roles import split_group
+from workflows.organization.staff_import.country_matching import match_country
 from workflows.organization.staff_import.missing_staff import find_leaving, find_missing, settle_missing
 from workflows.organization.staff_import.names import NameKey, name_key
 from workflows.organization.staff_import.office_matching import (
@@ -178,7 +180,7 @@ def propose(
     """Compare a list with the register, using the user's answers and unticked lines."""
     lines = staff_list.lines
     unusable = _unusable_lines(staff_list)
-    position_matches = match_positions(lines, register, choice.answers)
+    position_matches = (match_country if register.is_national else match_positions)(lines, register, choice.answers)
     positions = {
         number: position for number, position in position_matches.position_by_line.items() if lines[number].name
     }
@@ -248,7 +250,7 @@ def propose(
         | {placeholder: office.name for placeholder, office in position_matches.new_offices.items()},
         known={person.id: person.name for person in register.people.values()},
         posts={term.person: term.position for term in register.terms if term.end is None or term.end > register.now},
-        elsewhere=None if register.cluster else _other_province(lines, people, register),
+        elsewhere=None if register.cluster or register.is_national else _other_province(lines, people, register),
         skipped=planners.skipped,
         secretary=secretary,
     )

@@ -17,6 +17,7 @@ LEAVE_VACANT: Final = "nobody"
 class QuestionKind(StrEnum):
     """The topic of a question."""
 
+    UNIT = "unit"  # to which province, cluster or national body an office in a list of the whole country belongs
     OFFICE = "office"  # which office a name means, or what kind of office to create
     ROLE = "role"  # which planning role a member of the provincial office has
     PERSON = "person"  # whether the person is already in the register

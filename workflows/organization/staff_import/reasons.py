@@ -16,6 +16,7 @@ class StaffImportReason(StrEnum):
     KNOWN_EMAIL = "known_email"  # Somebody else in the register has the email address.
     HELD = "held"  # Somebody else held the position in that past period.
     LEFT_OUT = "left_out"  # The user chose to skip the line.
+    NATIONAL = "national"  # The list of a province or cluster names a national or regional body.
     NO_NAME = "no_name"
     NO_OFFICE = "no_office"
     NOT_YOURS = "not_yours"  # The importer may not appoint people to this position.

@@ -5,10 +5,12 @@ from __future__ import annotations
 import datetime as dt
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
+from copy import copy
 from dataclasses import dataclass, field
 from typing import TypeVar
 
 from workflows.core.calendar import day_of, moment_of
+from workflows.organization.geography import NATION, clusters, lead_province_of
 from workflows.organization.roles import UnitKind
 from workflows.organization.staff_import.names import NameKey, name_key
 from workflows.organization.structure.office_names import office_name_key
@@ -86,7 +88,8 @@ class KnownTerm:
 class RegisterSnapshot:
     """The register's data at a moment, indexed by the values that lists contain.
 
-    For a cluster's list, `province` is the lead province, in which the cluster has its office.
+    For a cluster's list, `province` is the lead province, in which the cluster has its office. For a list of the
+    whole country, it is `NATION`, and only the `narrowed_to` copies index offices by name.
     """
 
     province: str
@@ -112,15 +115,32 @@ class RegisterSnapshot:
         """The start of the current day in Thailand, which is when appointments without a start date begin."""
         return moment_of(day_of(self.now), dt.time())
 
-    def __post_init__(self) -> None:
+    @property
+    def is_national(self) -> bool:
+        """Whether the list is about the whole country."""
+        return self.province == NATION
+
+    def narrowed_to(self, unit: str) -> RegisterSnapshot:
+        """Return a copy with the offices of one province or cluster, but the same people."""
+        part = copy(self)
+        part.cluster = unit if unit in clusters() else ""
+        part.province = lead_province_of(unit) if part.cluster else unit
+        part.offices = {code: office for code, office in self.offices.items() if code.startswith(part.province)}
+        part.offices_by_name_key = part._index_offices()  # noqa: SLF001 (the same class)
+        return part
+
+    def _index_offices(self) -> Mapping[str, Sequence[str]]:
         offices = [office for office in self.offices.values() if office.code.startswith(f"{self.province}-")]
         offices = [office for office in offices if not office.is_merged]
-        people = self.people.values()
         former_keys = {
             (office_name_key(name, self.province), office.code) for office in offices for name in office.former_names
         }
         by_current_key = _grouped((office_name_key(office.name, self.province), office.code) for office in offices)
-        self.offices_by_name_key = {**_grouped(sorted(former_keys)), **by_current_key}
+        return {**_grouped(sorted(former_keys)), **by_current_key}
+
+    def __post_init__(self) -> None:
+        self.offices_by_name_key = {} if self.is_national else self._index_offices()
+        people = self.people.values()
         self.people_by_email = _grouped((person.email.casefold(), person.id) for person in people if person.email)
         former = ((key, person.id) for person in people for key in sorted(person.keys - {person.key}, key=str))
         self.people_by_name = _grouped([*((person.key, person.id) for person in people), *former])

@@ -24,8 +24,11 @@ def ask_for_secretary(
 ) -> tuple[StaffImportQuestion | None, ProposedTerm | None]:
     """Return the question if the post would be vacant after the import, and the appointment that its answer makes.
 
-    No line waits for the answer. The appointment belongs to no line, and has the last day of the person's own job.
+    No line waits for the answer. The appointment belongs to no line, and has the last day of the person's own job. A
+    list of the whole country is not asked, because it would have 94 such questions.
     """
+    if register.is_national:
+        return None, None
     position, *likely_positions = _positions(register)
     chair = group("cluster_head" if register.cluster else "governor", register.unit)
     serving = _current_terms(terms, register, ending)

@@ -127,7 +127,7 @@ class UndoStaffImport(UndoImport):
             if isinstance(row, PositionAppointment) and "valid_to" in written.before
         ]
         require_unused(_conflicts(uow, resumed))
-        announce_offices(uow, stored_import.scope)
+        announce_offices(uow, stored_import.scope, *(row.code for row in rows if isinstance(row, Unit)))
         if accounts := connected_accounts(session):
             accounts.revoke_links(
                 uow, [row.id for row, written in rows.items() if isinstance(row, Person) and not written.before]

@@ -23,7 +23,7 @@ from workflows.organization.geography import (
 )
 from workflows.organization.models import Adoption, Position, PositionAppointment, ScopeChange, covers
 from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import ADDED_PREFIX, ADMINISTRATOR, READ_ONLY_ROLES, group
+from workflows.organization.roles import ADDED_PREFIX, ADMINISTRATOR, group
 
 _SERVED: Final = select(ScopeChange.serves).where(ScopeChange.id == select(func.max(ScopeChange.id)).scalar_subquery())
 
@@ -103,7 +103,7 @@ def offered_positions(session: Session, at: dt.datetime) -> ColumnElement[bool]:
         .where(PositionAppointment.position == Position.code, covers(PositionAppointment, at))
         .exists()
     )
-    is_local_role = Position.role.in_([ADMINISTRATOR, *READ_ONLY_ROLES]) | Position.role.startswith(ADDED_PREFIX)
+    is_local_role = Position.role.in_([ADMINISTRATOR, "auditor"]) | Position.role.startswith(ADDED_PREFIX)
     return (Position.unit != NATION) | is_local_role | has_holder
 
 

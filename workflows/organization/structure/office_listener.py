@@ -14,8 +14,8 @@ if TYPE_CHECKING:
 OFFICE_LISTENER: Final = Hook[Callable[["UnitOfWork", str], None]]("office listener")
 
 
-def announce_offices(uow: UnitOfWork, unit: str) -> None:
-    """Let plans and budgets link to a province's offices. `unit` is the province or an office in it."""
-    listener = OFFICE_LISTENER.find()
-    if listener and (province := province_of(unit)):
-        listener(uow, province)
+def announce_offices(uow: UnitOfWork, *units: str) -> None:
+    """Let plans and budgets link to the offices of provinces. Each unit is a province or an office in it."""
+    if listener := OFFICE_LISTENER.find():
+        for province in sorted(set(filter(None, map(province_of, units)))):
+            listener(uow, province)

@@ -164,8 +164,14 @@ def _cluster(text: str, province: str) -> str | None:
     # OSM is the usual abbreviation for a cluster's strategy office.
     if "กลุ่มจังหวัด" not in folded and "osm" not in folded:
         return None
+    return cluster_named(text) or provinces()[province].cluster
+
+
+def cluster_named(text: str) -> str | None:
+    """Return the cluster whose full name a text contains, or None."""
+    folded = fold(text).replace(" ", "")
     named = [name for name in _CLUSTERS if name in folded]
-    return _CLUSTERS[max(named, key=len)] if named else provinces()[province].cluster
+    return _CLUSTERS[max(named, key=len)] if named else None
 
 
 def _other_province_in(text: str, province: str) -> str | None:

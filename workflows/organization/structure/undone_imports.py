@@ -8,6 +8,7 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from workflows.imports.undo import UNDO_REASON
+from workflows.organization.geography import NATION
 from workflows.organization.models import Person, Position, PositionAppointment, RegisterCorrection, Unit
 
 
@@ -27,13 +28,13 @@ def is_undone_office() -> ColumnElement[bool]:
 
 
 def undone_people(session: Session, province: str) -> Sequence[Person]:
-    """Return the people whom an undo has removed from a province's offices, and who have never held another term."""
+    """Return the people whom an undo has removed from a province or the country, and who never held another term."""
     terms = select(PositionAppointment.id).where(PositionAppointment.person_id == Person.id).correlate(Person)
     in_province = terms.join(Position, Position.code == PositionAppointment.position).join(
         Unit, Unit.code == Position.unit
     )
-    removal = in_province.where(
-        (Unit.parent == province) | (Unit.code == province), PositionAppointment.ended_at == Person.left_at
-    )
+    if province != NATION:
+        in_province = in_province.where((Unit.parent == province) | (Unit.code == province))
+    removal = in_province.where(PositionAppointment.ended_at == Person.left_at)
     removed = select(Person).where(Person.email.is_(None), removal.exists(), ~terms.where(~is_undone_term()).exists())
     return session.scalars(removed.order_by(Person.id)).all()

@@ -291,6 +291,7 @@ _NATIONAL_PEOPLE: Final = (
     ("central_team", "นางสาววรัญญา เลิศวิทย์", NATION),
     ("policy_committee", "นายพิสิฐ ธนากร", NATION),
     ("cabinet", "นางอัจฉรา วิมลพันธ์", NATION),
+    ("budget_bureau", "นางสาวพรพิมล วงศ์งบดี", NATION),
     ("system_admin", "นายก้องภพ ระบบดี", NATION),
     ("auditor", "นางสาวมาลินี ตรงธรรม", NATION),
 )

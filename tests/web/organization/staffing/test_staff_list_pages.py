@@ -26,10 +26,12 @@ from tests.support.organization.staff_list_pages import (
 )
 from tests.support.product import Product
 from web.organization.staffing.staff_import.labels import REASON_MESSAGES
+from workflows.organization.approvals.changes import submit
 from workflows.organization.models import Person
 from workflows.organization.positions.appointments import appoint, correct_person, register_person
 from workflows.organization.positions.capacities import holders_of
 from workflows.organization.staff_import.reasons import StaffImportReason
+from workflows.organization.staffing.undo import UndoStaffImport
 
 GOVERNOR = "demo-th52-governor"
 
@@ -253,3 +255,30 @@ def test_the_result_names_the_roles_that_nobody_holds(drafting: Product) -> None
 
     vacant = re.findall(r"data-staffing>(.*?): ยังไม่มีผู้รับผิดชอบ", browser.get(address).text)
     assert vacant == ["สำนักงานเกษตรจังหวัดน่าน", "เลขานุการ ก.บ.จ. จังหวัดน่าน"]
+
+
+def test_one_list_of_the_country_is_imported_recognised_again_and_withdrawn(drafting: Product) -> None:
+    browser, country = drafting.browser(ADMIN), "/people/import/TH"
+    rows = (
+        GOOD[0],
+        (2, "นายแพร่ สมมติ", "นักวิชาการเกษตร", "สำนักงานเกษตรจังหวัดแพร่"),
+        (3, "นางงบ สมมติ", "นักวิเคราะห์งบประมาณ", "สำนักงบประมาณ"),
+        (4, "นายกรม สมมติ", "นักวิเคราะห์นโยบายและแผน", "กรมการปกครอง"),
+    )
+    assert f'href="{country}"' in browser.get("/people/import").text
+    assert drafting.browser(GOVERNOR).get(country).status_code == 403
+    address = send(browser, workbook(*rows), address=country).location
+    answer = {"answer:office:where/กรมการปกครอง": "at:central_team@TH", "act": "look"}
+    browser.post(address, {**fields(browser.get(address).text), **answer})
+
+    browser.post(address, {**fields(browser.get(address).text), "act": "take"})
+
+    assert names(drafting, "agency@TH-55-A1") == ["นายก้อง สมมติ"]
+    assert names(drafting, "agency@TH-54-A1") == ["นายแพร่ สมมติ"]
+    assert "นางงบ สมมติ" in names(drafting, "budget_bureau@TH")
+    assert "นายกรม สมมติ" in names(drafting, "central_team@TH")
+    again = browser.get(send(browser, workbook(*rows, ()), name="again.xlsx", address=country).location).text
+    assert (again.count('name="take"'), again.count("data-counted")) == (len(rows), 0)
+    with drafting.engine.unit_of_work() as uow:
+        submit(uow, UndoStaffImport(int(address.rpartition("/")[2])))
+    assert names(drafting, "agency@TH-54-A1") == []

@@ -39,6 +39,9 @@ REASON_MESSAGES: Final[Mapping[StaffImportReason, LazyString]] = {
     StaffImportReason.ELSEWHERE: _l("This office is in another province. Import it there."),
     StaffImportReason.HELD: _l("Somebody else held this position at that time."),
     StaffImportReason.LEFT_OUT: _l("It was left out."),
+    StaffImportReason.NATIONAL: _l(
+        "This is a national or regional body. An administrator imports its staff with the list of the whole country."
+    ),
     StaffImportReason.NO_NAME: _l("The row names nobody."),
     StaffImportReason.NO_OFFICE: _l("The row names no office."),
     StaffImportReason.NOT_YOURS: _l("You do not have permission to fill this position. Ask an administrator."),
@@ -75,6 +78,7 @@ CHANGE_LABELS: Final[Mapping[AppointmentChangeKind, LazyString]] = {
     AppointmentChangeKind.TITLE: _l("Position in the list: %(title)s"),
 }
 QUESTIONS: Final[Mapping[QuestionKind, LazyString]] = {
+    QuestionKind.UNIT: _l("To which province, cluster or national body does “%(words)s” belong?"),
     QuestionKind.OFFICE: _l("Which office is “%(words)s”?"),
     QuestionKind.ROLE: _l("What part does “%(words)s” have in planning?"),
     QuestionKind.PERSON: _l("Is %(words)s already in the register?"),
@@ -180,8 +184,8 @@ def describe_option(option: str, proposal: StaffImportProposal, question_kind: Q
             else ""
         )
         return str(_ANSWER_TEMPLATES[option_kind]) % {"text": position_title or _as_day(argument) or argument or "–"}
-    if option_kind == "role":
-        return current_role_names().roles[argument].name_th
+    if option_kind in {"role", "at", "in"}:
+        return _describe_place(option_kind, argument, proposal)
     if option_kind == "person":
         current_position = (
             proposed_position_title(proposal.posts[argument], proposal) if argument in proposal.posts else ""
@@ -194,6 +198,13 @@ def describe_option(option: str, proposal: StaffImportProposal, question_kind: Q
         )
     line = proposal.lines[int(argument)]
     return " · ".join(filter(None, (written_name(line), line.position if question_kind in _VACANCIES else "")))
+
+
+def _describe_place(option_kind: str, code: str, proposal: StaffImportProposal) -> str:
+    """Return the name of the role, position or area that an answer chooses."""
+    if option_kind == "role":
+        return current_role_names().roles[code].name_th
+    return proposed_position_title(code, proposal) if option_kind == "at" else proposal.names.get(code, code)
 
 
 def describe_staffing(report: StaffImportReport) -> list[str]:

@@ -31,6 +31,7 @@ from workflows.organization.staff_import.register_snapshot import KnownTerm
 
 LINES_PER_PAGE: Final = 100
 _MAX_OPEN_QUESTIONS: Final = 100
+_MAX_ANSWERED_QUESTIONS: Final = 300  # The country has thousands of offices. The user's own answers come first.
 _MAX_ROWS_NAMED: Final = 6
 
 
@@ -114,6 +115,9 @@ def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, s
     new_positions = {term.who.person.id: term.position for term in proposal.terms if term.who.person and term.lines}
     secretary = [proposal.secretary] if proposal.secretary and len(proposal.secretary.options) > 1 else []
     questions = [*secretary, *proposal.questions]
+    answered = [question for question in questions if question.answer and question.asked is not QuestionKind.SPELLING]
+    if len(answered) > _MAX_ANSWERED_QUESTIONS:
+        answered.sort(key=lambda question: question.key not in choice.answers)
     return StaffImportReview(
         proposal=proposal,
         open_questions=[_question_view(question, proposal) for question in questions if not question.answer][
@@ -124,11 +128,7 @@ def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, s
             for question in proposal.questions
             if question.asked is QuestionKind.SPELLING
         ],
-        answered=[
-            _question_view(question, proposal)
-            for question in questions
-            if question.answer and question.asked is not QuestionKind.SPELLING
-        ],
+        answered=[_question_view(question, proposal) for question in answered[:_MAX_ANSWERED_QUESTIONS]],
         missing_holders=[
             MissingHolder(
                 id=term.id,

@@ -19,7 +19,7 @@ from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading
+from web.core.composition import Reading, current_or_new_reading, directory, reading
 from web.core.forms.people_picker import manages_all_units
 from web.core.http.request_limits import takes_files
 from web.core.inputs import Action, Button, Code, Many, Parameter, Query
@@ -48,9 +48,10 @@ from workflows.imports.store import ParsedFile, find_import, outcome_of
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
-from workflows.organization.geography import clusters, provinces
+from workflows.organization.geography import NATION, clusters, provinces
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.safeguards.account_status import units_manage_staff
+from workflows.organization.structure.installation_scope import served_unit_code
 
 if TYPE_CHECKING:
     from web.organization.staffing.staff_import.store import StaffReader
@@ -90,7 +91,7 @@ class ImportReasonForm(Form):
 
 
 class StaffImporter(TableImporter):
-    """Imports staff, for those who may appoint people in the province or cluster."""
+    """Imports staff, for those who may appoint people in the province, the cluster or the whole country."""
 
     kind = ImportKind.STAFF
     title = _l("Import people")
@@ -99,7 +100,7 @@ class StaffImporter(TableImporter):
     def __init__(self, read: Reading, province: str) -> None:
         if not staffs_province(read, province):
             abort(403)
-        if province not in provinces() and province not in clusters():
+        if province not in {NATION, *provinces(), *clusters()}:
             abort(404)
         self.scope = self.province = province
 
@@ -361,7 +362,9 @@ def _stored_import(uow: UnitOfWork, stored_form: StoredForm) -> ImportStaffList:
 
 def _province_choices() -> list[tuple[str, str]]:
     areas = served_area_choices(clusters_too=True)
-    return [(code, name) for code, name in areas if code in provinces() or code in clusters()]
+    with current_or_new_reading() as read:
+        country = [(NATION, str(_("The whole country")))] if served_unit_code(read.session) == NATION else []
+    return [*country, *((code, name) for code, name in areas if code in provinces() or code in clusters())]
 
 
 def _importer(province: str) -> StaffImporter:

@@ -26,6 +26,7 @@ from workflows.imports.readers.pipeline.repeated_sheets import repeated_sheets, 
 from workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
 from workflows.imports.readers.sheets import OpenedFile, Sheet
 from workflows.imports.readers.tables import SheetTable, find_tables
+from workflows.organization.geography import NATION, clusters, provinces
 from workflows.organization.staff_import.reader.headings import (
     EMAIL,
     END,
@@ -104,7 +105,7 @@ def read_staff(
 
     Args:
         content: The file.
-        province: The province that the list is about, such as `TH-52`.
+        province: The province that the list is about, such as `TH-52`, or `TH` for the whole country.
         name: The file's name, for error messages.
         choices: The user's corrections to the interpretation.
 
@@ -144,6 +145,8 @@ def _read(opened: OpenedFile, interpreter: Interpreter, *, province: str, name: 
     lines: list[StaffLine] = []
     findings: list[ReaderFinding] = []
     owners = OwnerSelection(interpreter, province, with_members(province), confirms_others=True)
+    if province == NATION:
+        owners = OwnerSelection(interpreter, province, {*provinces(), *clusters()}, takes_others=True)
     tallies = [RowTally(sheet, interpreter) for sheet in opened.sheets]
     for sheet, tally in zip(opened.sheets, tallies, strict=True):
         tables = [without_chosen_numbers(table) for table in sheet_tables(sheet, interpreter, _KIND)]
@@ -157,6 +160,9 @@ def _read(opened: OpenedFile, interpreter: Interpreter, *, province: str, name: 
     check_grand_totals(interpreter, tallies)
     if not lines:
         raise no_table("people", [], name=name, province=province)
+    if province == NATION:
+        areas = {at: group.name for group in interpreter.owner_groups.values() for at in group.rows}
+        lines = [replace(line, area=areas.get(line.at, "")) for line in lines]
     repeated = repeated_sheets((line.at, (canonical(line.name), canonical(line.position or ""))) for line in lines)
     repeated = unless_included(repeated, interpreter.user_choices)
     lines = [line for line in lines if line.at.sheet not in repeated]

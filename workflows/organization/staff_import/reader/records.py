@@ -27,5 +27,7 @@ class StaffLine:
     """The last day, or None if the person is still in the position."""
     cells: Mapping[str, str]
     """The cells as typed, by heading, for returning a rejected row. Hidden columns and personal numbers are omitted."""
+    area: str = ""
+    """In a list of the whole country, the province or cluster that the line's column or heading gives, as typed."""
     told: Mapping[str, str] = field(default_factory=dict)
     """The `from` and `to` dates with the precision that the list gives, such as 2023-10 without a day."""
