@@ -102,7 +102,8 @@ def test_answers_place_an_office_in_a_province_and_a_sub_committee_in_its_region
     ids=["in the office", "in a column", "in a heading"],
 )
 def test_each_province_gets_its_own_office(text) -> None:
-    staff_list = read_staff(text.format(ANALYST).encode(), province=NATION)
+    unplaced = ("," if text.startswith("จังหวัด") else "") + "นายสี่ สมมติ,นิติกร,กรมที่ดิน"
+    staff_list = read_staff(f"{text.format(ANALYST)}\n{unplaced}".encode(), province=NATION)
 
     proposal = propose(staff_list, country(), StaffImportChoices(), may_staff=bool)
 
@@ -110,7 +111,7 @@ def test_each_province_gets_its_own_office(text) -> None:
         ("TH-55", "สำนักงานเกษตรจังหวัดน่าน"),
         ("TH-54", "สำนักงานเกษตรจังหวัดแพร่"),
     ]
-    assert positions(proposal) == [*(f"agency@{office.mark}" for office in proposal.offices), "nesdc@TH"]
+    assert positions(proposal) == [*(f"agency@{office.mark}" for office in proposal.offices), "nesdc@TH", None]
 
 
 def test_heads_and_planners_go_to_their_province_or_cluster() -> None:

@@ -73,7 +73,7 @@ def _named_in(text: str) -> str:
 
 
 def _stated_area(line: StaffLine) -> str:
-    return _only(units_named_exactly(line.area)) or _only(units_named_exactly(line.at.sheet))
+    return _only(units_named_exactly(line.area)) or _only(units_named_exactly(line.at.sheet or ""))
 
 
 def _only(codes: frozenset[str]) -> str:
