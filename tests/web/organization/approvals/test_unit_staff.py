@@ -13,6 +13,7 @@ from sqlalchemy import select
 
 from engine import SYSTEM, Actor, NotAuthorized
 from tests.support.core.task_forms import date_fields
+from tests.support.organization.staff_list_pages import fields, send, workbook
 from tests.support.organization.staffed_installation import PLANNERS, StaffedInstallation, code_in, set_password
 from tests.support.pages.page_text import words
 from tests.support.web import PASSWORD, Browser
@@ -293,6 +294,19 @@ def test_the_task_shows_its_slip_to_the_administrator_and_ends_if_the_person_is_
     admin.post("/users/invite", {"person": person, "way": "mail"})
 
     assert lampang.waiting() == []
+
+
+def test_a_head_s_list_invites_whom_it_can_and_makes_one_task_of_the_rest(lampang) -> None:
+    emails = {"ก้อง": "kong@example.go.th", "บุญ": None, "มาลี": None}
+    rows = [(1, f"นาย{name} สมมติ", "นักวิเคราะห์นโยบายและแผน", "กลุ่มงานยุทธศาสตร์ฯ", emails[name]) for name in emails]
+    head = lampang.browser("head")
+    address = send(head, workbook(*rows), address="/people/import/TH-52").location
+
+    head.post(address, {**fields(head.get(address).text), "act": "take"})
+
+    assert [letter["To"].addresses[0].username for letter in lampang.deliver()] == ["kong"]
+    (number,) = lampang.waiting()
+    assert [slip.name for slip in lampang.approve("admin", number)] == ["นายบุญ สมมติ", "นายมาลี สมมติ"]
 
 
 def test_an_account_in_use_gets_no_invitation_and_its_owner_hears_of_an_appointment(lampang) -> None:
