@@ -53,6 +53,7 @@ def installed_areas() -> tuple[WebArea, ...]:
 
 def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) -> Flask:
     """Create the application, with the API if the settings turn it on."""
+    from web.administration.operations.metrics import install_metrics
     from web.core.composition import EXTENSION
     from web.core.declarations.assembly import assemble
 
@@ -61,4 +62,5 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         from web.api.mounting import mount_api
 
         mount_api(app, app.extensions[EXTENSION])
+    install_metrics(app)
     return app

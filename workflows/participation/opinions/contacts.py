@@ -11,7 +11,7 @@ import datetime as dt
 from collections.abc import Collection, Sequence
 from typing import Final, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, delete, exists, func, literal, select, tuple_, update
+from sqlalchemy import ColumnElement, Select, case, delete, exists, func, literal, select, tuple_, update
 from sqlalchemy.orm import Session
 
 from workflows.participation.opinions.models import Contact
@@ -86,11 +86,22 @@ def awaits_answer(round_: Round, opinion: Opinion) -> bool:
 def find_due(session: Session, now: dt.datetime, skipped: Collection[tuple[int, str]] = ()) -> tuple[int, str] | None:
     """Return the ID of a published round and a mailbox whose email about that round is due, if any."""
     query = select(Opinion.consultation_id, Contact.mailbox).join_from(Contact, Opinion).join(Consultation)
-    query = query.where(Contact.next_at <= now, Consultation.published_at.is_not(None), _IS_NOTIFIABLE)
+    query = query.where(_is_due(now))
     if skipped:
         query = query.where(tuple_(Opinion.consultation_id, Contact.mailbox).not_in(skipped))
     row = session.execute(query.order_by(Contact.next_at).limit(1)).first()
     return (row[0], row[1]) if row else None
+
+
+def due_times(now: dt.datetime) -> Select[dt.datetime | None]:
+    """Select the time since which each due email has waited. None is due before its round's answers are published."""
+    due_at = case((Contact.next_at > Consultation.published_at, Contact.next_at), else_=Consultation.published_at)
+    query = select(func.min(due_at)).join_from(Contact, Opinion).join(Consultation)
+    return query.where(_is_due(now)).group_by(Opinion.consultation_id, Contact.mailbox)
+
+
+def _is_due(now: dt.datetime) -> ColumnElement[bool]:
+    return (Contact.next_at <= now) & Consultation.published_at.is_not(None) & _IS_NOTIFIABLE
 
 
 def lease_email(
