@@ -12,8 +12,8 @@ from sqlalchemy.orm import Session
 from web.administration.operations.request_counts import shared_numbers
 from web.administration.operations.worker_status import Backlog
 from web.core.config.settings import Settings
+from web.organization.accounts.invites.link_emails import sends_public_links
 from web.organization.accounts.models import PasswordRequest
-from web.participation.invitations.page import sends_email
 from workflows.core.jobs.models import QueuedJob
 from workflows.core.search.models import SearchChange
 from workflows.participation.invitations.models import InviteeContact
@@ -46,7 +46,7 @@ def _due_times(now: dt.datetime, settings: Settings) -> Iterator[tuple[str, Sele
     yield "duplicate_searches", due(DuplicateSearch.due_at)
     yield "other_jobs", due(QueuedJob.due_at, ~is_editable)
     yield "password_requests", due(PasswordRequest.asked_at)
-    if sends_email(settings):
+    if sends_public_links(settings):
         yield "invitation_emails", due(InviteeContact.send_at)
         yield "citizen_emails", due_times(now)
 

@@ -16,8 +16,8 @@ from sqlalchemy.orm import Session
 
 from web.cli.doctor.findings import DoctorFinding, good, warning
 from web.core.config.settings import Settings
+from web.organization.accounts.invites.link_emails import sends_public_links
 from web.organization.accounts.models import PasswordRequest
-from web.participation.invitations.page import sends_email
 from workflows.core.jobs.models import QueuedJob
 from workflows.core.search import failures as search_failures
 from workflows.data.subscriptions.job import SubscriptionRefresher
@@ -64,7 +64,7 @@ def check_queues(session: Session, now: dt.datetime, settings: Settings) -> Doct
 def _troubled_items(now: dt.datetime, settings: Settings) -> Iterator[tuple[str, Select[Any]]]:
     overdue = now - _MAX_DELAY
     since = now - _REPORT_PERIOD
-    if sends_email(settings):
+    if sends_public_links(settings):
         yield "invitation_emails", invitation_contacts.troubled_emails(now, overdue=overdue)
         yield "citizen_emails", opinion_contacts.troubled_emails(overdue=overdue, since=since)
     # Only a request that has failed lies in the future.

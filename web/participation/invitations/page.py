@@ -12,9 +12,8 @@ from flask_babel import gettext as _
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition
-from web.core.config.settings import Settings
 from web.core.permissions.access_expectations import set_access_heading
-from web.organization.accounts.invites.link_emails import has_mail
+from web.organization.accounts.invites.link_emails import sends_public_links
 from web.participation.invitations import labels
 from web.participation.stakeholders.layout import UnitFrame, unit_frame, writable_frame
 from workflows.core.charts.specs import Bar, BarChart
@@ -47,7 +46,12 @@ class MeetingPage:
 
     def render(self, template: str, **context: object) -> str:
         """Render one of the meeting's pages."""
-        shared = {"meeting": self, "frame": self.frame, "words": labels, "emails": sends_email(composition().settings)}
+        shared = {
+            "meeting": self,
+            "frame": self.frame,
+            "words": labels,
+            "emails": sends_public_links(composition().settings),
+        }
         return render_template(f"invitations/{template}.html", **shared, **context)
 
 
@@ -56,11 +60,6 @@ def load_meeting_page(read: Reading, unit: str, round_id: int, *, to_write: bool
     return MeetingPage(
         writable_frame(unit) if to_write else unit_frame(unit), get_meeting(read.session, unit, round_id)
     )
-
-
-def sends_email(settings: Settings) -> bool:
-    """Return whether the installation can send email and serves the public site to which the links lead."""
-    return has_mail(settings) and settings.public_site
 
 
 def personal_url(invitee: InviteeRecords) -> str:

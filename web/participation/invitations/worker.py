@@ -13,7 +13,8 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.outbound.smtp import MailRefused, compose_email
 from web.notifications.delivery.email_queue import EmailQueue, Outcome
-from web.participation.invitations.page import personal_url, sends_email
+from web.organization.accounts.invites.link_emails import sends_public_links
+from web.participation.invitations.page import personal_url
 from workflows.participation.invitations import contacts
 from workflows.participation.invitations.contacts import DueInvitation
 from workflows.participation.invitations.queries import InviteeRecords
@@ -30,7 +31,7 @@ class InvitationMailer(EmailQueue[int, DueInvitation]):
 
     @override
     def _is_enabled(self) -> bool:
-        return sends_email(self._settings)
+        return sends_public_links(self._settings)
 
     @override
     def _find_due(self, session: Session, now: dt.datetime) -> int | None:

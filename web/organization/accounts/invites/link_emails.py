@@ -24,6 +24,11 @@ def has_mail(settings: Settings) -> bool:
     return bool(settings.smtp_url and settings.site_url)
 
 
+def sends_public_links(settings: Settings) -> bool:
+    """Return whether the installation can send email and serves the public site to which citizens' links lead."""
+    return has_mail(settings) and settings.public_site
+
+
 def queue_link_emails(
     session: Session,
     issued_links: Sequence[IssuedLink],
