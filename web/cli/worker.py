@@ -7,6 +7,7 @@ The worker creates the application only when a job needs its templates.
 from __future__ import annotations
 
 import datetime as dt
+import gc
 import logging
 import os
 import secrets
@@ -81,6 +82,7 @@ def command(*, with_parent: bool) -> None:
         polled: list[_Polled] = [heartbeat, courier, public_notifier, mailer, *jobs, *_maintenance(engine, settings)]
         worker = Worker(engine, after_beat=partial(poll_each, polled))
         ended = threading.Event()
+        gc.freeze()  # Printing triggers full collections, which need not scan the program each time.
         worker.start()
         heartbeat_thread = threading.Thread(target=heartbeat.write_until_stopped, args=(ended,), daemon=True)
         heartbeat_thread.start()

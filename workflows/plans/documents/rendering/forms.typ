@@ -142,10 +142,14 @@
 ))
 
 #let sheet-body(sheet, share) = {
-  align(right, strong(sheet.form))
-  align(center, text(size * 1.125, strong(sheet.title.join("\n"))))
+  // Typst reuses the layout of a box, and most of these texts are the same on every sheet.
+  align(right, strong(box(sheet.form)))
+  align(center, text(size * 1.125, strong(sheet.title.map(box).join("\n"))))
   v(2mm)
-  for ((label, _), said) in sheet.lines.zip(sheet.words) { par(hanging-indent: 7mm, strong(label + ": ") + kept(said)) }
+  for ((label, _), said) in sheet.lines.zip(sheet.words) {
+    let start = if label.len() < 150 { box(label + ":") } else { label + ":" } // A long label must be able to wrap.
+    par(hanging-indent: 7mm, strong(start + " ") + kept(said))
+  }
   for one in sheet.tables { block(above: 4mm, tabled((..one, scale: one.scale * share), wide: sheet.wide, inset: if sheet.wide { 3pt } else { 6pt })) }
   for note in sheet.words.slice(sheet.lines.len()) { block(above: 4mm, kept(note)) }
 }

@@ -87,6 +87,7 @@ def with_searchable_text(pdf: bytes, information: Mapping[str, str]) -> bytes:
             if by_name:
                 repair = repairs.setdefault(tuple(by_name.items()), _StreamRepair(by_name))
                 stream.set_data(repair.apply(stream.get_data()))
+                stream.decoded_self = None  # pypdf would keep ten times the file's size until a full collection
     for font in fonts.values():
         font.codes.store()
     writer.add_metadata(dict(information))
