@@ -98,6 +98,7 @@ def test_settings_and_keys_are_for_the_service_alone(alone: Machine) -> None:
     settings = {name: one.value for name, one in read_file(alone.settings).settings.items()}
     assert settings["SAANPHAEN_MAIL_FROM"] == "saanphaen@plans.example.go.th"
     assert (settings["SAANPHAEN_COOKIE_SECURE"], settings["SAANPHAEN_TRUSTED_PROXIES"]) == ("1", "1")
+    assert settings["SAANPHAEN_UNITS_MANAGE_STAFF"] == "1"
     key = Path(settings["SAANPHAEN_AUDIT_KEY"])
     for path in (alone.settings, key, alone.data / "office-key.pem", Path(alone.url.removeprefix("sqlite:///"))):
         assert path.stat().st_mode & 0o777 == 0o600
