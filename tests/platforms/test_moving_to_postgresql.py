@@ -55,7 +55,7 @@ def target(postgres, tmp_path):
 
 
 def move(source, target, backup):
-    source("backup", str(backup))  # Some fixtures have no uploads, which makes the command exit with status 1.
+    source("backup", str(backup))  # The fixtures have no uploads, so their status is 1.
     assert "Moved from SQLite" in succeed(target, "restore", backup)
     succeed(target, "db", "upgrade")
 
@@ -84,7 +84,7 @@ def finish_waits(url, expected):
 @pytest.mark.parametrize("packed", DATABASES, ids=lambda path: f"{path.parent.name}-{path.name.partition('.')[0]}")
 def test_a_released_database_moves_and_its_work_goes_on(packed, target, postgres_url, tmp_path):
     (tmp_path / "old.db").write_bytes(gzip.decompress(packed.read_bytes()))
-    source = Installation(f"sqlite:///{tmp_path / 'old.db'}", packed.parent)
+    source = Installation(f"sqlite:///{tmp_path / 'old.db'}", tmp_path / "data")
 
     move(source, target, tmp_path / "old.backup")
 

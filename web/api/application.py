@@ -13,6 +13,7 @@ from web.api.common.limits import install_limits
 from web.api.common.problems import install_problems
 from web.api.v2 import routes as v2
 from web.core.composition import EXTENSION, Composition
+from web.core.http.address_log import install_address_log
 from web.core.runtime.application import Application
 from web.core.runtime.logs import install_request_logging
 
@@ -27,6 +28,7 @@ def create_api(services: Composition) -> Flask:
     if hops := services.settings.trusted_proxies:
         app.wsgi_app = ProxyFix(app.wsgi_app, x_for=hops, x_proto=hops, x_host=hops)  # type: ignore[method-assign]
     install_request_logging(app)
+    install_address_log(app, services.settings)
     app.after_request(_add_headers)
     install_limits(app)
     install_authentication(app)

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import os
 import platform
-import signal
 import subprocess
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
-from types import FrameType
+from collections.abc import Sequence
 from typing import TYPE_CHECKING, Final
 
 import click
 
+from web.cli.exit_process import unwind_when_terminated
 from web.cli.output import print_as_json, print_line, print_table, step_progress
 
 if TYPE_CHECKING:
@@ -101,27 +99,13 @@ def command(
 def _measure(options: BenchmarkOptions) -> tuple[list[Measurement], BenchmarkRunner]:
     from web.benchmarks.runner import BenchmarkRunner
 
-    with _exit_cleanly_on_sigterm(), BenchmarkRunner(options) as bench:
+    with unwind_when_terminated(), BenchmarkRunner(options) as bench:
         if not bench.stores:
             raise click.ClickException("Expected PostgreSQL on this machine or by --postgres URL, but there is none.")
         if bench.lacks_postgres:
             click.echo(_NO_POSTGRES, err=True)
         with step_progress(bench.steps) as report_progress:
             return list(bench.rows(report_progress)), bench
-
-
-@contextmanager
-def _exit_cleanly_on_sigterm() -> Iterator[None]:
-    """Turn SIGTERM into `SystemExit`, so that temporary servers and databases are removed."""
-
-    def exit_on_signal(number: int, _frame: FrameType | None) -> None:
-        raise SystemExit(128 + number)
-
-    previous_handler = signal.signal(signal.SIGTERM, exit_on_signal)
-    try:
-        yield
-    finally:
-        signal.signal(signal.SIGTERM, previous_handler)
 
 
 _NO_SCENARIOS: Final = "An installed package has no scenarios. Run `make bench` in a checkout of the source."

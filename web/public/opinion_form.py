@@ -20,6 +20,7 @@ from werkzeug import Response
 
 from engine import SYSTEM
 from web.core.composition import Reading, composition, reading, transact
+from web.core.http import address_log
 from web.core.http.extensions import csrf
 from web.core.inputs import Parameter, Query
 from web.core.permissions import expect
@@ -106,7 +107,13 @@ def privacy() -> Response:
     """Explain which data about a sender is stored, why and for how long."""
     settings = composition().settings
     return cacheable_response(
-        render_template("public/privacy.html", has_mail=has_mail(settings), retention_days=settings.keep_contacts.days)
+        render_template(
+            "public/privacy.html",
+            has_mail=has_mail(settings),
+            retention_days=settings.keep_contacts.days,
+            address_log=settings.address_log,
+            address_log_days=address_log.RETENTION_DAYS,
+        )
     )
 
 

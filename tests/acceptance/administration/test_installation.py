@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterator
 from email.message import EmailMessage
 from pathlib import Path
 
+import pyotp
 import pytest
 from openpyxl import Workbook
 from sqlalchemy import select
@@ -144,6 +145,7 @@ def test_from_an_empty_machine_to_the_first_tasks_and_to_october(
     database = new_database("first")
     with Installation(tmp_path / "site") as site:
         administrator = site.sign_in_by(_begin(site, database, mail))
+        _add_an_authenticator(administrator)
         everybody = {"area": "TH-52", "who": "all", "way": "paper", "here_only": "1"}  # this site has no other address
         slips = slips_of(administrator.post("/users/invite", everybody))
         assert sorted(slips) == sorted(str(name) for _, name, *_rest in STAFF[1:])
@@ -204,6 +206,17 @@ def _is_well(site: Installation, but=()) -> None:
     warnings = [finding["check"] for finding in told if finding["status"] != "good"]
     # Whether the shipped holidays are about to run out depends on the day of the run; test_doctor.py covers that.
     assert [check for check in warnings if check != "calendar"] == [*but, "backups", "site_url", "nightly"]
+
+
+def _add_an_authenticator(browser) -> None:
+    """Set up the second factor that a new installation requires of its administrator."""
+    path = "/account/second-factor/set-up"
+    assert browser.get("/tasks").location.startswith("/account/second-factor")
+    page = browser.get(path).text
+    code = pyotp.TOTP(re.search(r"[?&;]secret=(\w+)", page)[1]).now()
+    secret = re.search(r'name="secret" value="([^"]+)"', page)[1]
+    assert browser.post(path, {"secret": secret, "code": code}).status in {200, 303}
+    assert browser.get("/tasks").status == 200
 
 
 def _set_a_forgotten_password(site: Installation, mail: SmtpProcess, address: str) -> None:

@@ -2,8 +2,22 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from web.administration.privacy.inventory import INVENTORY
+from web.administration.privacy.inventory.terms import SAFETY
 from web.administration.privacy.table_descriptions import ColumnKind, Treatment
+from web.core.http.address_log import RETENTION_DAYS
+
+_ADDRESS_LOG: Final = (
+    "the files in `address-log/`, if SAANPHAEN_ADDRESS_LOG is `staff` or `everybody`",
+    "person: `account`; trace: `address`",
+    "tracing attacks and misuse",
+    SAFETY,
+    "the server's operator",
+    f"{RETENTION_DAYS} days",
+    "unchanged until they expire",
+)
 
 
 def as_markdown() -> str:
@@ -28,5 +42,6 @@ def as_markdown() -> str:
             str(entry.treatment),
         )
         lines.append(f"| {' | '.join(cells)} |")
+    lines.append(f"| {' | '.join(_ADDRESS_LOG)} |")
     others = ", ".join(f"`{entry.table}`" for entry in INVENTORY if entry.treatment is Treatment.NONE)
     return "\n".join([*lines, "", f"Nothing about persons: {others}."])

@@ -18,6 +18,7 @@ from web.administration.privacy.sections import sections
 from web.administration.privacy.tables import table
 from web.core.config.settings import Settings
 from web.core.http import post_redirect_get
+from web.core.http.address_log import expired_address_logs
 from workflows.budget.monitoring.visits.queries import unused_by_visits
 from workflows.core.files.store import DirectoryStore
 from workflows.deadlines.conversation.queries import unused_by_notes
@@ -36,6 +37,7 @@ from workflows.plans.editions.files import unreferenced_hashes
 
 _ROWS_PER_BATCH: Final = 1_000
 _FILES_PER_BATCH: Final = 200
+_ADDRESS_LOGS: Final = "address_log_files"
 UNUSED_FOR: Final = dt.timedelta(days=1)
 """How long an unreferenced file is kept, so that an upload in progress has time to store its reference."""
 Progress = Callable[[int, int], None]
@@ -102,6 +104,7 @@ def count_expired(engine: ProcessEngine, settings: Settings, store: DirectorySto
         counts = [
             ExpiredCount(rule.section or rule.table, _count(read.session, rule)) for rule in rules(settings, read.now)
         ]
+    counts.append(ExpiredCount(_ADDRESS_LOGS, len(expired_address_logs(settings.data_dir, SystemClock().now()))))
     return [*counts, ExpiredCount("files", sum(len(paths) for paths in _unused_file_batches(engine, store)))]
 
 
@@ -122,6 +125,10 @@ def purge_expired(
             if progress is not None:
                 progress(removed, max(total, removed))
         counts.append(ExpiredCount(rule.section or rule.table, count))
+    address_logs = expired_address_logs(settings.data_dir, SystemClock().now())
+    for path in address_logs:
+        path.unlink(missing_ok=True)
+    counts.append(ExpiredCount(_ADDRESS_LOGS, len(address_logs)))
     clean_after_purge(engine)
     removed_files = 0
     for paths in _unused_file_batches(engine, store):

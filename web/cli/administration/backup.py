@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from web.cli.exit_process import unwind_when_terminated
 from web.cli.output import print_as_json, print_line, stage_progress
 
 if TYPE_CHECKING:
@@ -56,7 +57,7 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool, files_only:
             ctx.exit(0 if _update_file_store(folder, settings) else 1)
         file = new_backup_path(folder, SystemClock().now())
     url = url_without_pooler(settings.database_url, settings.database_server)
-    with stage_progress() as report_progress:
+    with unwind_when_terminated(), stage_progress() as report_progress:
         backup = make_backup(
             file.absolute(),
             database_url=url,

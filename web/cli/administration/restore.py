@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from web.cli.exit_process import unwind_when_terminated
 from web.cli.output import print_line, stage_progress
 
 if TYPE_CHECKING:
@@ -73,7 +74,7 @@ def command(
             " lost machine there, with anchors.pem, or begin anew by `saanphaen init` and restore with --force."
         )
     url = url_without_pooler(settings.database_url, settings.database_server)
-    with stage_progress() as report_progress:
+    with unwind_when_terminated(), stage_progress() as report_progress:
         restored = restore_backup(
             file.absolute(),
             database_url=url,

@@ -36,6 +36,7 @@ from web.core.config.system_user import effective_user_name, unreadable_program
 _COMMAND: Final = re.compile(r"(?<=`)saanphaen(?= )")
 _MACHINE_CHECKS: Final[tuple[Callable[[Settings], DoctorFinding], ...]] = (
     machine.secret_key,
+    machine.second_factor,
     machine.pages,
     website.website,
     loaded_settings.settings_in_force,
@@ -80,7 +81,7 @@ def _run_checks(settings: Settings, file: SettingsFile | None) -> Iterator[Docto
     yield from providers.check_providers(settings)
     yield from certificates()
     if file is not None:
-        yield from nginx_logs()
+        yield from nginx_logs(settings)
     checks = [partial(check, settings) for check in _MACHINE_CHECKS]
     # The check "told" has a finding only if the administrators' addresses could be read from the database.
     checks.append(

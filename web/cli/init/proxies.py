@@ -21,8 +21,8 @@ upstream saanphaen {{
     # shorter than the 5 s of the pages: no request meets a line that is just being closed
     keepalive_timeout 3s;
 }}
-# The public site promises to keep no IP addresses, and some URLs contain a secret. A visitor also requests files
-# and pages outside /p/, so no request is logged with its IP address, browser, Referer, full path or query.
+# nginx cannot tell staff from citizens, and some URLs contain a secret, so no request is logged with its IP address,
+# browser, Referer, full path or query. To log addresses, set SAANPHAEN_ADDRESS_LOG.
 map $request_uri $saanphaen_section {{
     "~^(/[a-z]*(?:-[a-z]+)?)(?:[/?]|$)" $1;
     default -;

@@ -200,6 +200,12 @@ def _level(text: str) -> str:
     return text.upper()
 
 
+def _logged_people(text: str) -> str:
+    if text not in {"nobody", "staff", "everybody"}:
+        raise ValueError("nobody, staff or everybody")
+    return text
+
+
 def _log_format(text: str) -> str:
     if text not in {"json", "text"}:
         raise ValueError("json or text")
@@ -276,6 +282,7 @@ SETTING_PARSERS: dict[str, Callable[[str], object]] = {
     "backups_kept": _positive_count,
     "backup_file_store": _flag,
     "recovery_window": _days,
+    "address_log": _logged_people,
     "log_level": _level,
     "log_format": _log_format,
 }

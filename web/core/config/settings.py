@@ -116,7 +116,7 @@ class Settings:
     """If set, only this account may sign in with a password. Everyone else must use single sign-on."""
     second_factor_roles: frozenset[str] = frozenset()
     """Who must use two-factor authentication: a list of roles (`system_admin`) or roles in one area (`governor@TH-52`),
-    or `*` for everyone."""
+    or `*` for everyone. `saanphaen init` sets it to `system_admin` for a new installation."""
     previous_key: str = field(default="", repr=False)
     """The replaced factor key or secret key, while you [move ThaID links to a new
     key](docs/organization/sign-in.md#citizen-numbers)."""
@@ -253,6 +253,9 @@ class Settings:
     """The lowest level that is logged: `DEBUG`, `INFO`, `WARNING` or `ERROR`."""
     log_format: str = "json"
     """The [log format](docs/reference/log-events.md): `json` or `text`."""
+    address_log: str = "nobody"
+    """Whose IP addresses are [logged for 90 days](docs/administration/privacy.md#the-address-log): `nobody`, `staff`
+    (while they are signed in) or `everybody`. The public privacy notice follows this setting."""
     metrics_token: str = field(default="", repr=False)
     """The bearer token for [`/metrics`](docs/administration/README.md#prometheus-metrics), at least 32 characters
     long. Without it, only this machine can read the metrics."""

@@ -16,6 +16,7 @@ from web.core.declarations.web_area import WebArea, declared_navigation_pages, d
 from web.core.display.charts import install_charts
 from web.core.error_pages.error_handlers import install_errors
 from web.core.error_pages.other_positions import fitting_positions, refused_page
+from web.core.http.address_log import install_address_log
 from web.core.http.assets import install_assets
 from web.core.http.cookies import install_cookie
 from web.core.http.extensions import babel, csrf
@@ -51,6 +52,7 @@ def assemble(areas: Sequence[WebArea], settings: Settings, *, engine: ProcessEng
 def _install_request_handling(app: Flask, settings: Settings) -> None:
     install_cookie(app, settings)
     install_request_logging(app)
+    install_address_log(app, settings)
     install_security_headers(app)
     install_errors(app)
     babel.init_app(app, locale_selector=select_locale)

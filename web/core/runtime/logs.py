@@ -23,6 +23,7 @@ from web.core.runtime.context_locals import present_globals, present_request
 
 _REQUEST_ID = re.compile(r"[A-Za-z0-9._-]{8,64}")
 _MAX_INSTANCES = 20
+UNLOGGED_ENDPOINTS = frozenset({"static", "health.healthz", "metrics.show"})
 log = structlog.get_logger("web")
 
 
@@ -86,12 +87,15 @@ def _traceback_lines(error: BaseException) -> Iterator[str]:
         yield f"  {frame.filename}:{frame.lineno} in {frame.name}"
 
 
+def signed_in_account() -> int | None:
+    """Return the ID of the account that this request has already identified, without a query."""
+    return getattr(present_globals().get("_login_user"), "account_id", None)
+
+
 def _add_actor(_logger: object, _name: str, event: structlog.types.EventDict) -> structlog.types.EventDict:
     """Add the ID of the requesting account. The user's name stays in the database."""
-    if has_request_context():
-        account = getattr(present_globals().get("_login_user"), "account_id", None)
-        if account is not None:
-            event.setdefault("actor", account)
+    if has_request_context() and (account := signed_in_account()) is not None:
+        event.setdefault("actor", account)
     return event
 
 
@@ -131,7 +135,7 @@ def _log_request(response: Response) -> Response:
     g = present_globals()
     request = present_request()
     response.headers.add("X-Request-ID", g.get("request_id", "-"))
-    if request.endpoint not in {"static", "health.healthz", "metrics.show"}:
+    if request.endpoint not in UNLOGGED_ENDPOINTS:
         milliseconds = round((time.perf_counter() - g.get("started", time.perf_counter())) * 1000, 1)
         log.info(
             "request_served",

@@ -31,4 +31,24 @@ def test_logging_configurations_are_reported(tmp_path, monkeypatch, site, defaul
             (tmp_path / name).parent.mkdir()
             (tmp_path / name).write_text(text, encoding="utf-8")
 
-    assert [one.check for one in nginx.nginx_logs() if one.status == "warning"] == warnings
+    assert [one.check for one in nginx.nginx_logs(Settings()) if one.status == "warning"] == warnings
+
+
+@pytest.mark.parametrize(
+    ("added", "logged", "status"),
+    [
+        ("$remote_addr", "staff", "warning"),
+        ("$remote_addr", "everybody", "good"),
+        ("; ${http_referer}", "everybody", "warning"),
+        ("$request_uri", "everybody", "warning"),
+        ("$upstream_response_time", "nobody", "good"),
+    ],
+)
+def test_an_edited_format_may_log_only_what_the_notice_says(tmp_path, monkeypatch, added, logged, status):
+    monkeypatch.setattr(nginx, "FOLDER", tmp_path)
+    (tmp_path / "conf.d").mkdir()
+    (tmp_path / "conf.d/saanphaen.conf").write_text(
+        CURRENT.replace("'$request_time ", f"'$request_time {added} "), "utf-8"
+    )
+
+    assert [one.status for one in nginx.nginx_logs(Settings(address_log=logged))] == [status]
