@@ -18,27 +18,26 @@ from tests.scale.cpu import ProcessGroup
 _LOCK_INTERVAL = 0.1  # seconds
 _MEMORY_INTERVAL = 2.0  # seconds
 # A command locks the row of its process instance first, and that of each plan that it changes.
-_LOCKS = """
-SELECT
-  (SELECT max(clock_timestamp() - xact_start) FROM pg_stat_activity JOIN pg_locks USING (pid)
-   WHERE backend_xid IS NOT NULL AND mode IN ('RowShareLock', 'RowExclusiveLock')
-     AND relation IN ('bpm_process_instance'::regclass, 'bpm_subscription'::regclass)
-      OR relation = 'plan_document'::regclass AND mode = 'RowExclusiveLock'),
-  (SELECT max(clock_timestamp() - waitstart) FROM pg_locks WHERE NOT granted)
+_LOCKING = """
+SELECT pid, xact_start, wait_event_type IS NOT DISTINCT FROM 'Lock' FROM pg_stat_activity
+WHERE wait_event_type = 'Lock' OR backend_xid IS NOT NULL AND pid IN (
+  SELECT pid FROM pg_locks
+  WHERE relation IN ('bpm_process_instance'::regclass, 'bpm_subscription'::regclass) AND mode <> 'AccessShareLock'
+     OR relation = 'plan_document'::regclass AND mode = 'RowExclusiveLock')
 """
 
 
 class Watch:
     """Records the peaks of each stage in a thread.
 
-    `longest_lock` is the age of the oldest transaction that had locked any process or plan, so it is an upper bound for
-    the time that one unit's plan was locked by others. A peak can be up to one interval too low.
+    `longest_lock` is the longest time that one transaction worked while it had locked any process or plan, even the
+    user's own. `longest_wait` is the longest time that one waited for locks. Both are accurate to one interval.
     """
 
     def __init__(self, url: str, parts: Callable[[], Sequence[ProcessGroup]]) -> None:
         self.stage = ""
         self.longest_lock: dict[str, float] = defaultdict(float)  # seconds, by stage
-        self.longest_wait: dict[str, float] = defaultdict(float)  # seconds that a statement waited for a lock, by stage
+        self.longest_wait: dict[str, float] = defaultdict(float)  # seconds, by stage
         self.peak_megabytes: Counter[str] = Counter()  # proportional set size, by part and in "all"
         self._url = make_url(url).set(drivername="postgresql").render_as_string(hide_password=False)
         self._parts = parts
@@ -56,13 +55,16 @@ class Watch:
             thread.join()
 
     def _watch_locks(self) -> None:
+        seconds: dict[tuple[object, ...], float] = defaultdict(float)  # by transaction and by whether it waits
+        sampled_at = time.monotonic()
         with psycopg.connect(self._url, autocommit=True) as database:
-            while not self._stop.is_set():
-                stage = self.stage
-                ages = database.execute(_LOCKS, prepare=True).fetchone()
-                for peaks, age in zip((self.longest_lock, self.longest_wait), ages, strict=True):
-                    peaks[stage] = max(peaks[stage], age.total_seconds() if age else 0.0)
-                time.sleep(_LOCK_INTERVAL)
+            while not self._stop.wait(_LOCK_INTERVAL):
+                transactions = database.execute(_LOCKING, prepare=True).fetchall()
+                before, sampled_at = sampled_at, time.monotonic()
+                for transaction in transactions:
+                    seconds[transaction] += sampled_at - before
+                    peaks = self.longest_wait if transaction[-1] else self.longest_lock
+                    peaks[self.stage] = max(peaks[self.stage], seconds[transaction])
 
     def _watch_memory(self) -> None:
         while not self._stop.wait(_MEMORY_INTERVAL):
