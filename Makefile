@@ -6,10 +6,12 @@ PORT ?= 8000
 unexport PYTHONDONTWRITEBYTECODE
 # The make that comes with macOS has no --output-sync.
 PARALLEL := --jobs 2 $(if $(filter output-sync,$(.FEATURES)),--output-sync)
+# The demo forks its processes, which macOS otherwise ends.
+export OBJC_DISABLE_INITIALIZE_FORK_SAFETY := YES
 VENV := .venv
 BIN := $(VENV)/bin
-# Prefer the system's Python if it has venv. Installations use it, and it is faster than an unoptimised build.
-PYTHON ?= $(shell /usr/bin/python3.11 -c 'import ensurepip, sys; print(sys.executable)' 2>/dev/null || command -v python3.11 || command -v python3.13 || command -v python3.12 || command -v python3)
+# Prefer the system's Python. Installations use it, and it is faster than an unoptimised build.
+PYTHON ?= $(shell command -v /usr/bin/python3.11 || command -v python3.11 || command -v python3.13 || command -v python3.12 || command -v python3)
 
 .PHONY: help
 help: ## list the targets
@@ -21,6 +23,7 @@ TOGETHER = --no-print-directory --jobs 4
 ifeq ($(MAKELEVEL),0)
 .NOTPARALLEL:
 endif
+NEW_VENV = -I web/release/environment.py
 PIP_INSTALL = $(BIN)/python -m pip install --quiet --disable-pip-version-check
 # With the machine's own Node, the front end is built while the Python packages are installed.
 HAS_NODE := $(shell command -v npm >/dev/null && node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null && echo yes)
@@ -31,11 +34,11 @@ PACKAGES = $(VENV)/.ready
 setup: ## install all packages, and build the front end, translations, templates and the demo's snapshot
 	@$(MAKE) $(TOGETHER) assets bytecode catalogues snapshot prebuilt
 
-$(BIN)/python:
+$(BIN)/pip:
 	@"$(PYTHON)" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || { echo "Saanphaen needs Python 3.11 or later. Install it, or name it with PYTHON=/path/to/python."; exit 1; }
-	$(PYTHON) -m venv $(VENV) || { rm -f $@; exit 1; }
+	$(PYTHON) $(NEW_VENV) $(VENV)
 
-$(VENV)/.ready: constraints.txt pyproject.toml setup.py | $(BIN)/python
+$(VENV)/.ready: constraints.txt pyproject.toml setup.py | $(BIN)/pip
 	@echo "Installing the locked packages and the developers' tools; the first time this takes a few minutes …"
 	$(BIN)/python -m pip install --quiet --disable-pip-version-check --no-compile --no-deps --require-hashes -r constraints.txt
 	@$(BIN)/python -W ignore -m compileall -qq -j 0 $(VENV)/lib || true  # unlike pip, this uses all cores
@@ -43,7 +46,7 @@ $(VENV)/.ready: constraints.txt pyproject.toml setup.py | $(BIN)/python
 	@touch $(VENV)/.locked $(VENV)/.command $@
 
 # Python compiles the few modules that are imported. The awk program leaves out Node's package with its hashes.
-$(VENV)/.locked: constraints-product.txt constraints-build.txt | $(BIN)/python
+$(VENV)/.locked: constraints-product.txt constraints-build.txt | $(BIN)/pip
 	@echo "Installing the locked packages; the first time this takes about a minute …"
 	@awk '/^[a-z]/ { skip = "$(HAS_NODE)" && /^nodejs/ } !skip' constraints-build.txt > $(VENV)/build-tools.txt
 	$(PIP_INSTALL) --no-compile --no-deps --require-hashes -r constraints-product.txt -r $(VENV)/build-tools.txt
@@ -54,11 +57,11 @@ $(VENV)/.command: $(VENV)/.locked pyproject.toml setup.py
 	@touch $@
 
 .PHONY: assets
-assets: $(if $(HAS_NODE),$(BIN)/python,$(PACKAGES)) ## build the front end (only when its sources changed)
+assets: $(if $(HAS_NODE),$(BIN)/pip,$(PACKAGES)) ## build the front end (only when its sources changed)
 	@$(BIN)/python -m web.frontend.build
 
 .PHONY: bytecode catalogues snapshot prebuilt
-bytecode: $(BIN)/python
+bytecode: $(BIN)/pip
 	@$(BIN)/python -m compileall -qq -x node_modules engine workflows web migrations || true  # the import reports an error
 
 catalogues: $(PACKAGES)
@@ -71,12 +74,12 @@ prebuilt: $(PACKAGES)
 	@nice $(BIN)/python -m web.cli.prebuild
 
 .PHONY: run demo
-run: ## set up and serve the product with demo data and its worker on http://127.0.0.1:8000 (PORT changes it)
+run: ## set up and serve the product with demo data and its worker on http://127.0.0.1:8000 (PORT changes it, SHARE=1 shares it)
 	@$(MAKE) $(TOGETHER) PACKAGES=$(VENV)/.locked demo prebuilt
 
 # The demo does not wait for `prebuilt`, and needs no snapshot once it has its data.
 demo: $(VENV)/.command assets bytecode catalogues $(if $(wildcard $(or $(SAANPHAEN_DATA_DIR),var)/demo.db)$(SAANPHAEN_DATABASE_URL)$(DATABASE_URL),,snapshot)
-	$(BIN)/saanphaen demo --port $(PORT)
+	$(BIN)/saanphaen demo --port $(PORT) $(if $(SHARE),--share)
 
 # The installation's folders, and a Python that the service account can read.
 PREFIX ?= /opt/saanphaen
@@ -88,9 +91,9 @@ install: ## install the product for real use in PREFIX (/opt/saanphaen), its com
 	@"$(SHARED_PYTHON)" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || { echo "Saanphaen needs Python 3.11 or later. Install it, or name it with SHARED_PYTHON=/path/to/python."; exit 1; }
 	@echo "Installing into $(PREFIX): locked packages, then pages and translations are built; some minutes …"
 	@umask 022 && rm -rf build \
-	  && { test -x "$(PREFIX)/bin/python" || $(SHARED_PYTHON) -m venv "$(PREFIX)"; } \
+	  && { test -x "$(PREFIX)/bin/pip" || $(SHARED_PYTHON) $(NEW_VENV) "$(PREFIX)"; } \
 	  && "$(PREFIX)/bin/python" -m pip install --quiet --disable-pip-version-check --no-deps --require-hashes -r constraints-product.txt \
-	  && $(SHARED_PYTHON) -m venv build/tools \
+	  && $(SHARED_PYTHON) $(NEW_VENV) build/tools \
 	  && build/tools/bin/python -m pip install --quiet --disable-pip-version-check --no-deps --require-hashes -r constraints-build.txt \
 	  && build/tools/bin/python -m pip wheel --quiet --disable-pip-version-check --no-deps --no-build-isolation --wheel-dir build/wheels . \
 	  && "$(PREFIX)/bin/python" -m pip install --quiet --disable-pip-version-check --no-deps --force-reinstall build/wheels/*.whl \
@@ -121,7 +124,7 @@ extended-suite:
 test-setup:
 	@$(MAKE) $(TOGETHER) assets bytecode catalogues prebuilt core-programs
 
-core-programs: $(BIN)/python
+core-programs: $(BIN)/pip
 	@$(BIN)/python tests/support/system_packages.py
 
 # The developers' tools keep their locked versions, so that a failure points to a dependency of the product.
@@ -132,9 +135,9 @@ test-newest: test-setup ## run the core tests with the newest dependencies that 
 	$(subst $(BIN),build/newest/bin,$(PYTEST)) --suite core
 
 .PHONY: test-platforms
-test-platforms: test-setup ## run the README's tour in Firefox and WebKitGTK (TEST_FIREFOX=/path/to/firefox adds another Firefox)
-	@$(BIN)/python tests/support/system_packages.py firefox-esr webkit2gtk-driver xvfb xauth
-	$(BIN)/python -m pytest tests/platforms
+test-platforms: test-setup ## try other browsers, a minimal Debian 13, the image and a recovery; needs root (PART=test_image.py selects)
+	@$(BIN)/python tests/support/system_packages.py firefox-esr webkit2gtk-driver xvfb xauth debootstrap buildah
+	$(BIN)/python -m pytest tests/platforms/$(PART)
 
 .PHONY: screenshots
 screenshots: setup system ## regenerate the manual's pictures from a fresh demo

@@ -17,6 +17,7 @@ from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 
 from engine import open_database, upgrade
+from tests.support.environment.programs import skip_without
 from tests.support.environment.settings_isolation import hide_machine_settings
 from tests.support.speedups.compilation_cache import install_compilation_caches, keep_templates_in
 from tests.support.speedups.database_cache import folder_of_run, migrate_empty_files_once, servers
@@ -148,9 +149,7 @@ def postgres() -> Iterator[Postgres]:
         return
     binaries = find_binaries()
     if binaries is None:
-        if os.environ.get("CI") == "true":
-            pytest.fail("Expected PostgreSQL's programs on this machine, but found none; CI must not skip.")
-        pytest.skip("no PostgreSQL on this machine: set TEST_DATABASE_URL or install the server")
+        skip_without("postgresql")
     with throw_away_server(binaries, UNSYNCED) as url:
         yield from _prepared(url)
 

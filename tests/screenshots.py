@@ -11,9 +11,9 @@ from pathlib import Path
 from urllib.parse import urljoin
 
 from PIL import Image
-from playwright.sync_api import expect, sync_playwright
+from playwright.sync_api import expect
 
-from tests.support.pages.browser import launch
+from tests.support.pages.browser import running_chromium
 from tests.support.pages.demo_controls import click, complete_first_task, open_sample_proposal
 from tests.support.simulation.demo import running_demo
 
@@ -167,8 +167,7 @@ def submit_invitation(page):
 
 
 def main():
-    with running_demo() as address, sync_playwright() as playwright:
-        browser = launch(playwright)
+    with running_demo() as address, running_chromium() as browser:
         capture_for_guide(browser, address, tasks, write_plan, add_project, edit_projects, answer_opinions)
         capture_for_guide(browser, address, ranking, report_progress, monitoring, change_process)
         submit_invitation(open_demo(browser, address, "en"))

@@ -63,4 +63,8 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
 
         mount_api(app, app.extensions[EXTENSION])
     install_metrics(app)
+    if settings.demo and settings.demo_key:
+        from web.simulation.demo.key_guard import behind_key
+
+        app.wsgi_app = behind_key(app.wsgi_app, settings.demo_key)  # type: ignore[method-assign,assignment]
     return app

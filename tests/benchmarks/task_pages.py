@@ -21,9 +21,7 @@ from http import HTTPStatus
 from pathlib import Path
 from typing import Any
 
-from playwright.sync_api import sync_playwright
-
-from tests.support.pages.browser import launch, one_address, served
+from tests.support.pages.browser import one_address, running_chromium, served
 from tests.support.pages.task_targets.clicks import Clicks
 from tests.support.pages.task_targets.demo_run import demo_run, load_demo
 from tests.support.pages.task_targets.pages import TaskPages
@@ -84,11 +82,11 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         return
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
     figures: list[tuple[str, str, float]] = []
-    with tempfile.TemporaryDirectory() as folder, sync_playwright() as playwright, one_address():
+    with tempfile.TemporaryDirectory() as folder, running_chromium() as browser, one_address():
         load_demo(Path(folder))
         with demo_run(Path(folder)) as demo, served(demo.app) as base_url:
             reach_draft(demo)
-            pages = TaskPages(demo, new_page(launch(playwright), "phone"), base_url)
+            pages = TaskPages(demo, new_page(browser, "phone"), base_url)
             demo.visit = partial(_complete_in_browser, pages, figures)
             statutory_path(demo)
     totals: dict[str, float] = defaultdict(float)

@@ -9,9 +9,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.sync_api import Browser, Page, expect, sync_playwright
+from playwright.sync_api import Browser, Page, expect
 
-from tests.support.pages.browser import launch, one_address, served
+from tests.support.pages.browser import one_address, running_chromium, served
 from tests.support.plans.drafting import prepare_drafting
 from tests.support.speedups.browser_page_pool import BrowserPagePool, new_page
 from tests.support.web import Office
@@ -21,10 +21,8 @@ from tests.support.web import Office
 def chromium() -> Iterator[Browser]:
     """A running browser; a busy machine may take its time to show what it shows in the end."""
     expect.set_options(timeout=20_000)
-    with sync_playwright() as playwright:
-        browser = launch(playwright)
+    with running_chromium() as browser:
         yield browser
-        browser.close()
 
 
 @pytest.fixture(scope="package", autouse=True)

@@ -1,14 +1,16 @@
-"""Serves a fresh demo to each of the other browsers, and collects their script errors."""
+"""Serves a fresh demo to each of the other browsers and collects their script errors, and provides containers."""
 
 from __future__ import annotations
 
 import os
 import shutil
+import tempfile
 from pathlib import Path
 
 import pytest
 from werkzeug.wrappers import Request, Response
 
+from tests.platforms.containers import Containers
 from tests.platforms.drivers import start_firefox, start_webkit
 from tests.platforms.visitor import Visitor
 from tests.support.environment.repository import ROOT
@@ -80,3 +82,16 @@ def pytest_terminal_summary(terminalreporter):
         terminalreporter.write_line(
             f"These ran: {', '.join(sorted(set(_versions)))}. Their pictures are in {PICTURES}."
         )
+
+
+@pytest.fixture(scope="session")
+def containers():
+    """A store of containers with a minimal Debian 13 in it."""
+    assert os.geteuid() == 0, "buildah and debootstrap need root here: run `sudo make test-platforms`."
+    with tempfile.TemporaryDirectory(prefix="saanphaen-containers-") as name:
+        Path(name).chmod(0o755)
+        store = Containers(Path(name))
+        store.make_base()
+        yield store
+        store.buildah("rm", "--all")
+        store.buildah("rmi", "--all", "--force")

@@ -17,12 +17,14 @@ from pathlib import Path
 
 # Chromium without its own windows and menus: the same engine for pages, which cost a third less of the processor.
 HEADLESS_SHELL = "chromium-headless-shell"
-CHROMIUM_NAMES = (HEADLESS_SHELL, "chromium", "chromium-browser", "google-chrome")
+_ON_MACOS = "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome"
+CHROMIUM_NAMES = (HEADLESS_SHELL, "chromium", "chromium-browser", "google-chrome", _ON_MACOS)
 
 
 def find_chromium() -> str | None:
-    """Return the path of a Chromium on this machine, None where there is none."""
-    return next((path for name in CHROMIUM_NAMES if (path := shutil.which(name))), None)
+    """Return the path of the Chromium that `CHROMIUM` names, or of any on this machine, or None."""
+    names = [named] if (named := os.environ.get("CHROMIUM")) else CHROMIUM_NAMES
+    return next((path for name in names if (path := shutil.which(name))), None)
 
 
 def find_postgres() -> Path | None:
@@ -40,11 +42,18 @@ _PROGRAM_OF = {  # where a package has another name
     "webkit2gtk-driver": "WebKitWebDriver",
     "xvfb": "xvfb-run",
 }
+_PACKAGE_OF = {"pdftotext": "poppler-utils", "pg_dump": "postgresql-client"}  # further programs of these packages
 
 
 def find_program(name: str) -> str | None:
     """Return the path of a program on this machine, None where there is none."""
     return shutil.which(name) or shutil.which(name, path="/usr/sbin:/usr/local/sbin")
+
+
+def install_advice(*names: str) -> str:
+    """Return the command that installs these programs or packages."""
+    package_of = {program: package for package, program in _PROGRAM_OF.items()} | _PACKAGE_OF
+    return f"On Debian, run: sudo apt-get install {' '.join(package_of.get(name, name) for name in names)}"
 
 
 def _is_debian() -> bool:
@@ -66,11 +75,14 @@ def main() -> int:
         environment = {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}
         quiet = {"env": environment, "stdout": subprocess.DEVNULL}
         subprocess.run(["apt-get", "update"], check=False, **quiet)
-        for packages in filter(None, (missing, quicker)):  # apart: one that cannot be had keeps no other one away
+        # Ubuntu's package of Chromium only starts a snap, which most containers cannot run.
+        usable = [package for package in missing if package != "chromium" or _is_debian()]
+        for packages in filter(None, (usable, quicker)):  # apart: one that cannot be had keeps no other one away
             subprocess.run(["apt-get", "install", "-y", "--no-install-recommends", *packages], check=False, **quiet)
         missing = [package for package, find in finders.items() if find() is None]
     if missing:
         print(f"*** NOT INSTALLED, the tests that need them are SKIPPED: {', '.join(missing)} ***", file=sys.stderr)
+        print(install_advice(*missing), file=sys.stderr)
         return 1 if os.environ.get("CI") else 0
     return 0
 

@@ -21,7 +21,12 @@ from engine import open_database, upgrade
 if TYPE_CHECKING:
     from typing import LiteralString
 
-_BINARY_FOLDERS: Final = ("/usr/lib/postgresql/*/bin", "/usr/local/pgsql/bin", "/opt/homebrew/opt/postgresql*/bin")
+_BINARY_FOLDERS: Final = (
+    "/usr/lib/postgresql/*/bin",
+    "/usr/local/pgsql/bin",
+    "/usr/pgsql-*/bin",
+    "/opt/homebrew/opt/postgresql*/bin",
+)
 _database_numbers = count()
 
 

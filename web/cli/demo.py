@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 import gc
 import os
+import secrets
 import shutil
 import signal
 import socket
@@ -24,6 +25,7 @@ if TYPE_CHECKING:
 
 _REPORT_SECONDS: Final = 10.0
 _POLL_SECONDS: Final = 0.1
+_ALL_ADDRESSES: Final = "0.0.0.0"  # noqa: S104 - only with --share
 _LOADING_SUFFIX: Final = ".loading"
 
 
@@ -31,7 +33,8 @@ _LOADING_SUFFIX: Final = ".loading"
 @click.option("--port", type=click.IntRange(0, 65535), help="Port to listen on; 0 picks a free one. [default: 8000]")
 @click.option("--fresh", is_flag=True, help="Delete the demo data and create it again for today.")
 @click.option("--prepare", is_flag=True, help="Only build the snapshot from which a new demo starts in seconds.")
-def command(*, port: int | None, fresh: bool, prepare: bool) -> None:
+@click.option("--share", is_flag=True, help="Listen on the network, behind a random key in the link that is printed.")
+def command(*, port: int | None, fresh: bool, prepare: bool, share: bool) -> None:
     """Serve the product with demo data on this machine, with its worker; Ctrl-C stops both.
 
     The first start fills a database of its own (SAANPHAEN_DATA_DIR/demo.db, unless a database is named by
@@ -42,7 +45,7 @@ def command(*, port: int | None, fresh: bool, prepare: bool) -> None:
     if prepare:
         _build_snapshot(_demo_settings(port or None), fresh=fresh)
         return
-    requested_settings = _demo_settings(port).checked()
+    requested_settings = _demo_settings(port, share=share).checked()
     with _reserve_port(requested_settings.host, requested_settings.port) as listener:
         settings = dataclasses.replace(requested_settings, port=int(listener.getsockname()[1]))
         click.echo("Preparing the demo …", err=True)
@@ -52,7 +55,7 @@ def command(*, port: int | None, fresh: bool, prepare: bool) -> None:
         _run_services(settings, listener)
 
 
-def _demo_settings(port: int | None) -> Settings:
+def _demo_settings(port: int | None, *, share: bool = False) -> Settings:
     """Return the environment's settings in demo mode, ignoring any installation on this machine."""
     from web.cli.context import named_file, read_environment
 
@@ -63,7 +66,13 @@ def _demo_settings(port: int | None) -> Settings:
     if "SAANPHAEN_DATABASE_URL" not in os.environ and not os.environ.get("DATABASE_URL"):
         url = settings.demo_database_url
     return dataclasses.replace(
-        settings, demo=True, units_manage_staff=True, database_url=url, port=settings.port if port is None else port
+        settings,
+        demo=True,
+        demo_key=secrets.token_urlsafe(24) if share else "",
+        units_manage_staff=True,
+        database_url=url,
+        host=_ALL_ADDRESSES if share and "SAANPHAEN_HOST" not in os.environ else settings.host,
+        port=settings.port if port is None else port,
     )
 
 
@@ -232,7 +241,7 @@ def _run_services(settings: Settings, listener: socket.socket) -> None:
                 if is_ready := _is_healthy(settings):
                     # starting it earlier would delay the web server
                     processes.append(demo_processes.start(["worker"], environment))
-                    print_line(f"Saanphaen is ready: {_base_url(settings)} (Ctrl-C stops it)")
+                    _print_links(settings)
                 elif detector.is_stalled(now, demo_processes.cpu_seconds(server)):
                     raise click.ClickException(
                         f"The web server has made no progress for {demo_processes.STALL_SECONDS:.0f} s."
@@ -269,6 +278,8 @@ def _environment(settings: Settings) -> dict[str, str]:
         SETTINGS_FILE_VARIABLE: "",
         "SAANPHAEN_DEMO": "1",
         "SAANPHAEN_UNITS_MANAGE_STAFF": "1",
+        "SAANPHAEN_DEMO_KEY": settings.demo_key,
+        "SAANPHAEN_HOST": settings.host,
         "SAANPHAEN_DATABASE_URL": settings.database_url,
         "SAANPHAEN_PORT": str(settings.port),
         "SAANPHAEN_WORKERS": "1",
@@ -280,9 +291,11 @@ def _environment(settings: Settings) -> dict[str, str]:
 def _is_healthy(settings: Settings) -> bool:
     import http.client
 
-    connection = http.client.HTTPConnection(settings.host, settings.port, timeout=1)
+    from web.simulation.demo.key_guard import KEY_NAME
+
+    connection = http.client.HTTPConnection(_local_host(settings), settings.port, timeout=1)
     try:
-        connection.request("GET", "/healthz")
+        connection.request("GET", "/healthz", headers={"Cookie": f"{KEY_NAME}={settings.demo_key}"})
         return connection.getresponse().status == http.client.OK
     except (OSError, http.client.HTTPException):
         return False
@@ -290,6 +303,25 @@ def _is_healthy(settings: Settings) -> bool:
         connection.close()
 
 
-def _base_url(settings: Settings) -> str:
-    host = f"[{settings.host}]" if ":" in settings.host else settings.host
-    return f"http://{host}:{settings.port}"
+def _print_links(settings: Settings) -> None:
+    """Print the demo's link, and for a shared demo those that other devices can use."""
+    import psutil
+
+    from web.simulation.demo.key_guard import KEY_NAME
+
+    key = f"/?{KEY_NAME}={settings.demo_key}" if settings.demo_key else ""
+    host = _local_host(settings)
+    host = f"[{host}]" if ":" in host else host
+    print_line(f"Saanphaen is ready: http://{host}:{settings.port}{key} (Ctrl-C stops it)")
+    if not key:
+        return
+    interfaces = psutil.net_if_addrs().values() if settings.host == _ALL_ADDRESSES else ()
+    addresses = [one.address for interface in interfaces for one in interface if one.family == socket.AF_INET]
+    sites = [f"http://{address}:{settings.port}" for address in addresses if not address.startswith("127.")]
+    for site in [settings.site_url.rstrip("/")] if settings.site_url else sites:
+        print_line(f"On another device: {site}{key}")
+    print_line("Everybody who has the link can act as any demo user, including the administrators.")
+
+
+def _local_host(settings: Settings) -> str:
+    return {_ALL_ADDRESSES: "127.0.0.1", "::": "::1"}.get(settings.host, settings.host)

@@ -10,13 +10,14 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from engine import SYSTEM
-from tests.support.pages.browser import ARGUMENTS, CHROMIUM, open_editor, served, sign_in
+from tests.support.pages.browser import ARGUMENTS, open_editor, served, sign_in
 from tests.support.pages.thai_marks import clipped_pixel_rows
 from tests.support.participation.opinion_pages import DESK
 from tests.support.participation.opinions import enter_opinions, open_hearing
 from tests.support.plans.drafting import CYCLE, LAMPANG, open_drafting
 from tests.support.plans.writing import WRITERS
 from tests.support.product import Product
+from tests.support.system_packages import find_chromium
 from workflows.processes.definitions import bundle
 
 pytestmark = pytest.mark.browser
@@ -72,7 +73,7 @@ def scaled_desk(chromium: Browser) -> Iterator[Page]:
     """A page on a screen of 125 %, as Windows has it: laid out in the screen's pixels, not enlarged afterwards."""
     # The window is tall because a field that is half scrolled out of the editor's panel would count as cut off.
     arguments = [*ARGUMENTS, "--force-device-scale-factor=1.25", "--window-size=1280,2000"]
-    with closing(chromium.browser_type.launch(executable_path=CHROMIUM, args=arguments)) as browser:
+    with closing(chromium.browser_type.launch(executable_path=find_chromium(), args=arguments)) as browser:
         yield browser.new_page(no_viewport=True, locale="th-TH", reduced_motion="reduce")
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import datetime as dt
 import os
 import re
-import shutil
 import threading
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
@@ -13,13 +12,13 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-import pytest
 from flask import Flask
 from lxml import html
-from playwright.sync_api import Browser, Locator, Page, Playwright
+from playwright.sync_api import Browser, Locator, Page, sync_playwright
 from werkzeug.serving import make_server
 
 from engine import SYSTEM
+from tests.support.environment.programs import skip_without
 from tests.support.speedups.sampling import IN_FULL
 from tests.support.system_packages import find_chromium
 
@@ -30,7 +29,6 @@ if TYPE_CHECKING:
 
     from tests.support.web import Office
 
-CHROMIUM = os.environ.get("CHROMIUM") or find_chromium() or "/usr/bin/chromium"
 ARGUMENTS = [
     "--no-sandbox",
     "--disable-gpu",
@@ -53,13 +51,14 @@ ACCESSIBILITY_SCRIPT = Path(__file__).with_name("accessibility.js").read_text("u
 RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"]
 
 
-def launch(playwright: Playwright) -> Browser:
-    """Start Chromium; without it the test is skipped, in CI it fails."""
-    if not shutil.which(CHROMIUM):
-        if os.environ.get("CI") == "true":
-            pytest.fail(f"Expected Chromium at {CHROMIUM}, but there is none; CI must not skip.")
-        pytest.skip(f"no Chromium at {CHROMIUM}")
-    return playwright.chromium.launch(executable_path=CHROMIUM, args=ARGUMENTS)
+@contextmanager
+def running_chromium() -> Iterator[Browser]:
+    """Run Chromium, or skip the test. It is looked for first, because Playwright's driver needs its libraries too."""
+    path = find_chromium() or skip_without("chromium")
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=path, args=ARGUMENTS)
+        yield browser
+        browser.close()
 
 
 @dataclass

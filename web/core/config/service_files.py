@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import re
+import shutil
 import sys
 import zlib
 from pathlib import Path
@@ -79,11 +80,11 @@ def runs_only_workers(own_file: Path | None) -> bool:
 
 def cron_start_command() -> str:
     """Return the command that starts cron, and first installs it if necessary."""
-    return (
-        START_CRON_COMMAND
-        if CRON_INIT_SCRIPT.exists()
-        else f"apt-get install --yes cron logrotate && {START_CRON_COMMAND}"
-    )
+    if CRON_INIT_SCRIPT.exists():
+        return START_CRON_COMMAND
+    if shutil.which("dnf") and not shutil.which("apt-get"):
+        return "dnf install --assumeyes cronie logrotate && crond"
+    return f"apt-get install --yes cron logrotate && {START_CRON_COMMAND}"
 
 
 def _text_of(file: Path) -> str:

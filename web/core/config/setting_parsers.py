@@ -272,6 +272,7 @@ SETTING_PARSERS: dict[str, Callable[[str], object]] = {
     "push_key": _optional_path,
     "push_hosts": _hosts,
     "metrics_token": _secret,
+    "demo_key": _secret,
     "audit_key": _optional_path,
     "office_key": _optional_path,
     "timestamp_url": _timestamp_url,

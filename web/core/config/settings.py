@@ -85,9 +85,13 @@ class Settings:
     api_rate_limit: int = 12_000
     """The maximum number of API requests a minute, per service account and web process."""
     demo: bool = False
-    """`1` enables demo mode, which lists the demo users on the sign-in page. It works only on a loopback address. It
-    also makes `demo.db` in the data folder the default database. As an environment variable, it makes commands ignore
-    `/etc/saanphaen/environment`. The server and the worker refuse a database that the demo did not create."""
+    """`1` enables demo mode, which lists the demo users on the sign-in page. Without a demo key, it works only on a
+    loopback address. It also makes `demo.db` in the data folder the default database. As an environment variable, it
+    makes commands ignore `/etc/saanphaen/environment`. The server and the worker refuse a database that the demo did
+    not create."""
+    demo_key: str = field(default="", repr=False)
+    """The key that guards a [shared demo](docs/simulation/demo.md#share-the-demo). `saanphaen demo --share` makes a new
+    one at each start, so do not set it."""
 
     # --- Sign-in and permissions
     session_idle: timedelta = timedelta(minutes=90)
@@ -285,8 +289,11 @@ class Settings:
         Raises:
             SettingsError: The settings do not fit together.
         """
-        if self.demo and not _is_loopback(self.host):
-            raise SettingsError(f"SAANPHAEN_HOST: expected a loopback address in demo mode, but found {self.host!r}")
+        if self.demo and not self.demo_key and not _is_loopback(self.host):
+            raise SettingsError(
+                f"SAANPHAEN_HOST: expected a loopback address in demo mode, but found {self.host!r};"
+                " `saanphaen demo --share` opens the demo to the network"
+            )
         if self.smtp_url and not self.mail_from:
             raise SettingsError("SAANPHAEN_MAIL_FROM: expected the sender's address, since SAANPHAEN_SMTP_URL is set")
         if self.audit_mail_to and not self.smtp_url:

@@ -16,14 +16,14 @@ from tests.scale import programs
 from tests.soak.harness.site import free_port
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
+from tests.support.environment.programs import program
 from web.benchmarks.throwaway_postgres import Postgres
 
 
 @pytest.fixture
 def pooled(postgres: Postgres) -> Iterator[str]:
     """An empty database behind a pool of two connections."""
-    if "pgbouncer" in programs.missing():
-        pytest.skip("no pgbouncer on this machine")
+    program("pgbouncer")
     url = postgres.create_empty()
     with tempfile.TemporaryDirectory() as folder:
         Path(folder).chmod(0o755)  # pgbouncer runs as another user

@@ -12,6 +12,7 @@ from pypdf import PdfReader
 from pypdfium2 import PdfDocument
 
 from tests.support.files.pdf_text import text_in
+from tests.support.system_packages import install_advice
 from workflows.plans.documents.rendering import searchable_text
 from workflows.plans.documents.rendering.pdf import render_builtin_template
 
@@ -42,7 +43,7 @@ def typeset(template=TEMPLATE):
 
 def poppler(pdf):
     if not shutil.which("pdftotext"):
-        pytest.skip("poppler's pdftotext is not installed")
+        pytest.skip(f"pdftotext is not installed. {install_advice('pdftotext')}")
     return subprocess.run(["pdftotext", "-", "-"], input=pdf, capture_output=True, check=True).stdout.decode()
 
 

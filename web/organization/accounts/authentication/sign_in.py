@@ -405,9 +405,10 @@ def _sign_in_page(problem: str = "", next_url: str = "") -> str:
 
 
 def is_demo_visitor() -> bool:
-    """Return whether one-click sign-in is allowed, which requires demo mode and a browser on the local machine."""
-    if not composition().settings.demo:
-        return False
+    """Return whether one-click sign-in is allowed, which requires demo mode, and its key or a local browser."""
+    settings = composition().settings
+    if not settings.demo or settings.demo_key:  # No request reaches a shared demo without its key.
+        return settings.demo
     try:
         return ipaddress.ip_address(request.remote_addr or "").is_loopback
     except ValueError:
