@@ -22,6 +22,7 @@ from engine.store.prepared import Prepared
 
 POSTPONED_PAYLOAD: Final = {"postponed": True}
 """Marks the job of a token that was parked for the worker, and not because it failed."""
+POSTPONED_TEXT: Final = codec.dumps(POSTPONED_PAYLOAD).decode()
 _JOB: Final = JobRow.__table__.c
 _INSERT: Final = Prepared(insert(JobRow).returning(_JOB.id))
 _INSERT_MANY: Final = Prepared(insert(JobRow))

@@ -17,6 +17,7 @@ from engine.bpmn.model import Element, Process
 from engine.events import InstanceRepaired
 from engine.execution import stepper
 from engine.execution.event_fields import instance_event_fields
+from engine.execution.jobs import POSTPONED_TEXT
 from engine.execution.open_rows import OpenRows
 from engine.execution.open_waits import fires_at_task_due_date
 from engine.execution.rows import Columns, task_view
@@ -27,7 +28,7 @@ from engine.migration.plan import Obstacle, ObstacleCode, TimeMove
 from engine.migration.rows import load_entry_times
 from engine.repair.plan import RepairPlan, RepairRefused, RepairStep, RepairVerdict, Waiting
 from engine.repair.process import PreviousTiming, Refused, RepairedProcess, RepairTimings
-from engine.states import InstanceState, JobKind, TaskState
+from engine.states import InstanceState, JobKind, JobState, TaskState
 from engine.store import HistoryRow, TaskRow
 from engine.views import Token
 
@@ -94,6 +95,7 @@ def apply_repair(
         assert isinstance(process, RepairedProcess)
         repaired.append(process)
         process.repair(steps, times, frozenset(visited))
+        _refuse_interrupting(process, before)
 
     instance.task_cancel_reason = reason
     try:
@@ -256,6 +258,14 @@ def _time_moves(process: RepairedProcess, after: OpenRows) -> Iterator[TimeMove]
     for wait, choice, earlier in process.instance.applied_choices:
         if wait.id in due and not earlier.followed_task_id:
             yield TimeMove.seen_at(process.instance.context.now, wait.element_id, choice, earlier.due_at, due[wait.id])
+
+
+def _refuse_interrupting(process: RepairedProcess, before: OpenRows) -> None:
+    """Refuse a repair that ends a postponed step, whose work would stay half done. A failed one may be given up."""
+    running = {*process.instance.parked, *(token.id for token in process.instance.work if token.alive)}
+    for job in before.jobs:
+        if job["payload"] == POSTPONED_TEXT and job["state"] != JobState.FAILED and job["wait_id"] not in running:
+            raise Refused(Obstacle(ObstacleCode.NOT_AT_REST))
 
 
 def _audit_details(

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
+from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
 from sqlalchemy import and_, bindparam, func, select, update
 
-from engine import codec
 from engine.errors import InstanceNotFound, JobNotFound
 from engine.execution.external_work import current_job_views
-from engine.execution.jobs import POSTPONED_PAYLOAD, read_payload, take_job
+from engine.execution.jobs import POSTPONED_TEXT, read_payload, take_job
 from engine.execution.rows import Columns, job_view
 from engine.execution.run_locks import lock_instance, lock_instance_or_skip
 from engine.services.authority import check_permission
@@ -48,6 +48,14 @@ class Outcome(StrEnum):
     DONE = "done"
     GONE = "gone"  # The job is already done, cancelled or on hold.
     BUSY = "busy"  # Another transaction has locked the job's instance, so try again later.
+
+
+@dataclass(frozen=True, slots=True)
+class PostponedJob:
+    """The job of a postponed step. It is stopped if its instance is suspended or its attempts have run out."""
+
+    id: int
+    is_stopped: bool
 
 
 class Jobs(JobLeases):
@@ -99,15 +107,13 @@ class Jobs(JobLeases):
         statement = select(func.count()).select_from(JobRow.__table__).where(DUE, _JOB.due_at <= self._tx.now)
         return self._tx.connection.execute(statement).scalar_one()
 
-    def count_postponed(self, instance_id: str) -> int:
-        """Return how many steps of an instance wait for the worker, after `CallAgain` or beyond `repeated_sends`."""
-        conditions = (
-            OPEN,
-            _JOB.instance_id == parse_id(instance_id, InstanceNotFound),
-            _JOB.payload == codec.dumps(POSTPONED_PAYLOAD).decode(),
-        )
-        statement = select(func.count()).select_from(JobRow.__table__).where(*conditions)
-        return self._tx.connection.execute(statement).scalar_one()
+    def postponed(self, instance_id: str | None = None) -> list[PostponedJob]:
+        """List the steps that wait for the worker, after `CallAgain` or beyond `repeated_sends`."""
+        statement = select(_JOB.id, _JOB.state, _JOB.held).where(OPEN, _JOB.payload == POSTPONED_TEXT)
+        if instance_id is not None:
+            statement = statement.where(_JOB.instance_id == parse_id(instance_id, InstanceNotFound))
+        rows = self._tx.connection.execute(statement)
+        return [PostponedJob(row.id, is_stopped=row.held or row.state == JobState.FAILED) for row in rows]
 
     def due(self, count: int) -> list[int]:
         """Return the IDs of up to `count` internal jobs that are due, earliest first."""

@@ -220,7 +220,10 @@ class DecisionOnItsWay(DomainError):
 
     code = "decision_on_its_way"
     status = HTTPStatus.CONFLICT
-    user_message = N_("A national decision is still being delivered to the plans. Try again in a minute.")
+    user_message = N_(
+        "A national decision is still being delivered to the plans. Try again in a few minutes, and tell an "
+        "administrator if this lasts."
+    )
 
 
 class ProofRequired(DomainError):

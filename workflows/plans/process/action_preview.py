@@ -153,7 +153,8 @@ def already_due_jobs(uow: UnitOfWork) -> frozenset[int]:
 def run_follow_up_jobs(uow: UnitOfWork, *, skipped_jobs: frozenset[int]) -> None:
     """Run, in a trial run, the jobs that would follow an action at once in their own transactions.
 
-    These are messages, signals and expired timers. The jobs in `skipped_jobs` are not run.
+    These are messages, signals and expired timers. The jobs in `skipped_jobs` are not run, and neither are postponed
+    steps, which exist to keep one transaction from locking many plans.
     """
     seen = set(skipped_jobs)
     for _ in range(_MAX_JOBS):
@@ -161,7 +162,8 @@ def run_follow_up_jobs(uow: UnitOfWork, *, skipped_jobs: frozenset[int]) -> None
         if not waiting:
             return
         seen.add(waiting[0])
-        uow.jobs.run(waiting[0])
+        if waiting[0] not in {job.id for job in uow.jobs.postponed()}:
+            uow.jobs.run(waiting[0])
 
 
 def _task_effects(events: Sequence[engine.events.Event], actor: Actor) -> Iterator[Effect]:

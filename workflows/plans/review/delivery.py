@@ -38,8 +38,12 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class DeliveryProgress:
-    """How many plans have a task's decision. Both are None while the worker sends messages or another decision."""
+    """How many plans have a task's decision. The numbers are None while the worker sends messages or another decision.
 
+    A delivery is stopped while the review is paused, or after it has failed and become an incident.
+    """
+
+    is_stopped: bool
     delivered: int | None = None
     total: int | None = None
 
@@ -59,6 +63,10 @@ def deliver(
     keys = [text(row, "plan_key") for row in agenda]
     digest = hashlib.sha256(json.dumps([cycle.id, body, meeting], sort_keys=True, default=str).encode()).hexdigest()
     stored = session.get(Delivery, digest)
+    if stored is not None and context.after is not None:  # A repair gave up that delivery, and the body decided again.
+        session.delete(stored)
+        session.flush()
+        stored = None
     delivery = stored or _new_delivery(context, body, keys, digest)
 
     def record(row: Mapping[str, object]) -> tuple[Document, Decision]:
@@ -88,10 +96,13 @@ def deliver(
 
 def delivery_progress(read: UnitOfWork, task: Task) -> DeliveryProgress | None:
     """Return how far the worker is if it is delivering a decision in a task's review, and otherwise None."""
-    if task.process_id != NATIONAL_REVIEW_PROCESS or not read.jobs.count_postponed(task.instance_id):
+    jobs = read.jobs.postponed(task.instance_id) if task.process_id == NATIONAL_REVIEW_PROCESS else []
+    if not jobs:
         return None
-    delivery = read.session.scalar(select(Delivery).where(Delivery.task_id == task.id))
-    return DeliveryProgress(delivery.delivered, len(delivery.plans.split())) if delivery else DeliveryProgress()
+    is_stopped = any(job.is_stopped for job in jobs)
+    if delivery := read.session.scalar(select(Delivery).where(Delivery.task_id == task.id)):
+        return DeliveryProgress(is_stopped, delivery.delivered, len(delivery.plans.split()))
+    return DeliveryProgress(is_stopped)
 
 
 def _new_delivery(context: HandlerContext, body: DecisionBody, keys: list[str], digest: str) -> Delivery:

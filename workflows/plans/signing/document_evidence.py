@@ -131,7 +131,7 @@ def _awaits_delivery(uow: UnitOfWork, document: Document) -> bool:
         return False
     return any(
         document.plan_key in delivery.plans.split()[delivery.delivered :]
-        and uow.jobs.count_postponed(str(delivery.instance_id))
+        and uow.jobs.postponed(str(delivery.instance_id))
         for delivery in uow.session.scalars(select(Delivery).where(Delivery.plans.contains(document.plan_key)))
     )
 

@@ -5,14 +5,14 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import text
 
-from engine import CallAgain
+from engine import CallAgain, RepairAct, RepairPlan, RepairRefused, RepairStep
 from tests.support.engine.bpmn import process
 from tests.support.engine.soundness import check_invariants
 
 
 def postponed(driver, run):
     with driver.engine.reading() as read:
-        return read.jobs.count_postponed(run.id)
+        return len(read.jobs.postponed(run.id))
 
 
 @pytest.mark.both_databases
@@ -41,6 +41,13 @@ def test_each_part_of_a_handlers_work_is_kept_once_despite_a_failure_and_a_resta
     run = driver.start("p")
     driver.complete("beside", {}, "ann")
     assert (parts(), postponed(driver, run), driver.open(run)) == ([0], 1, [])
+
+    with driver.engine.reading() as read:
+        (token,) = (token.id for token in read.instances.tokens(run.id) if token.element_id == "long")
+    for step in (RepairStep(RepairAct.MOVE, (token,), "after"), RepairStep(RepairAct.SKIP, (token,))):
+        with pytest.raises(RepairRefused) as refusal, driver.engine.unit_of_work() as uow:
+            uow.repairs.carry_out(RepairPlan(run.id, (step,)), reason="It takes long.")
+        assert [obstacle.code for obstacle in refusal.value.verdict.obstacles] == ["not_at_rest"]
 
     driver.engine.run_due()
     assert (parts(), postponed(driver, run)) == ([0, 1], 1)

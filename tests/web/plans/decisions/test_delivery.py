@@ -56,6 +56,9 @@ def test_each_plan_gets_the_decision_as_the_meeting_made_it_and_the_next_body_wa
     work_once(bodies, task)
     assert "แจ้งมติแล้ว 1 จาก 2 แผน" in bodies.page(task).text
     assert agenda(bodies, "policy_resolution") == []
+    with bodies.engine.trying() as uow:
+        uow.instances.suspend(task.instance_id, reason="พักไว้")
+        assert delivery.delivery_progress(uow, task) == delivery.DeliveryProgress(is_stopped=True, delivered=1, total=2)
 
     bodies.engine.run_due()
     assert recorded(bodies, task) == [(outcome, True, decider, decided_at) for outcome in ("agree", "return")]
