@@ -88,7 +88,7 @@ def pytest_terminal_summary(terminalreporter):
 def containers():
     """A store of containers with a minimal Debian 13 in it."""
     assert os.geteuid() == 0, "buildah and debootstrap need root here: run `sudo make test-platforms`."
-    with tempfile.TemporaryDirectory(prefix="saanphaen-containers-") as name:
+    with tempfile.TemporaryDirectory(prefix="saanphaen-containers-", dir="/var/tmp") as name:
         Path(name).chmod(0o755)
         store = Containers(Path(name))
         store.make_base()

@@ -25,7 +25,7 @@ class Containers:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self._command = [program("buildah"), "--root", str(folder / "storage"), "--runroot", str(folder / "run")]
-        self._command += ["--storage-driver", os.environ.get("STORAGE_DRIVER", "vfs")]
+        self._command += ["--storage-driver", os.environ.get("STORAGE_DRIVER", "overlay")]
         self._environment = {"PATH": os.environ["PATH"], "BUILDAH_ISOLATION": "chroot", "TMPDIR": str(folder)}
 
     def buildah(self, *arguments: str | Path) -> str:

@@ -8,6 +8,7 @@ import json
 import re
 import shutil
 import socket
+import time
 from contextlib import ExitStack
 from http import HTTPStatus
 
@@ -33,6 +34,13 @@ def image(containers):
     return json.loads(containers.buildah("inspect", "--type", "image", IMAGE))["OCIv1"]["config"]
 
 
+def new_container(containers):
+    """Create a container without the image's own volume, which buildah would sometimes mount instead of ours."""
+    name = containers.create(IMAGE)
+    containers.buildah("config", "--volume", "/var/lib/saanphaen-", name)
+    return name
+
+
 def volume(containers, name):
     folder = containers.folder / f"volume-{name}"
     folder.mkdir(exist_ok=True)
@@ -46,7 +54,7 @@ def test_the_default_is_a_shared_demo_that_keeps_its_data_in_one_volume(containe
     data = volume(containers, "demo")
     options = ["--volume", f"{data}:{mount}", "--env", f"SAANPHAEN_PORT={port}"]
 
-    with containers.running(containers.create(IMAGE), image["Entrypoint"] + image["Cmd"], *options) as log:
+    with containers.running(new_container(containers), image["Entrypoint"] + image["Cmd"], *options) as log:
         wait_for(lambda: re.search("Everybody who has the link|Error", log.read_text()), "the demo")
         link = re.search(r"is ready: http://127.0.0.1:\d+(\S+)", log.read_text())
         assert link, log.read_text()
@@ -67,20 +75,24 @@ class Compose:
         self.port = free_port()
         self.database_port = free_port()
         self._entrypoint = image["Entrypoint"]
-        self._container = containers.create(IMAGE)
 
     def run(self, service, *arguments):
-        return self.containers.run(self._container, self._command(service, arguments), *self._options(service))
+        return self.containers.run(
+            new_container(self.containers), self._command(service, arguments), *self._options(service)
+        )
 
     def up(self, service):
-        return self.containers.running(self._container, self._command(service, ()), *self._options(service))
+        return self.containers.running(
+            new_container(self.containers), self._command(service, ()), *self._options(service)
+        )
 
     def is_healthy(self, service):
         kind, *words = self._local(SERVICES[service]["healthcheck"]["test"])
         try:
             command = words if kind == "CMD" else ["sh", "-c", *words]
-            self.containers.run(self._container, command, *self._options(service))
+            self.containers.run(new_container(self.containers), command, *self._options(service))
         except AssertionError:
+            time.sleep(2)
             return False
         return True
 
@@ -151,7 +163,7 @@ def test_the_services_make_a_healthy_installation_that_can_be_upgraded(container
             assert not compose.is_healthy("backups")
             for service in ("web", "worker", "backups"):
                 log = services.enter_context(compose.up(service))
-                wait_for(lambda service=service: compose.is_healthy(service), f"{service}, which logs to {log}")
+                wait_for(lambda service=service: compose.is_healthy(service), f"{service}, which logs to {log}", 120)
             link = re.search(r"http://[^/]+(/\S+)$", created)[1]
             assert Browser(compose.port, "", keep_alive=False).get(link).status < HTTPStatus.BAD_REQUEST
             print(compose.run("web", "doctor"))

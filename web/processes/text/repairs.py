@@ -38,6 +38,7 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.UNKNOWN_ELEMENT: _l("Choose the step where it continues."),
     ObstacleCode.NOT_RUNNING: _l("The case has ended."),
     ObstacleCode.SUSPENDED: _l("The case is paused: resume it first."),
+    ObstacleCode.NOT_AT_REST: _l("It is in the middle of a step. Try again in a moment."),
     ObstacleCode.MOVED_ON: _l("The case has moved to another step since you viewed it."),
     ObstacleCode.NO_SUCH_STATE: _l(
         "This state is invalid: at “%(step)s”, a path would wait forever or a step would run twice. Include all "
