@@ -23,7 +23,7 @@ COPY --from=build /opt/saanphaen /opt/saanphaen
 RUN ln -s /opt/saanphaen/bin/saanphaen /usr/local/bin/saanphaen \
  && useradd --uid 10001 --user-group --home-dir /var/lib/saanphaen saanphaen \
  && install --directory --owner saanphaen --group saanphaen /var/lib/saanphaen /var/backups/saanphaen /run/saanphaen
-ENV LANG=C.UTF-8 TZ=ICT-7 PYTHONUNBUFFERED=1 SAANPHAEN_DATA_DIR=/var/lib/saanphaen/data
+ENV container=saanphaen LANG=C.UTF-8 TZ=ICT-7 PYTHONUNBUFFERED=1 SAANPHAEN_DATA_DIR=/var/lib/saanphaen/data
 USER 10001:10001
 WORKDIR /var/lib/saanphaen
 VOLUME /var/lib/saanphaen

@@ -78,19 +78,19 @@ class Compose:
 
     def run(self, service, *arguments):
         return self.containers.run(
-            new_container(self.containers), self._command(service, arguments), *self._options(service)
+            new_container(self.containers), self._command(service, arguments), *self.options(service)
         )
 
     def up(self, service):
         return self.containers.running(
-            new_container(self.containers), self._command(service, ()), *self._options(service)
+            new_container(self.containers), self._command(service, ()), *self.options(service)
         )
 
     def is_healthy(self, service):
         kind, *words = self._local(SERVICES[service]["healthcheck"]["test"])
         try:
             command = words if kind == "CMD" else ["sh", "-c", *words]
-            self.containers.run(new_container(self.containers), command, *self._options(service))
+            self.containers.run(new_container(self.containers), command, *self.options(service))
         except AssertionError:
             time.sleep(2)
             return False
@@ -113,7 +113,7 @@ class Compose:
             words = [word.replace(name, place) for word in words]
         return words
 
-    def _options(self, service):
+    def options(self, service):
         definition = SERVICES[service]
         mounts = (mount.split(":", 1) for mount in definition["volumes"])
         environment = {**definition.get("environment", {}), "SAANPHAEN_PORT": self.port}
@@ -158,7 +158,6 @@ def test_the_services_make_a_healthy_installation_that_can_be_upgraded(container
         stack.enter_context(running_database(compose))
         wait_for(lambda: listens(compose.database_port), "the database")
         created = compose.run("init", "--yes", "--admin-name", "นายสมมติ ใจดี", "--admin-email", "somchai@example.go.th")
-        print(created)
         with ExitStack() as services:
             assert not compose.is_healthy("backups")
             for service in ("web", "worker", "backups"):
@@ -166,7 +165,11 @@ def test_the_services_make_a_healthy_installation_that_can_be_upgraded(container
                 wait_for(lambda service=service: compose.is_healthy(service), f"{service}, which logs to {log}", 120)
             link = re.search(r"http://[^/]+(/\S+)$", created)[1]
             assert Browser(compose.port, "", keep_alive=False).get(link).status < HTTPStatus.BAD_REQUEST
-            print(compose.run("web", "doctor"))
+            report = compose.containers.run(
+                new_container(containers), ["sh", "-c", "saanphaen doctor; echo status $?"], *compose.options("web")
+            )
+            assert report.endswith("status 3"), "a new installation has warnings, but no problems"
+            assert set(re.findall(r"^! (\w+)", report, re.MULTILINE)) <= {"calendar", "backups", "site_url"}, report
         for step in (("db", "upgrade"), ("audit", "verify"), ("deploy",)):
             compose.run("web", *step)
 

@@ -28,7 +28,7 @@ from web.cli.doctor import (
 from web.cli.doctor.findings import DoctorFinding, failing
 from web.cli.doctor.nginx import nginx_logs
 from web.cli.doctor.permissions import certificates
-from web.core.config.service_files import installation_command
+from web.core.config.service_files import installation_command, runs_in_image
 from web.core.config.settings import Settings
 from web.core.config.settings_file import SettingsFile
 from web.core.config.system_user import effective_user_name, unreadable_program
@@ -90,7 +90,9 @@ def _run_checks(settings: Settings, file: SettingsFile | None) -> Iterator[Docto
     if settings.line_token:
         checks.append(partial(line.line, settings))
     if file is not None:
-        checks += [partial(machine.settings_file, file), partial(nightly_jobs.nightly, settings)]
+        checks.append(partial(machine.settings_file, file))
+        if not runs_in_image():
+            checks.append(partial(nightly_jobs.nightly, settings))
     for check in checks:
         try:
             yield check()

@@ -56,7 +56,7 @@ def find_job_schedule(job: str, now: dt.datetime, *, own_file: Path | None) -> J
 
 def next_backup(folder: Path | None, now: dt.datetime, *, own_file: Path | None) -> JobSchedule | None:
     """Return the backup's schedule, or None if another machine makes backups or no folder is set."""
-    if folder is None or service_files.runs_only_workers(own_file):
+    if folder is None or service_files.runs_in_image() or service_files.runs_only_workers(own_file):
         return None
     schedule = find_job_schedule(BACKUP, now, own_file=own_file)
     # On a shared disk, another machine may make the backups. Their age shows whether it does.

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import shutil
 import sys
@@ -76,6 +77,11 @@ def runs_only_workers(own_file: Path | None) -> bool:
         enabled = {path.stem.partition("@")[0] for path in UNITS.glob("*.wants/saanphaen-*")}
         return "saanphaen-worker" in enabled and "saanphaen-web" not in enabled
     return set(_SERVICE_COMMAND.findall("\n".join(cron_lines(own_file)))) == {"worker"}
+
+
+def runs_in_image() -> bool:
+    """Return whether this is Saanphaen's own container image, whose daily jobs are started outside this container."""
+    return os.environ.get("container") == "saanphaen"  # noqa: SIM112 - the usual name is in lower case
 
 
 def cron_start_command() -> str:
