@@ -170,6 +170,8 @@ def _give_back(folder: Path) -> None:
     assert alone.begin().exit_code == 0
     places_of_it = [alone.settings, alone.settings.with_name("anchors.pem"), alone.data, alone.data / "saanphaen.db"]
     (alone.data / "files").mkdir()
+    for name in ("file-store", "address-log"):
+        (alone.data / name).mkdir()
     assert {path.owner() for path in places_of_it} == {"root"}  # as after a copy
 
     answer = alone.begin("--account", "nobody")
