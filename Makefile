@@ -79,7 +79,7 @@ run: ## set up and serve the product with demo data and its worker on http://127
 
 # The demo does not wait for `prebuilt`, and needs no snapshot once it has its data.
 demo: $(VENV)/.command assets bytecode catalogues $(if $(wildcard $(or $(SAANPHAEN_DATA_DIR),var)/demo.db)$(SAANPHAEN_DATABASE_URL)$(DATABASE_URL),,snapshot)
-	$(BIN)/saanphaen demo --port $(PORT) $(if $(SHARE),--share)
+	$(BIN)/saanphaen demo --port $(PORT) $(if $(filter 1,$(SHARE)),--share)
 
 # The installation's folders, and a Python that the service account can read.
 PREFIX ?= /opt/saanphaen

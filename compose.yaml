@@ -9,6 +9,7 @@ x-saanphaen: &saanphaen
   environment:
     SAANPHAEN_SETTINGS: /var/lib/saanphaen/environment
     SAANPHAEN_HOST: 0.0.0.0
+    SAANPHAEN_PORT: 8000
     SAANPHAEN_BACKUP_DIR: /var/backups/saanphaen
   volumes:
     - data:/var/lib/saanphaen
@@ -19,7 +20,7 @@ x-saanphaen: &saanphaen
       condition: service_healthy
 
 services:
-  # Generates the database's password once.
+  # Generates the database's password once. A restore uses this service to fill the volumes before the database starts.
   password:
     image: localhost/saanphaen
     pull_policy: never
@@ -28,6 +29,8 @@ services:
       dockerfile: Containerfile
     entrypoint: [sh, -c, "test -s /run/saanphaen/password || saanphaen secret >/run/saanphaen/password"]
     volumes:
+      - data:/var/lib/saanphaen
+      - backups:/var/backups/saanphaen
       - password:/run/saanphaen
 
   database:

@@ -81,6 +81,10 @@ class Compose:
             new_container(self.containers), self._command(service, arguments), *self.options(service)
         )
 
+    def shell(self, service, script):
+        copy = f"--volume={volume(self.containers, 'copy')}:/copy"
+        return self.containers.run(new_container(self.containers), ["sh", "-c", script], *self.options(service), copy)
+
     def up(self, service):
         return self.containers.running(
             new_container(self.containers), self._command(service, ()), *self.options(service)
@@ -147,7 +151,7 @@ def listens(port):
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-def test_the_services_make_a_healthy_installation_that_can_be_upgraded(containers, image):
+def test_the_services_make_a_healthy_installation_that_can_be_upgraded_and_restored(containers, image):
     compose = Compose(containers, image)
     compose.run("password")
     password = (volume(containers, "password") / "password").read_text()
@@ -165,12 +169,23 @@ def test_the_services_make_a_healthy_installation_that_can_be_upgraded(container
                 wait_for(lambda service=service: compose.is_healthy(service), f"{service}, which logs to {log}", 120)
             link = re.search(r"http://[^/]+(/\S+)$", created)[1]
             assert Browser(compose.port, "", keep_alive=False).get(link).status < HTTPStatus.BAD_REQUEST
-            report = compose.containers.run(
-                new_container(containers), ["sh", "-c", "saanphaen doctor; echo status $?"], *compose.options("web")
-            )
+            report = compose.shell("web", "saanphaen doctor; echo status $?")
             assert report.endswith("status 3"), "a new installation has warnings, but no problems"
             assert set(re.findall(r"^! (\w+)", report, re.MULTILINE)) <= {"calendar", "backups", "site_url"}, report
         for step in (("db", "upgrade"), ("audit", "verify"), ("deploy",)):
             compose.run("web", *step)
+
+    folders = "var/lib/saanphaen run/saanphaen var/backups/saanphaen"
+    compose.shell("web", f"tar --create -C / --exclude=var/lib/saanphaen/data/files {folders} >/copy/all.tar")
+    for name in ("data", "backups", "password"):
+        shutil.rmtree(volume(containers, name))
+    compose.shell("password", "tar --extract -C / </copy/all.tar")
+    compose.run("password")
+    with running_database(compose):
+        wait_for(lambda: listens(compose.database_port), "the new database")
+        (backup,) = volume(containers, "backups").glob("*.backup")
+        compose.run("web", "restore", f"/var/backups/saanphaen/{backup.name}")
+        compose.run("web", "audit", "verify")
+        assert "somchai" in compose.run("web", "users", "list")
 
     assert {path.stat().st_uid for path in volume(containers, "data").rglob("*")} == {USER}

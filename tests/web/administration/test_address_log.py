@@ -17,7 +17,7 @@ from web.core.config.settings import Settings
 from workflows.core.files.store import DirectoryStore
 
 CITIZEN = {"X-Forwarded-For": "203.0.113.7", "Referer": "https://example.org/SECRET"}
-NOT_KEPT = "เราไม่เก็บหมายเลข IP ของท่าน"
+NOT_KEPT = "เราไม่บันทึกหมายเลข IP ของท่าน"
 
 
 def logged_text(data_dir):

@@ -34,6 +34,7 @@ class StoreUpdate:
     held: frozenset[str]  # the files in the store, except those that were found damaged
     copied: int
     altered: tuple[str, ...]  # the files that were found damaged in the data folder
+    lost: tuple[str, ...]  # the files that are damaged in the store and have left the data folder
 
     @property
     def lacks_source(self) -> bool:
@@ -47,6 +48,7 @@ class FileStore:
     def __init__(self, backup_dir: Path) -> None:
         self.files = UploadFolder(backup_dir / FOLDER_NAME)
         self._unused_list = self.files.root / "unused.json"
+        self._damaged_list = self.files.root / "damaged.txt"  # files that are read again every night
         self._update_marker = self.files.root / "updated"
 
     def last_update(self) -> dt.datetime | None:
@@ -69,7 +71,8 @@ class FileStore:
         Args:
             source: The installation's uploads.
             report_progress: Receives progress reports.
-            check_day: Also read this day's share of the files in both places, and replace damaged copies in the store.
+            check_day: Also read this day's share of the files in both places, and those that were found damaged before.
+                Damaged copies in the store are replaced.
             wait: Wait for another update to end.
 
         Raises:
@@ -81,7 +84,10 @@ class FileStore:
             self._forget_unused(uploads)
             held = set(self.files.hashes())
             altered: set[str] = set()
-            due = [] if check_day is None else [name for name in held if _is_due(name, check_day)]
+            earlier = set(
+                self._damaged_list.read_text("ascii", "replace").split() if self._damaged_list.exists() else ()
+            )
+            due = [name for name in held if check_day is not None and (name in earlier or _is_due(name, check_day))]
             for number, name in enumerate(due, start=1):
                 if not self.files.is_intact(name):
                     held.remove(name)
@@ -101,9 +107,18 @@ class FileStore:
                     if source.path_of(name).exists():  # Otherwise, it was purged after it was listed.
                         raise
                 report_progress("Copying new files", number, len(new))
+            damaged = altered.union(due).difference(held)
+            if check_day is not None and (damaged | altered) != earlier:
+                self._damaged_list.write_text("".join(f"{name}\n" for name in sorted(damaged | altered)), "ascii")
             if uploads or not held:
                 self._update_marker.touch()
-        return StoreUpdate(uploads=uploads, held=frozenset(held), copied=copied, altered=tuple(sorted(altered)))
+        return StoreUpdate(
+            uploads=uploads,
+            held=frozenset(held),
+            copied=copied,
+            altered=tuple(sorted(altered)),
+            lost=tuple(sorted(damaged - uploads)),
+        )
 
     def prune(
         self,

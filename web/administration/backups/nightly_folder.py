@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -11,6 +12,7 @@ from typing import Final
 from web.administration.backups.errors import NoBackup
 
 _BACKUP_PATTERN: Final = "saanphaen-*.backup"
+_ABANDONED_AFTER: Final = dt.timedelta(days=2)
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,3 +95,14 @@ def delete_old_backups(folder: Path, *, keep: int) -> list[Path]:
     for path in old:
         path.unlink()
     return old
+
+
+def delete_abandoned_work(folder: Path, now: dt.datetime) -> None:
+    """Delete the temporary files of backups that were killed, because they hold a copy of the database."""
+    for path in (*folder.glob(".saanphaen-backup-*"), *folder.glob(f".{_BACKUP_PATTERN}.partial")):
+        if path.stat().st_mtime > (now - _ABANDONED_AFTER).timestamp():
+            continue
+        if path.is_dir():
+            shutil.rmtree(path)
+        else:
+            path.unlink()

@@ -117,6 +117,8 @@ def _print_summary(file: Path, backup: BackupResult) -> None:
 
 def _print_update(update: StoreUpdate) -> None:
     print_line(f"File store: {update.copied:,} files copied, {len(update.held):,} in all.")
+    for name in update.lost:
+        print_line(f"The store has a damaged copy of the deleted upload {name}, which earlier backups need.")
 
 
 def _problems_of(backup: BackupResult) -> Iterator[str]:
@@ -153,9 +155,14 @@ def _delete_what_expired(folder: Path, backup: BackupResult, settings: Settings)
     """Delete old backups, and prune the file store. Erasure must reach it even after it was turned off."""
     from engine import SystemClock
     from web.administration.backups.file_store import FileStore
-    from web.administration.backups.nightly_folder import delete_old_backups, files_of_kept_backups
+    from web.administration.backups.nightly_folder import (
+        delete_abandoned_work,
+        delete_old_backups,
+        files_of_kept_backups,
+    )
     from web.administration.backups.upload_folder import UploadFolder
 
+    delete_abandoned_work(folder, SystemClock().now())
     for path in delete_old_backups(folder, keep=settings.backups_kept):
         click.echo(f"Removed, since {settings.backups_kept} later ones are kept: {path}", err=True)
     store = FileStore(folder)

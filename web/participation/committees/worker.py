@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager
 from dataclasses import replace
 from functools import partial
 
@@ -29,6 +30,7 @@ from workflows.participation.documents.meetings.minutes import introduce_item
 from workflows.participation.documents.meetings.notice import build_meeting_notice
 from workflows.participation.documents.meetings.pack import PackDocument, PackSection, build_pack, edition_documents
 from workflows.plans.documents.rendering.style import DocumentStyle
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.documents.reports.model import PrintableReport
 from workflows.plans.documents.reports.printing import print_report
 
@@ -40,6 +42,10 @@ class PackMaker(PackJob):
         super().__init__(engine)
         self._settings = settings
         self._app = app
+
+    @override
+    def _turn(self) -> AbstractContextManager[None]:
+        return printing_turn()
 
     @override
     def run(self, payload: PackOrder, progress: Progress, /) -> Save:

@@ -81,9 +81,10 @@ class Manuscript:
             return self.print_annual(
                 self.annual, lambda printer: printer.print(annual_document_for(form), form.suffix), failed
             )
-        return render_with_fallback(
-            self.styles, lambda style: render_forms(form, self.file, self.imprint, style, full_pdf), failed
-        )
+        with printing_turn():
+            return render_with_fallback(
+                self.styles, lambda style: render_forms(form, self.file, self.imprint, style, full_pdf), failed
+            )
 
     def document(self, file_id: int, form: Format, body: bytes) -> GeneratedDocument:
         """Return the row that stores a rendered document."""
@@ -98,7 +99,8 @@ class Manuscript:
         failed: FailureCallback = lambda _version, _error: None,
     ) -> tuple[T, DocumentStyle]:
         """Render an action plan's document, falling back through the versions as `print` does."""
-        return render_with_fallback(self.styles, lambda style: render(annual.printer(self.imprint, style)), failed)
+        with printing_turn():
+            return render_with_fallback(self.styles, lambda style: render(annual.printer(self.imprint, style)), failed)
 
     def print_book(
         self,
@@ -142,7 +144,8 @@ class Manuscript:
             earlier=self.earlier_books,
             with_word=with_word,
         )
-        return render_with_fallback(self.styles, render, failed)
+        with printing_turn():
+            return render_with_fallback(self.styles, render, failed)
 
 
 def annual_document_for(form: Format) -> AnnualDocument:
@@ -167,8 +170,7 @@ def render_with_fallback(
     """
     for style in styles:
         try:
-            with printing_turn():
-                return render(style), style
+            return render(style), style
         except NotPrinted as error:
             failed(style.version, error)
             if style is styles[-1]:

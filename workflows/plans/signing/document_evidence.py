@@ -80,6 +80,7 @@ def attest_printed_documents(uow: UnitOfWork, file: PlanFile) -> None:
     edition = uow.session.get_one(Edition, file.edition_id)
     printed = list_generated_documents(uow.session, [file])
     details = {"plan": document.plan_key, "edition": edition.number, "hash": edition.hash, PRINTED: printed}
+    details["of_task"] = ""  # The entry concerns no task, so the last one can still be withdrawn.
     uow.history.attest(str(document.process_instance_id), EDITION_PRINTED, details, element_id=None)
 
 

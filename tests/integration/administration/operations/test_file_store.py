@@ -16,6 +16,7 @@ from tests.integration.administration.operations.conftest import Installation
 from web.administration.backups import file_store
 from web.administration.backups.errors import DiskFull
 from web.administration.backups.file_store import CHECK_CYCLE_DAYS, FileStore
+from web.administration.backups.nightly_folder import delete_abandoned_work
 from web.administration.backups.upload_folder import UploadFolder
 
 START = dt.datetime(2027, 1, 1, tzinfo=dt.UTC)
@@ -239,3 +240,28 @@ def test_frequent_updates_do_not_queue_behind_a_long_one(site, tmp_path):
         result = site("backup", "--files-only")
 
     assert (result.exit_code, "Another backup" in result.stdout) == (0, True)
+
+
+def test_the_leftovers_of_a_killed_backup_are_deleted_but_not_those_of_a_running_one(tmp_path):
+    running, killed = tmp_path / ".saanphaen-backup-new", tmp_path / ".saanphaen-backup-old"
+    partial, finished = tmp_path / ".saanphaen-1.backup.partial", tmp_path / "saanphaen-2.backup"
+    for folder in (running, killed):
+        folder.mkdir()
+        (folder / "database.dump").touch()
+    for path in (partial, finished):
+        path.touch()
+    for path in (running, killed, partial, finished):
+        os.utime(path, (0, START.timestamp() if path == running else 0))
+
+    delete_abandoned_work(tmp_path, START)
+
+    assert sorted(tmp_path.iterdir()) == [running, finished]
+
+
+def test_a_file_that_is_damaged_in_both_places_is_reported_every_night_from_then_on(folders):
+    for place in (folders.store.files, folders.source):
+        place.path_of(folders.kept).write_bytes(b"damaged")
+
+    updates = [folders.update(check_day=START.date() + dt.timedelta(days=day)) for day in range(CHECK_CYCLE_DAYS + 1)]
+
+    assert [(update.altered, folders.kept in update.held) for update in updates[-2:]] == [((folders.kept,), False)] * 2

@@ -7,6 +7,7 @@ includes the plan book, which is printed from a `Manuscript`.
 from __future__ import annotations
 
 import io
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import TYPE_CHECKING, Final
@@ -28,6 +29,7 @@ from workflows.plans.documents.forms import lay_out_book
 from workflows.plans.documents.print_data import Manuscript, render_with_fallback
 from workflows.plans.documents.rendering.pdf import as_pdf_book
 from workflows.plans.documents.rendering.style import DocumentStyle
+from workflows.plans.documents.rendering.turns import printing_turn
 from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.models import Document, IssuedFile
 from workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
@@ -65,6 +67,10 @@ class ExchangePrinter(QueueRunner[PrintOrder]):
         self._seal = seal
         self._site = site
         self._files = files
+
+    @override
+    def _turn(self) -> AbstractContextManager[None]:
+        return printing_turn()
 
     @override
     def run(self, payload: PrintOrder, progress: Progress, /) -> Save:
