@@ -22,10 +22,17 @@ _NO_STEP: Final = SendingStep("", "")
 
 
 def ensure_intact(session: Session, document: Document, number: int | None) -> None:
-    """Raise the content package's error if an edition's content no longer matches its seal."""
+    """Raise the content package's error if an edition's content no longer matches its seal.
+
+    A transaction checks each edition only once.
+    """
+    checked: set[tuple[int, int | None]] = session.info.setdefault(ensure_intact, set())
+    if (document.id, number) in checked:
+        return
     edition = find_edition(session, document, number) if number and has_content(session, document.plan_key) else None
     for error in generated_file_errors(session, files_of(session, edition) if edition else (), _NO_STEP):
         raise error
+    checked.add((document.id, number))
 
 
 def ensure_screened_edition_intact(session: Session, task: Task, outcome: str | None) -> None:

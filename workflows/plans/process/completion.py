@@ -81,9 +81,13 @@ def why_not_complete(
     return next(_unseen_changes(read, task, actor, submission), None) if submission else None
 
 
-def check_ahead_of_locks(uow: UnitOfWork, submission: Submission) -> None:
-    """Read the seals of an agenda's plans, which takes seconds, before the task is locked. `complete_task` refuses."""
+def check_ahead_of_locks(uow: UnitOfWork, task: Task, submission: Submission) -> None:
+    """Read the seals that a national decision needs before the country's one review is locked, because that is slow.
+
+    It raises nothing, and leaves the refusal to `complete_task`.
+    """
     with suppress(DomainError):
+        ensure_screened_edition_intact(uow.session, task, submission.outcome)
         ensure_agenda_intact(uow.session, submission.values)
 
 

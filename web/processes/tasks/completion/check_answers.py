@@ -45,7 +45,7 @@ def complete_if_confirmed(submitted: SubmittedForm) -> tuple[Completion, Effects
 
     def attempt(uow: UnitOfWork) -> tuple[Completion, Effects]:
         uow.prepare_reads()
-        check_ahead_of_locks(uow, submission)
+        check_ahead_of_locks(uow, task, submission)
         if task.assignee != uow.actor.id and sent.is_from_page:
             with suppress(TaskNotActive):  # Completing the task tells a repeated submission from a late one.
                 claim_for_work(uow, task.id)
