@@ -31,7 +31,8 @@ from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileR
 MANUAL: Final = Path(__file__).parents[3] / "docs/organization/access-control.md"
 CLUSTER: Final = f"{CYCLE}/NU1"
 _ABOVE: Final = {
-    "Reviewers": ("central_team", "regional_subcommittee", "budget_bureau"),
+    "Reviewers": ("central_team", "regional_subcommittee"),
+    "Budget Bureau": ("budget_bureau",),
     "Auditors, administrators": ("auditor", "system_admin"),
 }
 WHO: Final = {
@@ -94,7 +95,7 @@ def reads_the_draft(permission_site: PermissionSite, role: str, plan: str, kind:
 
 def reads_names(permission_site: PermissionSite, role: str, plan: str) -> bool:
     page = permission_site.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=consultations").text
-    assert "ขอเพิ่มพื้นที่สีเขียว" in page
+    assert ("ขอเพิ่มพื้นที่สีเขียว" in page) == (role != "budget_bureau")
     return SPEAKER in page
 
 

@@ -4,26 +4,41 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.organization.staff_lists import ANALYST, NOW, proposed, staff_line
+from tests.support.organization.staff_lists import (
+    ANALYST,
+    NOW,
+    STRATEGY,
+    known_term,
+    open_question_of,
+    proposed,
+    register,
+    staff_line,
+)
 from workflows.organization.geography import NATION
 from workflows.organization.roles import UnitKind
+from workflows.organization.staff_import.national_bodies import find_national_body, may_be_national
 from workflows.organization.staff_import.preview import StaffImportChoices, propose
+from workflows.organization.staff_import.questions import QuestionKind
 from workflows.organization.staff_import.reader import read_staff
 from workflows.organization.staff_import.reasons import StaffImportReason
-from workflows.organization.staff_import.register_snapshot import KnownOffice, RegisterSnapshot
+from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson, RegisterSnapshot
 
 FISHERIES = KnownOffice("TH-55-A1", UnitKind.AGENCY, "สำนักงานประมงจังหวัดน่าน")
 BODIES = [
     ("สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ", ANALYST, "nesdc@TH"),
     ("กองยุทธศาสตร์การพัฒนาพื้นที่ สศช.", ANALYST, "nesdc@TH"),
-    ("สภาพัฒน์", "ฝ่ายเลขานุการ ก.น.บ.", "policy_committee@TH"),
-    ("กระทรวงมหาดไทย", "ทีมบูรณาการกลาง", "central_team@TH"),
+    ("สำนักงานสภาพัฒนาการเศรษฐกิจฯ", ANALYST, "nesdc@TH"),
+    ("ฝ่ายเลขานุการ ก.น.บ.", ANALYST, "policy_committee@TH"),
+    ("คณะกรรมการนโยบายการบริหารงานจังหวัดและกลุ่มจังหวัดแบบบูรณาการ", ANALYST, "policy_committee@TH"),
+    ("ทีมบูรณาการกลาง กระทรวงมหาดไทย", ANALYST, "central_team@TH"),
+    ("สำนักงบฯ", ANALYST, "budget_bureau@TH"),
+    ("สงป.", ANALYST, "budget_bureau@TH"),
     ("สำนักเลขาธิการคณะรัฐมนตรี", ANALYST, "cabinet@TH"),
     ("สำนักงบประมาณ", "นักวิเคราะห์งบประมาณชำนาญการ", "budget_bureau@TH"),
     ("กองจัดทำงบประมาณเขตพื้นที่ 15", "นักวิเคราะห์งบประมาณ", "budget_bureau@TH"),
     ("อ.ก.น.บ. ภาคเหนือ", ANALYST, "regional_subcommittee@NORTH"),
     ("อ.ก.น.บ.ภาคตะวันออกเฉียงเหนือ", ANALYST, "regional_subcommittee@NORTHEAST"),
-    ("สศช.", "เลขานุการ อ.ก.น.บ. ภาคใต้ชายแดน", "regional_subcommittee@SOUTHERN_BORDER"),
+    ("อ.ก.น.บ. ภาคใต้ชายแดน", ANALYST, "regional_subcommittee@SOUTHERN_BORDER"),
 ]
 
 
@@ -48,24 +63,78 @@ def test_a_national_body_gets_its_role_in_the_country_s_list_and_is_rejected_in_
 
 @pytest.mark.parametrize(
     "office",
-    ["กรมการปกครอง", "สำนักงานปลัดกระทรวงมหาดไทย", "สำนักงานทรัพยากรน้ำแห่งชาติ", "กองพัฒนาจังหวัด สศช."],
+    [
+        "กรมการปกครอง",
+        "สำนักงานปลัดกระทรวงมหาดไทย",
+        "สำนักงานทรัพยากรน้ำแห่งชาติ",
+        "กองพัฒนาจังหวัด สศช.",
+        "กองแผนงาน กรมชลประทาน",
+        "สำนักนโยบายและแผน สำนักงานปลัดกระทรวงมหาดไทย",
+        "สำนักพัฒนาและส่งเสริมการบริหารราชการจังหวัด",
+        "สำนักงบประมาณ มหาวิทยาลัยราชภัฏน่าน",
+        "คณะอนุกรรมการบูรณาการแผน ก.บ.จ.น่าน",
+    ],
 )
 def test_what_may_be_a_national_body_is_a_question_in_every_list(office) -> None:
     line = staff_line("นายธีระ สมมติ", ANALYST, office, area="น่าน")
 
-    for proposal in (proposed(line), proposed(line, known=country())):
+    for proposal in (proposed(line, known=country().narrowed_to("TH-55")), proposed(line, known=country())):
         assert (proposal.whys[0].reason, proposal.offices) == (StaffImportReason.OPEN, [])
+
+
+@pytest.mark.parametrize(
+    "office",
+    [
+        "โรงพยาบาลทุ่งสง ปฐมภูมิ",
+        "แขวงทางหลวงน่าน กรมทางหลวง",
+        "สำนักงานประมงจังหวัด กรมประมง",
+        "สำนักงานคณะกรรมการการเลือกตั้งประจำจังหวัด",
+    ],
+)
+def test_a_provincial_office_is_not_taken_for_a_national_body(office) -> None:
+    assert (may_be_national(office), find_national_body(office, ANALYST)) == (False, None)
+
+
+@pytest.mark.parametrize(
+    ("office", "title"),
+    [("สำนักงบประมาณ", "กรรมการ ก.น.บ."), ("กรมชลประทาน", "ผู้ประสานงาน สศช."), ("", "ผู้ประสานงาน สศช.")],
+)
+def test_a_job_title_gives_a_national_role_only_through_an_answer(office, title) -> None:
+    line = staff_line("นายธีระ สมมติ", title, office)
+
+    proposal = proposed(line, known=country())
+
+    (question,) = proposal.questions
+    assert positions(proposal) == [None]
+    assert title.rstrip(".") in question.words
+    assert positions(proposed(line, known=country(), answers={question.key: "at:nesdc@TH"})) == ["nesdc@TH"]
+
+
+@pytest.mark.parametrize("email", ["own@example.go.th", "real@example.go.th", None])
+def test_a_list_asks_before_it_promotes_an_account_that_a_unit_invited(email) -> None:
+    person = KnownPerson("p", "นายธีระ สมมติ", "own@example.go.th", is_invited_by_unit=True)
+    known = register([person], [known_term(1, "p", STRATEGY, title=ANALYST)])
+    deputy = staff_line(person.name, "รองผู้ว่าราชการจังหวัด", "จังหวัดลำปาง", email=email)
+    planner = staff_line(person.name, ANALYST, "กลุ่มงานยุทธศาสตร์ฯ", email=email)
+
+    proposal = proposed(deputy, known=known)
+
+    question = open_question_of(proposal, QuestionKind.PERSON)
+    assert (positions(proposal), question.unchecked_emails) == ([None], (person.email,))
+    assert positions(proposed(deputy, known=known, answers={question.key: "person:p"})) == ["deputy_governor@TH-52"]
+    assert proposed(planner, known=known).people[0].person == person
 
 
 def test_a_provincial_officer_or_a_driver_gets_no_national_role() -> None:
     proposal = proposed(
         staff_line("นายหนึ่ง สมมติ", "ผู้ประสานงาน สศช.", FISHERIES.name),
         staff_line("นายสอง สมมติ", "พนักงานขับรถยนต์", "สศช."),
+        staff_line("นายสี่ สมมติ", "พนักงานขับรถยนต์ สศช.", "สศช."),
         staff_line("นายสาม สมมติ", ANALYST, "สศช."),
         known=country(),
     )
 
-    assert positions(proposal) == ["agency@TH-55-A1", None, "nesdc@TH"]
+    assert positions(proposal) == ["agency@TH-55-A1", None, None, "nesdc@TH"]
 
 
 def test_answers_place_an_office_in_a_province_and_a_sub_committee_in_its_region() -> None:

@@ -7,15 +7,17 @@ from collections import defaultdict
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 
-from sqlalchemy import select, update
+from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
 from web.core.config.settings import Settings
+from web.organization.accounts.credentials import two_factor
 from web.organization.accounts.credentials.one_time_links import Purpose, end_links
+from web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
 from web.organization.accounts.invites.invitations import IssuedLink, issue_links
 from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
-from web.organization.accounts.models import Account, OneTimeLink, are_open
+from web.organization.accounts.models import Account, Identity, OneTimeLink, are_open
 from web.organization.accounts.owner_notifications import (
     log_and_notify_owners,
     people_using_accounts,
@@ -24,6 +26,7 @@ from web.organization.accounts.owner_notifications import (
 from web.organization.accounts.sign_in_names import sign_in_names_of
 from workflows.notifications.kinds import AccountChangeKind
 from workflows.notifications.models import Delivery
+from workflows.organization.approvals.unit_staff import invited_by_unit
 from workflows.organization.staffing.accounts import AccountUpdates, Welcome, connected_accounts
 
 
@@ -44,17 +47,27 @@ class StoredAccounts:
         end_links(uow.session, accounts, now=uow.now)
 
     def update(self, uow: UnitOfWork, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:
-        """Notify the owners of new names and addresses, and replace the links that went to earlier addresses."""
+        """Notify the owners of new names and addresses, and replace the links that went to earlier addresses.
+
+        An account that a unit invited starts again with an invitation to the new address, because whoever read the old
+        one may not be its owner.
+        """
         if renamed:
             log_and_notify_owners(
                 uow, people_using_accounts(uow.session, renamed), AccountChangeKind.NAME, by=uow.actor.id
             )
         if not readdressed:
             return AccountUpdates()
+        unchecked = Account.person_id.in_(invited_by_unit(uow.session, readdressed))
+        restarted = uow.session.scalars(select(Account).where(unchecked, Account.has_begun)).all()
+        end_links(uow.session, [account.id for account in restarted], now=uow.now)
+        invited = [account for account in restarted if account.is_open(uow.now)]
         admissions = resend_links_to_new_addresses(
-            uow.session, readdressed, now=uow.now, settings=self.settings, by=uow.actor.id
+            uow.session, readdressed, now=uow.now, settings=self.settings, by=uow.actor.id, also_invited=invited
         )
         report_email_changes(uow, readdressed, by=uow.actor.id)
+        for account in restarted:
+            _remove_credentials(uow, account)
         return AccountUpdates(
             resent_to=[admission.email for admission in admissions if admission.email],
             unreachable=[admission.name for admission in admissions if not admission.email],
@@ -69,21 +82,38 @@ def account_settings(session: Session) -> Settings:
     return accounts.settings
 
 
+def _remove_credentials(uow: UnitOfWork, account: Account) -> None:
+    account.password_hash = None
+    uow.session.execute(delete(Identity).where(Identity.account_id == account.id))
+    two_factor.remove(uow.session, account.id)
+    end_all_sessions(uow.session, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
+
+
 def _login_of(uow: UnitOfWork, persons: Collection[str]) -> str:
     account = uow.session.scalars(select(Account).where(Account.person_id.in_(persons), are_open(uow.now))).first()
     return sign_in_names_of(uow.session, [account], now=uow.now)[account.id] if account else ""
 
 
 def resend_links_to_new_addresses(
-    session: Session, persons: Collection[str], *, now: dt.datetime, settings: Settings, by: str = ""
+    session: Session,
+    persons: Collection[str],
+    *,
+    now: dt.datetime,
+    settings: Settings,
+    by: str = "",
+    also_invited: Collection[Account] = (),
 ) -> list[IssuedLink]:
     """Revoke the open links that were emailed to these people, and send new ones to their current addresses.
 
-    Printed links stay valid. A person who gets no email is returned with an empty address.
+    Printed links stay valid. A person who gets no email is returned with an empty address. The accounts in
+    `also_invited` get an invitation although they have no open link.
     """
     session.execute(update(Account).where(Account.person_id.in_(persons)).values(address_mark=None))
     admissions = []
-    for purpose, accounts in _accounts_with_emailed_links(session, persons, now).items():
+    by_purpose = _accounts_with_emailed_links(session, persons, now)
+    for account in also_invited:
+        by_purpose.setdefault(Purpose.INVITATION, []).append(account)
+    for purpose, accounts in by_purpose.items():
         admitted = issue_links(session, accounts, purpose, now=now, settings=settings)
         reached = [admission for admission in admitted if admission.email and has_mail(settings)]
         queue_link_emails(session, reached, purpose, now=now, settings=settings, by=by)

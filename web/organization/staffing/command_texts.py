@@ -86,6 +86,7 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "ends_with_term": _l("Ends when the change of position takes effect"),
     "cancelled": _l("Cancelled from the first day"),
     "same_name": _l("Already in the register with the same name"),
+    "check_identity": _l("A head of office invited this account. Check that the address is this person's own"),
     "same_email": _l("Others who use this email address"),
     "cannot_sign": _l("Helped to write this plan, and cannot sign it"),
 }

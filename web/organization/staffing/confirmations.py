@@ -11,6 +11,7 @@ from typing import Any
 from flask import flash
 from flask_babel import gettext as _
 from flask_babel import ngettext
+from flask_login import current_user
 
 from web.core.composition import Reading, directory, reading
 from web.core.forms.change_commands import presentation_of, submit_change
@@ -18,6 +19,9 @@ from web.core.text.formatting import long_date
 from web.organization.accounts.invites.requests import uninvited_or_unused, waiting_invitations
 from web.organization.accounts.invites.views import invitations_of
 from web.organization.staffing.barred_signers import barred_signer_warnings
+from web.organization.staffing.permissions import rules_for_current_user
+from workflows.organization.approvals.unit_staff import headed_unit, invited_by_unit, needs_known_identity
+from workflows.organization.authority import administers
 from workflows.organization.positions.appointments import get_person
 from workflows.organization.safeguards.account_status import units_manage_staff
 from workflows.organization.staffing.accounts import AccountUpdates
@@ -78,6 +82,7 @@ def appointed(command: AppointPerson | AddMember | NameSuccessor | TransferPerso
             name = name_of(read, result.person)
             title = title_of(read, command.position)
             flash(_("%(who)s: %(position)s from %(date)s on.", who=name, position=title, date=date), "done")
+        _warn_of_identity(read, result.person, command.position)
         if invitation := describe_invitation(read, result.person):
             flash(*invitation)
         if result.kept:
@@ -88,9 +93,22 @@ def appointed(command: AppointPerson | AddMember | NameSuccessor | TransferPerso
             flash(_("From then on nobody is %(position)s. Name a successor there, too.", position=vacant), "due")
 
 
+def _warn_of_identity(read: Reading, person: str, position: str) -> None:
+    """Warn an administrator who has given a sensitive position to an account that a unit invited."""
+    is_concerned = administers(current_user.actor.groups) and needs_known_identity(position)
+    if is_concerned and invited_by_unit(read.session, [person]):
+        warning = _(
+            "A head of office invited this account at %(address)s. If that is not this person's own address, correct"
+            " it now.",
+            address=get_person(read.session, person).email,
+        )
+        flash(warning, "due")
+
+
 def describe_invitation(read: Reading, person: str) -> tuple[str, str] | None:
     """Return a message about the invitation of somebody who cannot sign in yet, and its flash style."""
-    invitees = uninvited_or_unused(read, [person]) if units_manage_staff(read.session) else []
+    may_know = administers(current_user.actor.groups) or not _is_outsider(read, person)
+    invitees = uninvited_or_unused(read, [person]) if may_know and units_manage_staff(read.session) else []
     if not invitees:
         return None
     (invitee,) = invitees
@@ -104,10 +122,16 @@ def describe_invitation(read: Reading, person: str) -> tuple[str, str] | None:
     return _("The invitation goes to %(address)s.", address=invitee.email), "done"
 
 
+def _is_outsider(read: Reading, person: str) -> bool:
+    """Return whether the user heads a unit, but does not look after this person's account."""
+    return bool(headed_unit(current_user.actor.capacity)) and not rules_for_current_user(read).own_staff([person])
+
+
 def order_issued(command: IssueActingOrder, result: AppointmentResult) -> None:
     """Flash the start date of an acting order, and which plans the substitute cannot sign."""
     with reading() as read:
         name = name_of(read, command.person)
+        _warn_of_identity(read, command.person, command.position)
         barred = barred_signer_warnings(read, [command.position], [command.person])
     message = _("%(who)s acts by this order from %(date)s on.", who=name, date=long_date(result.start))
     flash(" ".join([message, *barred]), "done")

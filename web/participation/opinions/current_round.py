@@ -24,7 +24,7 @@ from workflows.participation.opinions.intake.manual_entry import ensure_open
 from workflows.participation.opinions.listing import answer_progress
 from workflows.participation.opinions.masking import round_for_reader
 from workflows.participation.opinions.rounds import Round, get_round, round_of
-from workflows.plans.access.edition_access import Reader, classify_reader, reads_held_opinions
+from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, classify_reader, reads_held_opinions
 from workflows.plans.models import OpinionGroup
 from workflows.plans.schedule.cycles import plan_key
 
@@ -87,7 +87,7 @@ def load_round_page(
 
     Raises:
         PlanNotFound: The round does not exist, or the user may not see its plan.
-        NotAuthorized: The user is a partner of the plan.
+        NotAuthorized: The user is a partner of the plan, or works at the Budget Bureau.
     """
     round_ = get_round(read.session, f"{plan_key(cycle, unit)}/{number}")
     document = round_.document
@@ -99,7 +99,7 @@ def load_round_page(
         owner = read.session.scalar(assigned_positions.where(OpinionGroup.owner.in_(actor.groups)).limit(1)) or ""
     if not owner:
         require_visible_plan(read, current_user, document)
-        if reader is Reader.PARTNER:
+        if reader not in SPEAKER_NAME_READERS:
             raise NotAuthorized
     round_ = round_for_reader(read.session, round_, actor.groups, is_partner=bool(owner))
     return RoundPage(round_, may_draft(current_user, document), reads_held_opinions(actor.capacity, document), owner)

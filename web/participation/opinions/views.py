@@ -24,7 +24,7 @@ from web.plans.working_copy import plan_url_arguments
 from workflows.participation.opinions import listing
 from workflows.participation.opinions.answers.agency_tasks import assigned_offices
 from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.plans.access.edition_access import is_regional_or_national
+from workflows.plans.access.edition_access import reviews_opinions
 from workflows.plans.models import Consultation, CycleUnit, Document, OpinionGroup
 
 
@@ -34,7 +34,7 @@ def _rounds_of_user() -> Select[Consultation, Document, bool]:
     is_assigned = Consultation.id.in_(select(OpinionGroup.consultation_id).where(OpinionGroup.owner.in_(actor.groups)))
     is_own_plan = (
         visibility.of_units()
-        if is_regional_or_national(actor.capacity)
+        if reviews_opinions(actor.capacity)
         else Document.unit == (visibility.seat or visibility.home)
     )
     return (

@@ -1,7 +1,7 @@
 """Finds who requested and who approved the change that wrote a record of the staff register.
 
 A term is an appointment or an acting order. The module also detects confirmations that may not be independent, because
-one of the two people had gained access to the other's account.
+one of the two people had gained access to the other's account, or one person could have set up both.
 """
 
 from __future__ import annotations
@@ -16,6 +16,7 @@ from sqlalchemy.orm import QueryableAttribute, Session, defer
 
 from workflows.imports.undo import UNDO_REASON
 from workflows.organization.approvals.models import ApprovalRequest, ChangeRequest, RequestState
+from workflows.organization.approvals.unit_staff import may_have_set_up
 from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
 from workflows.organization.positions.term_history import TermChange
 from workflows.organization.roles import ADMIN
@@ -137,14 +138,14 @@ class AccountAccessGrant:
     """Access to another person's account that somebody gained without a second approval."""
 
     at: dt.datetime
-    by_administrator: bool
+    is_permanent: bool
 
     def affects(self, moment: dt.datetime) -> bool:
         """Return whether this access casts doubt on a confirmation made at `moment`.
 
-        An administrator could simply wait, so access that an administrator gained never expires.
+        An administrator could simply wait, so access that an administrator gained is permanent.
         """
-        return self.at <= moment and (self.by_administrator or moment - self.at <= RECENT_ACCESS_PERIOD)
+        return self.at <= moment and (self.is_permanent or moment - self.at <= RECENT_ACCESS_PERIOD)
 
 
 def account_access_grants_between(session: Session, people: Collection[str]) -> list[AccountAccessGrant]:
@@ -212,4 +213,7 @@ def lacks_independent_check(
     people = frozenset({request.asked_by, request.answered_by})
     if people not in grant_cache:
         grant_cache[people] = account_access_grants_between(session, people)
+        # Whoever reads an invitation chooses the password, and keeps it.
+        if may_have_set_up(session, request.asked_by, people):
+            grant_cache[people].append(AccountAccessGrant(dt.datetime.min.replace(tzinfo=dt.UTC), is_permanent=True))
     return any(grant.affects(request.answered_at) for grant in grant_cache[people])

@@ -95,7 +95,9 @@ class _ChangeQueue(RequestQueue[ChangeRequest]):
 
     @override
     def approvers(self, session: Session, request: ChangeRequest, now: dt.datetime, /) -> set[str]:
-        return unit_approvers(session, request, now) or super().approvers(session, request, now)
+        return unit_approvers(session, request, now) or super().approvers(session, request, now) - _owners(
+            session, request
+        )
 
     @override
     def notified(self, session: Session, request: ChangeRequest, now: dt.datetime, /) -> set[str]:
@@ -104,10 +106,24 @@ class _ChangeQueue(RequestQueue[ChangeRequest]):
 
     @override
     def may_answer(self, uow: UnitOfWork, request: ChangeRequest, /) -> bool:
+        if uow.actor.id in _owners(uow.session, request):
+            return False
         return super().may_answer(uow, request) or uow.actor.id in unit_approvers(uow.session, request, uow.now)
 
 
 _QUEUE: Final = _ChangeQueue()
+
+
+def _owners(session: Session, request: ChangeRequest) -> set[str]:
+    """Return the people to whose accounts a head requests access. They cannot answer, even as administrators.
+
+    Administrators still answer each other's requests, because two of them would otherwise have nobody to ask.
+    """
+    if not request.kind or not headed_unit(request.capacity):
+        return set()
+    command = command_of(request)
+    is_about_access = "account_access" in {request.act, *command.covers}
+    return set(command.subjects(session)) - {request.asked_by} if is_about_access else set()
 
 
 def unit_approvers(session: Session, request: ChangeRequest, now: dt.datetime) -> set[str]:
@@ -133,7 +149,9 @@ def requests_to_answer(
     def is_task(request: ChangeRequest) -> bool:
         if colleagues := unit_approvers(session, request, now):
             return person in colleagues
-        return is_administrator and (request.asked_by != person or is_exempt_from_approval(session, person))
+        if not is_administrator or person in _owners(session, request):
+            return False
+        return request.asked_by != person or is_exempt_from_approval(session, person)
 
     return list(filter(is_task, session.scalars(query).all()))
 

@@ -32,10 +32,11 @@ PROTECTED_ROLES: Final = HEADS | DECIDING_ROLES | {"deputy_governor"}
 
 @dataclass(frozen=True, slots=True)
 class StaffConcern:
-    """The people whom a change concerns, and the positions in which it begins or ends a term."""
+    """The people whom a change concerns, the position that it fills, and those in which it ends a term."""
 
     people: Collection[str]
-    positions: Collection[str] = ()
+    begins: str = ""
+    ends: Collection[str] = ()
 
 
 def managing_unit(position: str) -> str:
@@ -89,10 +90,10 @@ def second_people(session: Session, requester: str, capacity: str, concern: Staf
     unit = headed_unit(capacity)
     if not unit or not units_manage_staff(session):
         return set()
-    if not all(_is_ordinary(position, unit) for position in concern.positions):
+    if not all(_is_ordinary(position, unit) for position in (concern.begins, *concern.ends) if position):
         return set()
-    # An appointment at the unit itself waits only because of its requester, such as an acting head who appoints a peer.
-    if {split_group(position)[1] for position in concern.positions} == {unit}:
+    # An appointment at the unit itself would add a second person, so only administrators approve one that waits.
+    if concern.begins and split_group(concern.begins)[1] == unit:
         return set()
     if left_to_administrators(session, unit, concern.people, now):
         return set()
@@ -117,6 +118,20 @@ def may_have_set_up(session: Session, person: str, owners: Collection[str]) -> b
     origins = _Origins(session, {person, *others})
     behind_person = origins.possible_users(person)
     return any(not behind_person.isdisjoint(origins.possible_users(owner)) for owner in others)
+
+
+def invited_by_unit(session: Session, people: Collection[str]) -> set[str]:
+    """Return the given people whose invitation went to an address that no administrator saw."""
+    if not people or (query := ADMISSIONS.query_for(session)) is None:
+        return set()
+    owner, _actor, is_unit_invitation = query.selected_columns
+    return set(session.scalars(query.where(is_unit_invitation, owner.in_(people))))
+
+
+def needs_known_identity(position: str) -> bool:
+    """Return whether a position is protected, regional or national, so that its account must be the right person's."""
+    code = split_group(position)[0]
+    return code in PROTECTED_ROLES or (code in ROLES and ROLES[code].level in {UnitKind.REGION, UnitKind.NATION})
 
 
 def _is_ordinary(position: str, unit: str) -> bool:

@@ -19,6 +19,7 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.core.errors import CHANGED_MEANWHILE, DomainError
 from workflows.imports.errors import require_answered
+from workflows.organization.approvals.unit_staff import invited_by_unit
 from workflows.organization.geography import NATION, clusters, lead_province_of
 from workflows.organization.models import Person, Position, PositionAppointment, RegisterCorrection, Unit, covers
 from workflows.organization.positions.appointments import (
@@ -445,14 +446,20 @@ def _load_people(session: Session, condition: ColumnElement[bool], now: dt.datet
     corrections: dict[str | None, list[tuple[str, str, bool]]] = defaultdict(list)
     for person, column, before, by_list in session.execute(query.order_by(RegisterCorrection.id)):
         corrections[person].append((column, before, by_list))
-    for person, name, email, left_at in session.execute(
-        select(Person.id, Person.name, Person.email, Person.left_at).where(condition)
-    ):
+    rows = session.execute(select(Person.id, Person.name, Person.email, Person.left_at).where(condition)).all()
+    invited = invited_by_unit(session, [row.id for row in rows])
+    for person, name, email, left_at in rows:
         person_corrections = corrections.get(person, ())
         former = tuple(before for column, before, _by_list in person_corrections if column == "name")
         last_was_import = {column: by_list for column, _before, by_list in person_corrections}
         corrected = frozenset(column for column, by_list in last_was_import.items() if not by_list)
         past_departure = left_at if left_at is not None and left_at <= now else None
         yield KnownPerson(
-            id=person, name=name, email=email or "", left=past_departure, former=former, corrected=corrected
+            id=person,
+            name=name,
+            email=email or "",
+            left=past_departure,
+            former=former,
+            corrected=corrected,
+            is_invited_by_unit=person in invited,
         )

@@ -12,7 +12,13 @@ from dataclasses import replace
 
 from workflows.imports.readers.budget_names import units_named_exactly
 from workflows.organization.geography import clusters, provinces
-from workflows.organization.staff_import.national_bodies import find_national_body, may_be_national, national_positions
+from workflows.organization.staff_import.national_bodies import (
+    find_national_body,
+    may_be_national,
+    names_national_body,
+    national_positions,
+    province_in,
+)
 from workflows.organization.staff_import.office_matching import PositionMatches, match_positions
 from workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
 from workflows.organization.staff_import.reader import StaffLine
@@ -36,12 +42,12 @@ def match_country(
             matches.rejected_lines[number] = LineIssue(StaffImportReason.ACTING, "position", title)
         elif body and body.position:
             matches.position_by_line[number] = body.position
-            if body.is_in_title:
-                matches.is_planner_by_line[number] = True
         elif not body and (unit := _unit_of(line)):
             by_unit[unit].append(number)
         elif name := tidy(line.unit or title):
-            unplaced[name].append(number)
+            # An answer about one body's job title must not apply to the other people at the office.
+            has_own_question = line.unit and names_national_body(title)
+            unplaced[f"{name} ({tidy(title)})" if has_own_question else name].append(number)
         else:
             matches.rejected_lines[number] = LineIssue(StaffImportReason.NO_OFFICE, "unit")
     for name, numbers in unplaced.items():
@@ -89,7 +95,7 @@ def _ask_for_unit(
     if any(find_national_body(lines[number].unit or "", lines[number].position or "") for number in numbers):
         options = bodies
     elif may_be_national(name):
-        stated = {_named_in(name) or _stated_area(lines[number]) for number in numbers}
+        stated = {_named_in(name) or province_in(name) or _stated_area(lines[number]) for number in numbers}
         options = [*bodies, *(f"in:{area}" for area in stated if area and len(stated) == 1)]
     else:
         areas = sorted(provinces().values(), key=lambda province: (province.name_th not in name, province.name_th))

@@ -118,6 +118,7 @@ class _PositionMatcher:
         self._register = register
         self._answers = answers
         self._new_office_names: dict[str, str] = {}  # by normalised name
+        self._maybe_national: set[int] = set()  # by the name as written, to which parsing may add the province
         self._match_lines(self._parse_offices())
 
     def _parse_offices(self) -> dict[int, ParsedOffice]:
@@ -137,6 +138,8 @@ class _PositionMatcher:
                 self.matches.position_by_line[number] = group("province_committee", self._register.province)
             else:
                 offices[number] = office
+                if may_be_national(office_name):
+                    self._maybe_national.add(number)
         return offices
 
     def _match_lines(self, offices: Mapping[int, ParsedOffice]) -> None:
@@ -191,7 +194,7 @@ class _PositionMatcher:
         if not district and len(named_districts) == 1:  # Another line gives the office's district.
             (district,) = named_districts
         office_key = self._prefix + (f"{key}/{district}" if len(named_districts) > 1 else key)
-        default_answer = f"new:{office.kind}" if office.kind and not may_be_national(office.name) else ""
+        default_answer = f"new:{office.kind}" if office.kind and self._maybe_national.isdisjoint(numbers) else ""
         similar_names: list[str] = []
         if existing or (len(named_districts) > 1 and not district):
             default_answer = ""

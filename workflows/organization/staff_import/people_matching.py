@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from engine import fold
+from workflows.organization.approvals.unit_staff import needs_known_identity
 from workflows.organization.roles import split_group
 from workflows.organization.staff_import.names import NameKey, name_key
 from workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
@@ -69,17 +70,23 @@ def match_people(
     """
     people = PeopleMatches(listed_people=_group_lines_by_person(lines, positions, typos))
     claimed: set[str] = set()
+    doubtful: dict[int, KnownPerson] = {}  # by the listed person's first line
     for find_match in (_match_by_email, _match_by_office):
         for listed in people.listed_people:
             if listed.person is None and (match := find_match(listed, register, claimed)) is not None:
-                listed.person = match
-                claimed.add(match.id)
+                if _needs_confirmation(match, {positions[number] for number in listed.lines}, register):
+                    doubtful.setdefault(listed.lines[0], match)
+                else:
+                    listed.person = match
+                    claimed.add(match.id)
     unlisted_staff = _unlisted_staff(register, claimed)
     for listed in people.listed_people:
         if listed.person is None:
             candidates = {
                 person.id: person for person in _possible_matches(listed, lines, register, unlisted_staff, claimed)
             }
+            if match := doubtful.get(listed.lines[0]):
+                candidates[match.id] = match
             _ask_identity(listed, people, candidates, answers)
     people.listed_people = _merge_same_person(people.listed_people)
     for listed in people.listed_people:
@@ -150,6 +157,15 @@ def _match_by_office(listed: ListedPerson, register: RegisterSnapshot, claimed: 
     return None
 
 
+def _needs_confirmation(person: KnownPerson, positions: set[str], register: RegisterSnapshot) -> bool:
+    """Return whether an account that a unit invited would gain a protected, regional or national position.
+
+    A head could have given the name of the future holder to an account of their own.
+    """
+    held = {term.position for term in register.terms_by_person.get(person.id, ()) if term.is_unexpired(register.now)}
+    return person.is_invited_by_unit and any(map(needs_known_identity, positions - held))
+
+
 def _unlisted_staff(
     register: RegisterSnapshot, claimed: Collection[str]
 ) -> Mapping[tuple[str, str], Sequence[KnownPerson]]:
@@ -208,6 +224,7 @@ def _ask_identity(
             lines=tuple(listed.lines),
             options=options,
             answer=answer,
+            unchecked_emails=tuple(person.email for person in candidates.values() if person.is_invited_by_unit),
         )
     )
     if answer == DIFFERENT_PERSON:

@@ -58,6 +58,8 @@ class StaffImportQuestion:
     """The ids of the position's holders, or of the holders who are missing from the list."""
     last_day: dt.date | None = None
     """The recorded last day of a person who may have returned."""
+    unchecked_emails: Sequence[str] = ()
+    """The addresses of the suggested people whom a unit invited without an administrator."""
 
 
 def grant_role_answer(number: int) -> dict[str, str]:

@@ -90,7 +90,7 @@ class AppointPerson(StaffingCommand[AppointmentResult]):
 
     @override
     def staff_concern(self, _session: Session, /) -> StaffConcern:
-        return StaffConcern([self.person], [self.position])
+        return StaffConcern([self.person], self.position)
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AppointmentResult:
@@ -178,7 +178,7 @@ class AddMember(_CandidateCommand):
 
     @override
     def staff_concern(self, _session: Session, /) -> StaffConcern:
-        return StaffConcern([self.candidate.person], [self.position])
+        return StaffConcern([self.candidate.person], self.position)
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AppointmentResult:
@@ -219,7 +219,8 @@ class NameSuccessor(_CandidateCommand):
         replaced = [get_appointment(session, number) for number in (self.after, *self.also) if number is not None]
         return StaffConcern(
             [self.candidate.person, *(term.person_id for term in replaced)],
-            [self.position, *(term.position for term in replaced)],
+            self.position,
+            [term.position for term in replaced],
         )
 
     @override

@@ -18,6 +18,7 @@ from typing_extensions import override
 from workflows.core.calendar import day_of
 from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, dry_run, text
+from workflows.organization.approvals.unit_staff import invited_by_unit, needs_known_identity
 from workflows.organization.delegation.dependent_terms import update_dependent_terms
 from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit, overlaps
 from workflows.organization.positions.acting_orders import displayed_acting_kind
@@ -104,7 +105,17 @@ def register_differences(uow: UnitOfWork, apply: Callable[[UnitOfWork], object])
         after = {row: _copy(row) for row in added | changed}
     _reload(session, changed - added)
     pairs = {copy: None if row in added else row for row, copy in after.items()}
-    return _Comparison(pairs, uow.now).rows()
+    new_rows = [copy for copy, before in pairs.items() if before is None]
+    return [*_Comparison(pairs, uow.now).rows(), *_identity_warnings(session, new_rows)]
+
+
+def _identity_warnings(session: Session, added: Collection[RegisterRow]) -> Iterator[ApprovalDifference]:
+    """Show the approver the address of each account that a unit invited and that gains a sensitive position."""
+    terms = (row for row in added if isinstance(row, PositionAppointment | ActingOrder))
+    promoted = {term.person_id for term in terms if needs_known_identity(term.position)}
+    for person in sorted(invited_by_unit(session, promoted)):
+        address = text(session.get_one(Person, person).email or "")
+        yield ApprovalDifference((staff_label("check_identity"), CodedValue("person", person)), (), (address,))
 
 
 def _copy(row: RegisterRow) -> RegisterRow:

@@ -95,16 +95,25 @@ class StaffingRules:
         return any(map(self.heads_unit, {NATION, *(split_group(position)[1] for position in positions)}))
 
     def own_staff(self, people: Collection[str]) -> set[str]:
-        """Return the given people who have a present or future appointment in the unit that the actor heads.
+        """Return the given people whose present and future terms are all in the unit that the actor heads.
 
-        The result is empty unless the installation lets units manage their staff.
+        A head may appoint anybody, so a term there must not be enough to learn about an outsider's account. The result
+        is empty unless the installation lets units manage their staff.
         """
         if not (unit := self._managed_unit):
             return set()
-        query = select(PositionAppointment.person_id, PositionAppointment.position).where(
-            PositionAppointment.person_id.in_(people), overlaps(PositionAppointment, self._now, None)
-        )
-        return {person for person, position in self._session.execute(query) if managing_unit(position) == unit}
+        staff: set[str] = set()
+        outsiders: set[str] = set()
+        for table in (PositionAppointment, ActingOrder):
+            query = select(table.person_id, table.position).where(
+                table.person_id.in_(people), overlaps(table, self._now, None)
+            )
+            for person, position in self._session.execute(query):
+                if managing_unit(position) != unit:
+                    outsiders.add(person)
+                elif table is PositionAppointment:
+                    staff.add(person)
+        return staff - outsiders
 
     def ordinary_staff(self, people: Collection[str]) -> set[str]:
         """Return those of the actor's own staff whose accounts are not left to administrators."""
@@ -164,20 +173,17 @@ class StaffingRules:
         def affects_peers(positions: Collection[str]) -> bool:
             return own_positions is not None and reaches_own_rank(own_positions, positions)
 
-        def is_gain(positions: Collection[str]) -> bool:
-            is_protected = any(split_group(position)[0] in PROTECTED_ROLES for position in positions)
-            return own_gain or (is_protected and may_have_set_up(self._session, self._actor.id, gaining))
+        # A protected position for an account that the actor may control is access to an account, which always waits.
+        given = {*(begins or ()), *(set(orders or ()) - groups)}
+        is_protected = any(split_group(position)[0] in PROTECTED_ROLES for position in given)
 
         applicable = {
             "appoint": begins is not None
-            and (appoints_outside_own_unit(groups, begins) or affects_peers(begins) or is_gain(begins)),
+            and (appoints_outside_own_unit(groups, begins) or affects_peers(begins) or own_gain),
             "acting_order": orders is not None
-            and (
-                delegates_outside_own_authority(groups, orders)
-                or affects_peers(orders)
-                or is_gain(set(orders) - groups)
-            ),
+            and (delegates_outside_own_authority(groups, orders) or affects_peers(orders) or own_gain),
             "dismiss": ends is not None and (appoints_outside_own_unit(groups, ends) or affects_peers(ends)),
+            "account_access": is_protected and may_have_set_up(self._session, self._actor.id, gaining),
         }
         return [action for action, applies in applicable.items() if applies]
 

@@ -194,7 +194,7 @@ class TransferPerson(AppointmentCommand[AppointmentResult]):
     @override
     def staff_concern(self, session: Session, /) -> StaffConcern:
         appointment = self.row(session)
-        return StaffConcern([appointment.person_id], [self.position, appointment.position])
+        return StaffConcern([appointment.person_id], self.position, [appointment.position])
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AppointmentResult:

@@ -21,7 +21,7 @@ from workflows.core.search.queries import ReadableEntries, find_entries, find_re
 from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
 from workflows.core.search.terms import SearchTerms, Translate, normalised
 from workflows.organization.directory.search_scope import unit_keywords
-from workflows.plans.access.edition_access import Reader, reads_held_opinions
+from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, reads_held_opinions
 from workflows.plans.access.partner_masking import compile_name_pattern, names_on_record
 from workflows.plans.models import Consultation, Document, Opinion, OpinionGroup
 from workflows.plans.queries.consultation_opinions import FROM_TASKS
@@ -45,7 +45,7 @@ class OpinionSearchHit(NamedTuple):
 
 def unmasked_opinions(plans: Collection[VisiblePlan], actor: Actor) -> ReadableEntries:
     """Return the opinions that the user may read as the index has them."""
-    staff_plans = [plan for plan in plans if plan.reader is not Reader.PARTNER]
+    staff_plans = [plan for plan in plans if plan.reader in SPEAKER_NAME_READERS]
     plan_by_unit = {plan.unit: plan for plan in staff_plans}
     units = {unit for unit, plan in plan_by_unit.items() if reads_held_opinions(actor.capacity, plan)}
     with_held = tuple(str(plan.id) for plan in staff_plans if plan.unit in units)

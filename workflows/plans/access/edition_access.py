@@ -28,6 +28,7 @@ class Reader(Enum):
     OWN = "own"  # staff of the unit that writes the plan
     PARTNER = "partner"  # offices that are asked for data and opinions, and the units of related plans
     REVIEWER = "reviewer"  # regional and national staff
+    BUDGET = "budget"  # the Budget Bureau, which reads submitted plans without personal data or opinions
     WATCHER = "watcher"  # auditors and administrators
 
 
@@ -50,10 +51,10 @@ READERS_BY_STAGE: Final = {
 }
 """The readers who may open an edition's files at each stage."""
 
-SPEAKER_NAME_READERS: Final = frozenset(Reader) - {Reader.PARTNER}
+SPEAKER_NAME_READERS: Final = frozenset(Reader) - {Reader.PARTNER, Reader.BUDGET}
 """The readers who may see who attended and spoke at a consultation, and the files that name those people."""
 
-AGENCY_DATA_READERS: Final = frozenset(Reader) - {Reader.PARTNER}
+AGENCY_DATA_READERS: Final = frozenset(Reader) - {Reader.PARTNER, Reader.BUDGET}
 """The readers who may see the data that other offices entered, and the unit's analysis of it."""
 
 _WATCHERS: Final = frozenset({"auditor", "system_admin"})
@@ -74,6 +75,8 @@ def classify_reader(capacity: str, document: HasUnit) -> Reader:
         return Reader.OWN
     if role in _WATCHERS:
         return Reader.WATCHER
+    if role == "budget_bureau":
+        return Reader.BUDGET
     return Reader.REVIEWER if is_regional_or_national(capacity) else Reader.PARTNER
 
 
@@ -81,6 +84,11 @@ def is_regional_or_national(capacity: str) -> bool:
     """Return whether a position is regional or national. Such a position is never a plan's partner."""
     role = find_role(split_group(capacity)[0])
     return role is not None and role.level in (UnitKind.NATION, UnitKind.REGION)
+
+
+def reviews_opinions(capacity: str) -> bool:
+    """Return whether a regional or national position reads the opinions on all plans that it can see."""
+    return is_regional_or_national(capacity) and split_group(capacity)[0] != "budget_bureau"
 
 
 def reads_held_opinions(capacity: str, document: HasUnit) -> bool:
@@ -94,7 +102,8 @@ def reads_held_opinions(capacity: str, document: HasUnit) -> bool:
 def may_read_file(reader: Reader, role: str, *, withheld: bool) -> bool:
     """Return whether a reader may see a file and its name, in an edition that is open to them.
 
-    `role` is the kind of file. Partners see neither the kinds that name people nor files that the unit has withheld.
+    `role` is the kind of file. Partners and the Budget Bureau see neither the kinds that name people nor files that the
+    unit has withheld.
     """
     return reader in SPEAKER_NAME_READERS or not (
         role in PERSONAL_DATA_FILE_ROLES or (withheld and role in WITHHOLDABLE)

@@ -120,6 +120,8 @@ class _ReaderView:
                 yield replace(edition, files=_readable_files(edition.files, self._reader))
 
     def _without_speakers(self, name: str, attribute: Any) -> Any:
+        if name == "consultations" and self._reader is Reader.BUDGET:
+            attribute = [replace(consultation, opinions=(), spoken=0) for consultation in attribute]
         if name == "consultations":
             return tuple(_without_names(consultation, self._position) for consultation in attribute)
         if name in {"steps", "waiting"}:

@@ -24,8 +24,11 @@ from web.organization.accounts.models import Account, AccountAction, OneTimeLink
 from web.organization.accounts.service import any_account, create_account
 from workflows.notifications.models import Notification
 from workflows.organization.approvals import changes
+from workflows.organization.approvals.authors import lacks_independent_check
 from workflows.organization.approvals.change_queries import find_changes, get_change
 from workflows.organization.approvals.lifecycle import RequestAnswered
+from workflows.organization.approvals.models import ApprovalRequest, RequestState
+from workflows.organization.approvals.unit_staff import invited_by_unit
 from workflows.organization.models import ActingOrder, PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from workflows.organization.positions.appointments import appoint, end_appointment
@@ -40,6 +43,7 @@ from workflows.organization.staffing.appointments import (
     NameSuccessor,
 )
 from workflows.organization.staffing.people import CorrectPerson
+from workflows.organization.staffing.term_commands import TransferPerson
 from workflows.organization.structure.offices import add_office
 
 TODAY = dt.date(2026, 11, 24)
@@ -224,10 +228,17 @@ def test_what_each_role_may_request_and_approve_and_whose_account_a_unit_looks_a
             with pytest.raises(NotAuthorized):
                 lampang.approve(person, number)
 
+    head = lampang.browser("head")
     ordinary = {"province_strategy", "agency", "district_office", "local_government", "civil_society", "business"}
     for role, person in people.items():
         if ROLES[role].level not in {UnitKind.PROVINCE, *IN_PROVINCES}:
             lampang.give(person, PLANNERS)  # A head may appoint anybody to their own office.
+            with pytest.raises(NotAuthorized):
+                lampang.ask("head", lampang.lost_phone(person))
+            assert "account-title" not in head.get(f"/people/{person}").text, role
+            for action in ("invitation", "second-factor/reset"):
+                assert head.post(f"/people/{person}/{action}").status_code == 404, role
+            continue
         approvers = lampang.approvers(lampang.ask("head", lampang.lost_phone(person)))
         assert ("planner" in approvers, approvers == {"admin"}) == (role in ordinary, role not in ordinary), role
 
@@ -314,8 +325,8 @@ def test_an_account_in_use_gets_no_invitation_and_its_owner_hears_of_an_appointm
 
     lampang.ask("head", AppointPerson(PLANNERS, "far", TODAY))
 
-    for person in ("far", "planner"):
-        with pytest.raises(AccountChangeRefused):
+    for person, error in (("far", NotAuthorized), ("planner", AccountChangeRefused)):
+        with pytest.raises(error):
             lampang.ask("head", InvitePeople((person,)))
     assert lampang.rows(select(OneTimeLink.id)) == []
     assert "นางสมมติ head" in words(lampang.browser("far").get("/notifications").text)
@@ -328,8 +339,7 @@ def test_appointing_another_unit_s_person_gives_no_way_into_their_unused_account
 
     lampang.ask("head", AppointPerson(PLANNERS, "far", TODAY))
 
-    assert lampang.account("far") is None
-    assert lampang.approvers(lampang.waiting()[0]) == {"admin"}
+    assert (lampang.account("far"), lampang.waiting()) == (None, [])
     assert lampang.approvers(lampang.ask("head", AppointPerson(lampang.agency, "far", TODAY))) == {"admin"}
 
 
@@ -413,7 +423,12 @@ def test_a_substitute_from_another_office_and_the_person_concerned_are_no_second
     assert lampang.approvers(lampang.ask("head", AppointPerson(lampang.agency, "head", TODAY))) == {"admin"}
 
 
-def test_a_head_needs_an_administrator_to_make_a_signer_of_an_account_that_they_set_up(lampang) -> None:
+@pytest.mark.parametrize("is_relaxed", [False, True])
+def test_a_head_needs_an_administrator_to_make_a_signer_of_an_account_that_they_set_up(lampang, is_relaxed) -> None:
+    if is_relaxed:
+        set_single_administrator(lampang.engine, enabled=True)
+        with lampang.engine.unit_of_work(SYSTEM) as uow:
+            save_rule(uow.session, [], reason="x", actor=SYSTEM, now=uow.now)
     own = lampang.sign_up(lampang.add("governor"))
     order = IssueActingOrder(HEAD, own, ActingKind.ON_BEHALF, "2/2569", TODAY, TODAY)
 
@@ -426,6 +441,77 @@ def test_an_acting_head_s_appointment_of_a_peer_stays_with_administrators(lampan
     lampang.let_act("planner", HEAD)
 
     assert lampang.approvers(lampang.ask("planner", newcomer(PLANNERS))) == {"admin"}
+    lampang.employ("officer", "นายย้าย มา", lampang.agency)
+    ((term,),) = lampang.rows(select(PositionAppointment.id).filter_by(person_id="officer"))
+    transfer = TransferPerson(term, PLANNERS, TODAY + dt.timedelta(days=40), "ย้าย")
+    assert lampang.approvers(lampang.ask("planner", transfer)) == {"admin"}
+
+
+def test_an_administrator_does_not_answer_a_head_s_request_about_their_own_account(lampang) -> None:
+    lampang.user("second", ADMIN)
+    lampang.give("second", PLANNERS)
+
+    number = lampang.ask("head", CorrectPerson("second", "นางสมมติ second", "mine@example.go.th"))
+
+    assert lampang.approvers(number) == {"admin"}
+    with pytest.raises(NotAuthorized):
+        lampang.approve("second", number)
+
+
+def test_two_accounts_that_one_head_invited_are_no_independent_check(lampang) -> None:
+    one, two = (lampang.sign_up(lampang.add("head", email=f"{name}@example.go.th")) for name in ("one", "two"))
+    lampang.clock.advance(days=60)
+
+    with lampang.engine.reading() as read:
+        approved = {"asked_by": one, "state": RequestState.APPROVED, "answered_at": read.now}
+        requests = [ApprovalRequest(answered_by=person, **approved) for person in (two, "head", "planner")]
+        assert [lacks_independent_check(read.session, request) for request in requests] == [True, True, False]
+
+
+def test_an_administrator_is_warned_before_trusting_an_account_that_a_head_invited(lampang) -> None:
+    own = lampang.sign_up(lampang.add("head"))
+    lampang.user("second", ADMIN)
+
+    number = lampang.ask("admin", AppointPerson("deputy_governor@TH-52", own, TODAY))
+
+    second = lampang.browser("second")
+    assert "new@example.go.th" in second.get(f"/approvals/{number}").text
+    assert "new@example.go.th" in second.get(second.post(f"/approvals/{number}/approved").location).text
+    with lampang.engine.reading() as read:
+        assert invited_by_unit(read.session, [own, "planner"]) == {own}
+
+
+def test_a_new_address_takes_an_account_that_a_head_invited_from_whoever_set_its_password(lampang) -> None:
+    own = lampang.sign_up(lampang.add("head"))
+    lampang.lost_phone(own)
+    lampang.deliver()
+    intruder = lampang.browser("new@example.go.th")
+
+    lampang.ask("admin", CorrectPerson(own, "นายใหม่ new", "real@example.go.th"))
+    lampang.ask("admin", CorrectPerson("planner", "นางสมมติ planner", "other@example.go.th"))
+
+    assert (lampang.account(own).password_hash, lampang.account("planner").password_hash) == (None, HASH)
+    assert lampang.rows(select(SecondFactor.account_id)) == []
+    assert "/sign-in" in intruder.get("/tasks").location
+    (letter,) = (
+        letter
+        for letter in lampang.deliver()
+        if "real@" in letter["To"] and "/begin#" in letter.get_body(("plain",)).get_content()
+    )
+    assert set_password(lampang.visitor(), code_in(letter)) == 303
+
+
+@pytest.mark.parametrize("heads_help", [False, True])
+def test_the_code_page_names_the_head_only_where_heads_can_help(sqlite_url, tmp_path, mail_server, heads_help) -> None:
+    lampang = Province(sqlite_url, tmp_path, mail_server, units_manage_staff=heads_help)
+    with closing(lampang.engine):
+        lampang.lost_phone("planner")
+        browser = lampang.visitor()
+
+        page = browser.get(browser.post("/sign-in", {"login": "planner", "password": PASSWORD}).location).text
+
+        assert "หากไม่มีทั้งสองอย่าง" in page
+        assert ("หัวหน้า" in page) == heads_help
 
 
 def test_a_unit_approves_an_agency_s_successor(lampang) -> None:

@@ -139,7 +139,7 @@ def test_somebody_counts_as_an_administrator_only_during_their_term(nan, day, ex
 
     invite(nan, "planner", by="head")
 
-    assert [grant.by_administrator for grant in grants(nan, "head", "planner")] == [expected]
+    assert [grant.is_permanent for grant in grants(nan, "head", "planner")] == [expected]
 
 
 def test_a_project_change_is_flagged_if_the_recorder_appointed_the_confirmer(sqlite_url, tmp_path):

@@ -375,7 +375,12 @@ def sign_in_error_response(
 
 def _code_page(problem: str = "") -> str:
     next_url = LinkedNextPage().url()
-    return render_template("accounts/second_step.html", problem=problem, next_url=next_url)
+    return render_template(
+        "accounts/second_step.html",
+        problem=problem,
+        next_url=next_url,
+        heads_help=composition().settings.units_manage_staff,
+    )
 
 
 def _sign_in_page(problem: str = "", next_url: str = "") -> str:

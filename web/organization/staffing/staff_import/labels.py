@@ -150,6 +150,14 @@ def describe_question(question: StaffImportQuestion, proposal: StaffImportPropos
     if question.last_day is not None:
         template = _("The last day of %(words)s was %(date)s, but the list still names them. Have they returned?")
         return str(template) % {"words": subject, "date": long_date(question.last_day)}
+    if question.unchecked_emails:
+        warning: str = _(
+            "Is %(words)s already in the register? A head of office invited the account at %(address)s. Answer yes"
+            " only if you know that it is this person's.",
+            words=subject,
+            address=", ".join(question.unchecked_emails),
+        )
+        return warning
     # The key of a spelling question is `spelling:<field>:<line>`.
     field_name = question.key.partition(":")[2].partition(":")[0]
     return str(QUESTIONS[question.asked]) % {"words": subject, "field": FIELDS.get(field_name, FIELDS["position"])}

@@ -1,6 +1,6 @@
 """Lets the head of a province or cluster send an invitation again, and request the reset of a lost second factor.
 
-Everybody who is not the head of the person's unit gets 404, as for a person who does not exist.
+Everybody who is not the head of the person's only unit gets 404, as for a person who does not exist.
 """
 
 from __future__ import annotations
