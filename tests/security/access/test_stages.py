@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Final
 
 import pytest
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized
@@ -25,7 +25,7 @@ from workflows.participation.opinions.rounds import Round
 from workflows.plans.commands import attach_file
 from workflows.plans.consultation.consultations import invite, open_consultation
 from workflows.plans.editions.lifecycle import get_edition, seal_edition
-from workflows.plans.models import DataReturn, Document, PlanFile, Withholding
+from workflows.plans.models import Consultation, DataReturn, Document, PlanFile, Withholding
 from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileRole, Sector
 
 MANUAL: Final = Path(__file__).parents[3] / "docs/organization/access-control.md"
@@ -95,7 +95,10 @@ def reads_the_draft(permission_site: PermissionSite, role: str, plan: str, kind:
 
 def reads_names(permission_site: PermissionSite, role: str, plan: str) -> bool:
     page = permission_site.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=consultations").text
-    assert ("ขอเพิ่มพื้นที่สีเขียว" in page) == (role != "budget_bureau")
+    with permission_site.product.engine.reading() as read:
+        number = read.session.scalar(select(func.max(Consultation.round)).join(Document).filter_by(plan_key=plan))
+    opinions = permission_site.ask(f"home-{role}", "GET", f"/plans/{plan}/spoken?round={number}").text
+    assert {"ขอเพิ่มพื้นที่สีเขียว" in text for text in (page, opinions)} == {role != "budget_bureau"}
     return SPEAKER in page
 
 

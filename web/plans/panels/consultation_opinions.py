@@ -21,6 +21,7 @@ from web.plans.panels.round_query import RoundQuery
 from web.plans.plan_page.page import visible_document
 from web.plans.views import blueprint
 from workflows.organization.positions.capacities import split_capacity
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.models import Document, Opinion
 from workflows.plans.queries.consultation_opinions import (
     FROM_TASKS,
@@ -54,7 +55,9 @@ def spoken(cycle: str, unit: str) -> str:
 def opinions_for_reader(
     read: Reading, document: Document, round_: ConsultationView, *conditions: ColumnElement[bool], limit: int
 ) -> tuple[OpinionView, ...]:
-    """Return a round's matching opinions, masked as required for the signed-in person."""
+    """Return a round's matching opinions, masked as required for the signed-in person. The Budget Bureau gets none."""
+    if classify_reader(current_user.actor.capacity, document) is Reader.BUDGET:
+        return ()
     opinions = list_round_opinions(read.session, round_.id, round_.offices, FROM_TASKS, *conditions, limit=limit)
     if is_partner(document):
         opinions = redact_for_partner(
