@@ -59,6 +59,7 @@ REASONS = {
     "web/plans/writing/views.py": "The content editor saves while the user types and does its own merging.",
     "web/processes/drafts/uploads.py": "It receives the uploaded files of a process.",
     "web/processes/editor/decisions/views.py": "The decision table editor is a grid.",
+    "web/simulation/demo/key_guard.py": "It reads the shared demo's key before any route is chosen.",
     "web/processes/editor/diagram_submission.py": "It receives the diagram editor's files.",
     "web/processes/editor/forms/actions.py": "The form editor merges and autosaves a field's settings.",
     "web/processes/editor/steps/actions.py": "The list editor's inputs depend on the step and the action.",

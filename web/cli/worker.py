@@ -33,6 +33,9 @@ if TYPE_CHECKING:
 _STOP_SIGNALS: Final = frozenset({signal.SIGTERM, signal.SIGINT})
 _SHUTDOWN_TIMEOUT: Final = 9.0  # seconds that the current job has to finish
 _DELIVERY_TIMEOUT: Final = 5.0  # the part of that time for messages that are being sent
+# A job's transaction regains the interpreter after each statement. While another thread prints, Python's default of
+# 5 ms for each of those waits would keep the job's locks for much longer.
+_SWITCH_INTERVAL: Final = 0.001  # seconds
 
 
 @click.command("worker", short_help="Run the background worker.")
@@ -60,6 +63,7 @@ def command(*, with_parent: bool) -> None:
     from web.public.worker import Teller
     from workflows.core.jobs.runner import poll_each
 
+    sys.setswitchinterval(_SWITCH_INTERVAL)
     settings = read_settings()
     prepare_service(settings)
     # A random key is enough, because the worker uses the application only to render emails and signs nothing.

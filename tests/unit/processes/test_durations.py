@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from web.core.task_forms.numbers import normalize_numbers
+from web.frontend.build import find_node
 from workflows.core.calendar.durations import CALENDAR, UNITS, WORKING, Duration, read_duration
 
 CASES = {
@@ -59,7 +60,7 @@ def test_the_editor_reads_what_the_server_reads() -> None:
     script = f"""import {{ readDuration }} from "{module}";
         console.log(JSON.stringify({json.dumps(texts)}.map((text) => readDuration(text, {json.dumps(UNITS)}))));"""
 
-    output = subprocess.check_output(["node", "--input-type=module"], input=script, text=True)
+    output = subprocess.check_output([find_node()[0], "--input-type=module"], input=script, text=True)
 
     assert [one and Duration(**one) for one in json.loads(output)] == [read_duration(text) for text in texts]
 

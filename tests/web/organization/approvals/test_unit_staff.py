@@ -534,6 +534,7 @@ def test_a_request_lapses_when_its_requester_or_its_subject_leaves_the_unit(lamp
         lampang.approve("planner", number)
 
 
+@pytest.mark.both_databases
 def test_two_approvals_at_once_appoint_and_invite_once(database_url, tmp_path, mail_server) -> None:
     lampang = Province(database_url, tmp_path, mail_server)
     with closing(lampang.engine), ThreadPoolExecutor(2) as pool:
