@@ -63,7 +63,6 @@ def command(*, with_parent: bool) -> None:
     from web.public.worker import Teller
     from workflows.core.jobs.runner import poll_each
 
-    sys.setswitchinterval(_SWITCH_INTERVAL)
     settings = read_settings()
     prepare_service(settings)
     # A random key is enough, because the worker uses the application only to render emails and signs nothing.
@@ -132,7 +131,7 @@ def _search_indexer(engine: ProcessEngine, settings: Settings) -> Runner:
 
 
 def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]) -> list[Runner]:
-    """Return the runners of long background jobs, such as indexing, printing and imports."""
+    """Return the runners of long background jobs, such as indexing, printing and imports, which run in threads."""
     from web.administration.audit.anchors.delivery import Deliveries
     from web.administration.audit.verification import Verifier
     from web.core.composition import file_store
@@ -149,6 +148,7 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
     from workflows.plans.documents.render_job import FormRenderer
     from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
 
+    sys.setswitchinterval(_SWITCH_INTERVAL)
     return [
         _search_indexer(engine, settings),
         Deliveries(engine, settings),

@@ -49,6 +49,7 @@ def restore_backup(
     despite_audit: bool = False,
     file_store: Path | None = None,
     despite_missing_files: bool = False,
+    services_run: bool = False,
 ) -> RestoreResult:
     """Restore a backup into an empty database, or replace an existing database with it.
 
@@ -63,6 +64,7 @@ def restore_backup(
         despite_audit: Also accept a backup whose audit log failed verification when the backup was made.
         file_store: The file store, if the backup needs one and it is not beside the backup.
         despite_missing_files: Also accept a backup of which the file store lacks files.
+        services_run: Whether a web server or a worker uses the data folder. A move would leave their work behind.
 
     Raises:
         BackupRefused: The backup or the target is unsuitable. The database is then unchanged, and no file is added.
@@ -73,6 +75,11 @@ def restore_backup(
     with open_archive(path) as backup:
         manifest = backup.manifest
         _ensure_compatible(manifest, store, despite_audit=despite_audit)
+        if services_run and manifest.store != store.name:
+            raise BackupRefused(
+                "Expected stopped services for a move, but a web server or a worker is running, and their work would"
+                " stay behind in SQLite. Stop them, make a new backup and restore that one."
+            )
         backup.check(report_progress)
         hashes = backup.stored_hashes()
         with store.target() as target:

@@ -56,6 +56,7 @@ def command(
     from web.administration.backups.restore import restore_backup
     from web.cli.context import read_settings, report_database, settings_file
     from web.core.config.databases import sqlite_file, url_without_pooler
+    from web.core.config.running_processes import find_running_processes
     from web.core.config.settings_file import MACHINE
 
     if files_only and (file is not None or force or despite_audit or despite_missing_files):
@@ -84,6 +85,7 @@ def command(
             despite_audit=despite_audit,
             file_store=file_store,
             despite_missing_files=despite_missing_files,
+            services_run=any(find_running_processes(settings)),
         )
     report_database(url)
     _print_result(restored, settings)
@@ -128,13 +130,26 @@ def _print_result(restored: RestoreResult, settings: Settings) -> None:
     audit = restored.manifest.audit
     rows = sum(restored.manifest.counts.values())
     print_line(f"Restored as of {restored.manifest.made_at}: {rows:,} rows, {restored.files} uploaded files added.")
-    if restored.is_moved:
-        print_line("Moved from SQLite to PostgreSQL: all rows and audit heads match, and the search is rebuilt.")
     if audit.verified:
         print_line(f"Audit trail: {audit.lines} lines in {audit.chains} chains, every chain holds.")
+    if restored.is_moved:
+        print_line("Moved from SQLite to PostgreSQL: all rows and audit heads match, and the search is rebuilt.")
+        print_line(
+            "Work that was done after that backup is not included. If there is none, put this database's URL into"
+            " SAANPHAEN_DATABASE_URL in the settings file, and start the services."
+        )
+    else:
+        _print_what_was_undone(settings)
+    if restored.previous_database_note:
+        print_line(restored.previous_database_note)
+    if restored.is_outdated:
+        print_line(f"The database is at {restored.manifest.revision}: run `saanphaen db upgrade` next.")
+
+
+def _print_what_was_undone(settings: Settings) -> None:
     print_line(
-        "All is as it was then: accounts that were closed since are open, passwords are those of then, and letters"
-        " that waited then leave once more when a worker starts."
+        "All is as it was then: accounts that were closed since are open, passwords are those of then, and emails"
+        " that were queued are sent again when a worker starts."
     )
     if settings.audit_export_dir is not None:
         print_line(
@@ -142,7 +157,3 @@ def _print_result(restored: RestoreResult, settings: Settings) -> None:
             ' missing from the database. Unless this restore is only a test, follow "After restoring a backup" in'
             " docs/audit.md before you start the worker."
         )
-    if restored.previous_database_note:
-        print_line(restored.previous_database_note)
-    if restored.is_outdated:
-        print_line(f"The database is at {restored.manifest.revision}: run `saanphaen db upgrade` next.")

@@ -27,7 +27,9 @@ def connect(installation):
     return psycopg.connect(make_url(installation.url).set(drivername="postgresql").render_as_string(False))
 
 
-def test_a_failed_move_leaves_nothing_and_a_corrected_one_goes_on_where_sqlite_stopped(sqlite_url, target, tmp_path):
+def test_a_failed_move_leaves_nothing_and_a_corrected_one_goes_on_where_sqlite_stopped(
+    sqlite_url, target, tmp_path, monkeypatch
+):
     source = Installation(sqlite_url, tmp_path / "data")
     first, *_ = source.work()
     source.upload(b"%PDF-1.7 one")
@@ -40,6 +42,9 @@ def test_a_failed_move_leaves_nothing_and_a_corrected_one_goes_on_where_sqlite_s
 
     assert (refused.exit_code, "(instance_id)=(999)" in refused.stderr) == (1, True)
     assert [path for path in target.data_dir.rglob("*") if path.is_file()] == []
+    with monkeypatch.context() as patch:
+        patch.setattr("web.core.config.running_processes.find_running_processes", lambda _settings: ["a worker"])
+        assert "Expected stopped services" in target("restore", str(tmp_path / "good.backup")).stderr
     assert target.rows() == {}
 
     moved = target("restore", str(tmp_path / "good.backup"))
