@@ -198,9 +198,7 @@ def _message_url(message: NotificationMessage, *, whole_group: bool) -> str:
     if message.kind in PROCESS_MESSAGE_KINDS and (
         may_see or ("act" in facts and not administers(current_user.all_groups))
     ):
-        # A head who is no administrator sees their own requests on their office's page.
-        is_asked = "act" in facts and message.kind is MessageKind.PROPOSAL_WAITS
-        return _approval_url(facts) if may_see or is_asked else url_for("staffing.offices")
+        return _approval_url(facts)
     if whole_group and may_see and (list_url := _list_url(message)):
         return list_url
     if not is_owner(message):

@@ -59,11 +59,12 @@ def notify_of_proposal(
     key_prefix: str,
     key_suffix: str,
     now: dt.datetime,
+    urgent: bool = False,
 ) -> None:
     """Notify people of a proposal or its result. `key_prefix` identifies the proposal and `key_suffix` the event."""
     notice_facts = {**facts, "group": ADMIN}
     notices = [
-        Notice(person_id=person, kind=kind, key=f"{key_prefix}{key_suffix}", facts=notice_facts)
+        Notice(person_id=person, kind=kind, key=f"{key_prefix}{key_suffix}", facts=notice_facts, urgent=urgent)
         for person in sorted(people)
     ]
     notify(session, notices, now=now)
@@ -90,7 +91,14 @@ def notify_of_request(session: Session, notice: RequestNotice, now: dt.datetime)
     """Notify people that an approval request is waiting or has been answered."""
     kind = MessageKind.PROPOSAL_WAITS if notice.state == RequestState.WAITING else MessageKind.PROPOSAL_DECIDED
     notify_of_proposal(
-        session, kind, notice.people, notice.facts, key_prefix=notice.key, key_suffix=str(notice.state), now=now
+        session,
+        kind,
+        notice.people,
+        notice.facts,
+        key_prefix=notice.key,
+        key_suffix=str(notice.state),
+        now=now,
+        urgent=notice.urgent,
     )
 
 

@@ -192,7 +192,7 @@ def kind_of_stored(kind: str, facts: Mapping[str, object]) -> MessageKind:
 
 def is_security_notice(kind: MessageKind) -> bool:
     """Return whether a message concerns access to the recipient's account, so that a closed account also gets it."""
-    return kind is MessageKind.WAY_IN or kind in ACCOUNT_MESSAGE_KINDS
+    return kind in SECURITY_KINDS
 
 
 def is_sent_after_departure(kind: MessageKind, facts: Mapping[str, object]) -> bool:
@@ -232,6 +232,9 @@ OFFICE_HOUR_KINDS: Final = frozenset(
 
 ACCOUNT_MESSAGE_KINDS: Final = frozenset({MessageKind.INVITATION, MessageKind.NEW_PASSWORD})
 """The kinds that contain a confidential link. Notification preferences do not apply to them."""
+
+SECURITY_KINDS: Final = ACCOUNT_MESSAGE_KINDS | {MessageKind.WAY_IN}
+"""The kinds that concern access to the recipient's account. They do not wait for the end of quiet hours."""
 
 
 class Audience(StrEnum):

@@ -13,7 +13,7 @@ from typing import Final
 
 from workflows.core.calendar import BANGKOK, OFFICE_OPENS, day_of, moment_of
 from workflows.notifications.channels import EXTERNAL_CHANNELS, Channel
-from workflows.notifications.kinds import MessageKind
+from workflows.notifications.kinds import SECURITY_KINDS, MessageKind
 from workflows.notifications.preferences import NewTaskTiming, QuietHours, RecipientSettings
 
 DIGEST_DELAY: Final = dt.timedelta(minutes=2)
@@ -48,7 +48,7 @@ def schedule_deliveries(
         kind: The kind of notification.
         recipient: The recipient's available channels and preferences.
         now: The time at which the notification is created.
-        urgent: Whether it bypasses the digest and waits only for the end of quiet hours.
+        urgent: Whether it bypasses the digest and waits at most for the end of quiet hours.
         rule_channels: The channels that a rule requires. If the recipient has none of them, their preferences apply.
     """
     is_new_task = kind is MessageKind.NEW_TASK
@@ -62,7 +62,8 @@ def schedule_deliveries(
         channels = [channel for channel in required if channel in recipient.open] or preferred
     prefers_digest = new_task_timing is NewTaskTiming.MORNING if is_new_task else recipient.preferences.digest
     digest = prefers_digest and not urgent
-    send_at = after_quiet_hours(now + NEW_TASKS_WAIT if is_new_task else now, recipient.preferences.quiet)
+    quiet = None if kind in SECURITY_KINDS else recipient.preferences.quiet
+    send_at = after_quiet_hours(now + NEW_TASKS_WAIT if is_new_task else now, quiet)
     return [
         ScheduledDelivery(channel, next_morning(now), digest=True)
         # A webhook's receiver may act on the type `message.due_today`, which a digest does not have.

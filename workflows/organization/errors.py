@@ -67,6 +67,16 @@ class PositionTaken(DomainError):
     user_message = N_("Somebody holds this position in that period. Choose other days, or end their term first.")
 
 
+class AddressDiffers(DomainError):
+    """Expected no address or the registered one, because an appointment does not change a person's address."""
+
+    code = "address_differs"
+    user_message = N_(
+        "This is not the registered address of the person you chose. If their entry was a mistake, add them as a new "
+        "person. Otherwise clear this field, and correct the address on their page if necessary."
+    )
+
+
 class OrderRefused(DomainError):
     """Expected an acting order that can take effect, but this one cannot."""
 

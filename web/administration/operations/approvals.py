@@ -34,6 +34,7 @@ from web.core.forms.change_commands import (
     presentation_of,
     request_action_label,
     translate_rows,
+    who_is_asked,
 )
 from web.core.forms.repair_fields import reason_problem
 from web.core.inputs import Code, Flag, Parameter, QueryOrAction, RecordId, SearchText
@@ -55,6 +56,7 @@ from workflows.organization.approvals.differences import ApprovalDifference, fin
 from workflows.organization.approvals.lifecycle import RequestAnswered, RequestOutdated
 from workflows.organization.approvals.models import ChangeRequest, RequestState
 from workflows.organization.authority import administers
+from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.roles import ADMIN
 from workflows.organization.search_index import MAX_QUERY_LENGTH
 from workflows.plans.content.diff.word_diff import DiffSegment, redline
@@ -193,7 +195,7 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     form = AnswerForm()
     with reading() as read:
         change_request, may_answer = _readable_request(read, number)
-        if not may_answer:
+        if not may_answer and not (state is RequestState.WITHDRAWN and _is_own_as_head(change_request)):
             abort(403)
         may_approve = may_approve_repair(read, change_request.asked_by)
     outdated_reason = review(change_request).outdated_reason if state is RequestState.REFUSED and form.outdated else ""
@@ -225,7 +227,8 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
 def _readable_request(read: Reading, number: int) -> tuple[ChangeRequest, bool]:
     """Return a request, and whether the user may send an answer to it.
 
-    Besides administrators and auditors, only the second people of the requester's unit and whoever answered see it.
+    Besides administrators and auditors, only the requester, the second people of their unit and whoever answered
+    see it.
     """
     change_request = get_change(read.session, number) if is_valid_id(number) else abort(404)
     person = current_user.person_id
@@ -235,9 +238,15 @@ def _readable_request(read: Reading, number: int) -> tuple[ChangeRequest, bool]:
         or person in changes.unit_approvers(read.session, change_request, read.now)
         or (has_answered and change_request.answered_capacity != ADMIN)
     )
-    if not may_answer and not opens("operations.asked_acts"):
+    if not may_answer and not _is_own_as_head(change_request) and not opens("operations.asked_acts"):
         abort(403 if administers(current_user.all_groups) else 404)
     return change_request, may_answer
+
+
+def _is_own_as_head(change_request: ChangeRequest) -> bool:
+    """Return whether the user made a request other than as an administrator, whose requests need that capacity."""
+    is_own: bool = change_request.asked_by == current_user.person_id
+    return is_own and split_capacity(change_request.capacity)[0] != ADMIN
 
 
 def _render_list(text: str) -> str:
@@ -330,6 +339,9 @@ def _render_request(number: int, *, form: AnswerForm | None = None, problem: str
             names=directory().names_then(read.session, {change_request.asked_by, change_request.answered_by or ""}),
             may_approve=may_approve_repair(read, change_request.asked_by),
             is_own=change_request.asked_by == current_user.person_id,
+            who_is_asked=who_is_asked(read, change_request)
+            if change_request.is_waiting and _is_own_as_head(change_request)
+            else "",
             form=form or AnswerForm(),
             problem=problem,
         )

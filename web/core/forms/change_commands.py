@@ -32,7 +32,7 @@ from workflows.organization.approvals.differences import ApprovalDifference, Cod
 from workflows.organization.approvals.models import ChangeRequest
 from workflows.organization.authority import administers
 from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.safeguards.two_person_rule import HEAD_ACTIONS, ApprovalMode, approval_mode_of
+from workflows.organization.safeguards.two_person_rule import HEAD_ACTIONS, waits_for_approval
 
 Result = TypeVar("Result")
 C = TypeVar("C", bound=ChangeCommand[Any])
@@ -249,7 +249,7 @@ def would_need_approval(command: ChangeCommand[Any]) -> bool:
 
 
 def done_alone(*actions: str, outside: bool = False) -> bool:
-    """Return whether the signed-in user would do any of these actions without a second person's approval.
+    """Return whether the signed-in user would do all of these actions without a second person's approval.
 
     `outside` means that the form fills a position that the head of an office may not fill alone.
     """
@@ -259,10 +259,7 @@ def done_alone(*actions: str, outside: bool = False) -> bool:
     if not relevant_actions:
         return False
     with reading() as read:
-        return any(
-            approval_mode_of(read.session, action, current_user.actor) is not ApprovalMode.TWO
-            for action in relevant_actions
-        )
+        return not waits_for_approval(read.session, current_user.actor, relevant_actions)
 
 
 def who_is_asked(read: Reading, change_request: ChangeRequest) -> str:

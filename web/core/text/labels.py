@@ -117,7 +117,7 @@ DEADLINE_STATES: dict[str, LazyString] = {
     "cancelled": _l("No longer needed"),
 }
 REQUEST_STATES: dict[str, LazyString] = {
-    "waiting": _l("waiting for a second person"),
+    "waiting": _l("waiting for approval"),
     "approved": _l("approved and done"),
     "refused": _l("rejected"),
     "withdrawn": _l("request withdrawn"),

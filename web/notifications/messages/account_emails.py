@@ -34,7 +34,7 @@ from workflows.notifications.kinds import MessageKind
 from workflows.organization.authority import administers
 
 RECIPIENT_EXPLANATIONS: Final[Mapping[MessageKind, LazyString]] = {
-    MessageKind.INVITATION: _l("You are receiving this email because an administrator has created an account for you."),
+    MessageKind.INVITATION: _l("You are receiving this email because an account has been created for you."),
     MessageKind.NEW_PASSWORD: _l(
         "You are receiving this email because it was requested on the sign-in page or by an administrator. If you did"
         " not request it, you can ignore it."

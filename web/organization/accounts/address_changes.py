@@ -24,6 +24,7 @@ from web.organization.accounts.owner_notifications import (
     report_email_changes,
 )
 from web.organization.accounts.sign_in_names import sign_in_names_of
+from workflows.notifications.delivery.confidential_emails import cancel_queued_emails
 from workflows.notifications.kinds import AccountChangeKind
 from workflows.notifications.models import Delivery
 from workflows.organization.approvals.unit_staff import invited_by_unit
@@ -42,9 +43,10 @@ class StoredAccounts:
         return people_using_accounts(session, people)
 
     def revoke_links(self, uow: UnitOfWork, people: Collection[str]) -> None:
-        """Revoke the open invitations and sign-in slips of these people."""
-        accounts = uow.session.scalars(select(Account.id).where(Account.person_id.in_(people))).all()
-        end_links(uow.session, accounts, now=uow.now)
+        """Revoke the open invitations and sign-in slips of these people, and cancel their queued emails."""
+        accounts = uow.session.scalars(select(Account).where(Account.person_id.in_(people))).all()
+        end_links(uow.session, [account.id for account in accounts], now=uow.now)
+        cancel_queued_emails(uow.session, [account.person_id for account in accounts])
 
     def update(self, uow: UnitOfWork, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:
         """Notify the owners of new names and addresses, and replace the links that went to earlier addresses.

@@ -34,6 +34,7 @@ from web.organization.staffing.substitutes import describe_acting_order
 from workflows.core.errors import DomainError
 from workflows.core.form_values import MAX_REASON_LENGTH
 from workflows.organization.errors import (
+    AddressDiffers,
     AdministratorNeeded,
     OfficeRefused,
     OrderRefused,
@@ -175,8 +176,8 @@ class EndTermForm(StaffingForm):
 
 def staffing_field_error(error: DomainError) -> tuple[str, str]:
     """Return the field at which to show an error, and the message for it."""
-    if isinstance(error, AdministratorNeeded):
-        return "reason", user_message(error)
+    if isinstance(error, AdministratorNeeded | AddressDiffers):
+        return "email" if isinstance(error, AddressDiffers) else "reason", user_message(error)
     if isinstance(error, PositionTaken):
         return "person", position_taken_message(error)
     if isinstance(error, PeriodRefused):

@@ -12,7 +12,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import insert, update
+from sqlalchemy import ColumnElement, insert, update
 from sqlalchemy.orm import Session
 
 from workflows.notifications.channels import Channel
@@ -86,13 +86,22 @@ def queue_confidential_emails(session: Session, emails: Sequence[ConfidentialEma
 
 def cancel_confidential_emails(session: Session, persons: Collection[str], kind: MessageKind) -> None:
     """Cancel the queued emails of one kind, because their links are no longer valid."""
+    _drop(session, persons, _DELIVERY.kind == str(kind), "replaced")
+
+
+def cancel_queued_emails(session: Session, persons: Collection[str]) -> None:
+    """Cancel all queued emails to people whose invitation is cancelled, because their address may be wrong."""
+    _drop(session, persons, _DELIVERY.channel == str(Channel.EMAIL), "uninvited")
+
+
+def _drop(session: Session, persons: Collection[str], which: ColumnElement[bool], trouble: str) -> None:
     waiting = (
         WAITING,
         _DELIVERY.state == str(DeliveryState.WAITING),
-        _DELIVERY.kind == str(kind),
+        which,
         _DELIVERY.person_id.in_(set(persons)),
     )
-    dropped = {"state": str(DeliveryState.DROPPED), "due_at": None, "enclosed": None, "trouble": "replaced"}
+    dropped = {"state": str(DeliveryState.DROPPED), "due_at": None, "enclosed": None, "trouble": trouble}
     session.execute(update(Delivery).where(*waiting).values(**dropped))
 
 

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar import DaysOff, day_of, moment_of, read_calendar
 from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, OFFICE_HOUR_KINDS, MessageKind
+from workflows.notifications.kinds import OFFICE_HOUR_KINDS, SECURITY_KINDS, MessageKind
 from workflows.notifications.models import WAITING, Delivery, Notification
 from workflows.notifications.preferences import NotificationPreferences
 from workflows.notifications.scheduling import DIGEST_DELAY, after_quiet_hours
@@ -46,7 +46,7 @@ def postpone_for_quiet_hours(
     in_quiet_hours = {person for person, end in ends.items() if end > now}
     for person in in_quiet_hours:
         due = and_(IS_WAITING, _DELIVERY.channel == str(channel), _DELIVERY.due_at <= now, _DELIVERY.asked_by.is_(None))
-        due = and_(due, _DELIVERY.kind.not_in(sorted(map(str, ACCOUNT_MESSAGE_KINDS))))
+        due = and_(due, _DELIVERY.kind.not_in(sorted(map(str, SECURITY_KINDS))))
         session.execute(update(Delivery).where(due, _DELIVERY.person_id == person).values(due_at=ends[person]))
     return in_quiet_hours
 

@@ -32,7 +32,7 @@ from workflows.notifications.delivery.digests import (
     postpone_for_quiet_hours,
     postpone_to_working_morning,
 )
-from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, OFFICE_HOUR_KINDS, MessageKind, kind_of_stored
+from workflows.notifications.kinds import OFFICE_HOUR_KINDS, SECURITY_KINDS, MessageKind, kind_of_stored
 from workflows.notifications.messages import NotificationMessage
 from workflows.notifications.models import WAITING, Delivery, Notification, Preference
 from workflows.notifications.preferences import NotificationPreferences, parse_preferences
@@ -102,7 +102,7 @@ def lease_due_parcels(
 
     A digest is sent once on each working day of the recipient's unit, and otherwise waits for the next morning. New
     tasks are sent together. Reminders and events are not sent at night or on non-working days. Quiet hours also apply
-    to the backlog after an outage, but not to manual resends or account emails.
+    to the backlog after an outage, but not to manual resends or security messages.
     """
     if session.connection().dialect.name == "postgresql":
         session.execute(_PACKING_LOCK)
@@ -131,7 +131,7 @@ def lease_due_parcels(
     due = [
         row
         for row in due
-        if row.asked_by is not None or row.kind in ACCOUNT_MESSAGE_KINDS or row.person_id not in in_quiet_hours
+        if row.asked_by is not None or row.kind in SECURITY_KINDS or row.person_id not in in_quiet_hours
     ]
     single_ids = [row.id for row in due if _is_sent_alone(row)]
     if single_ids:

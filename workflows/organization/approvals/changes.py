@@ -105,6 +105,11 @@ class _ChangeQueue(RequestQueue[ChangeRequest]):
         return unit_staff | super().approvers(session, request, now)
 
     @override
+    def is_urgent(self, session: Session, request: ChangeRequest, now: dt.datetime, /) -> bool:
+        # A colleague cannot work until the unit has answered.
+        return bool(unit_approvers(session, request, now))
+
+    @override
     def may_answer(self, uow: UnitOfWork, request: ChangeRequest, /) -> bool:
         if uow.actor.id in _owners(uow.session, request):
             return False

@@ -107,6 +107,10 @@ class RequestQueue(ABC, Generic[R]):
         """Return everybody who may have been asked to answer a request while it waited."""
         return self.approvers(session, request, now)
 
+    def is_urgent(self, _session: Session, _request: R, _now: dt.datetime, /) -> bool:
+        """Return whether the approvers hear of a request at once, instead of in their morning summary."""
+        return False
+
     def requesters(self, request: R, /) -> set[str]:
         """Return the people who are notified of the answer."""
         return {request.asked_by}
@@ -177,8 +181,9 @@ class RequestQueue(ABC, Generic[R]):
         state = RequestState(request.state)
         others = set(people) - {uow.actor.id}
         facts = {"result": str(state), "note": request.note, **self.facts(uow, request)}
+        urgent = state is RequestState.WAITING and self.is_urgent(uow.session, request, uow.now)
         NOTIFY_OF_REQUEST.get()(
-            uow.session, RequestNotice(self._notification_key(request), state, others, facts), uow.now
+            uow.session, RequestNotice(self._notification_key(request), state, others, facts, urgent), uow.now
         )
 
     def _notification_key(self, request: R) -> str:

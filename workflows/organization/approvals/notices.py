@@ -26,6 +26,7 @@ class RequestNotice:
     state: RequestState
     people: Collection[str]
     facts: Mapping[str, object]
+    urgent: bool = False  # Whether it is sent without waiting for the morning summary.
 
 
 NOTIFY_OF_REQUEST: Final = Hook[Callable[[Session, RequestNotice, dt.datetime], None]]("notify of request")

@@ -98,19 +98,26 @@ def approval_mode_of(session: Session, action: str, actor: Actor) -> ApprovalMod
     """Decide whether somebody needs a second person for an action.
 
     Where units manage their own staff, no administrator sees a head's invitations. A head then needs approval for new
-    terms even if there is only one administrator, and for access to an account whatever the rule and the settings say.
+    terms even if only one administrator or none can sign in, and for access to an account whatever the rule and the
+    settings say.
     """
     if actor.id == SYSTEM.id:
         return ApprovalMode.FREE
     invites_alone = ADMIN not in actor.groups and units_manage_staff(session)
     if invites_alone and action == "account_access":
         return ApprovalMode.TWO
-    if action not in ALWAYS_TWO_PERSON | actions_needing_approval(session):
+    required = actions_needing_approval(session, always_defaults=invites_alone and action in HEAD_ACTIONS)
+    if action not in ALWAYS_TWO_PERSON | required:
         return ApprovalMode.FREE
     head_actions = {"dismiss"} if invites_alone else HEAD_ACTIONS
     if action in head_actions and len(administrators(session, session.info.get("now"))) <= 1:
         return ApprovalMode.ALONE
     return ApprovalMode.ALONE if is_exempt_from_approval(session, actor.id) else ApprovalMode.TWO
+
+
+def waits_for_approval(session: Session, actor: Actor, actions: Collection[str]) -> bool:
+    """Return whether a change that counts as these actions waits for a second person. The strictest action decides."""
+    return any(approval_mode_of(session, action, actor) is ApprovalMode.TWO for action in actions)
 
 
 def enforce_two_person_rule(session: Session, actor: Actor, *actions: str) -> None:
@@ -125,12 +132,12 @@ def enforce_two_person_rule(session: Session, actor: Actor, *actions: str) -> No
                 raise SecondPersonNeeded(act=action)
 
 
-def actions_needing_approval(session: Session) -> frozenset[str]:
+def actions_needing_approval(session: Session, *, always_defaults: bool = False) -> frozenset[str]:
     """Return the actions that need two-person approval. They are the same for everybody.
 
     An added action applies at once. A removal takes effect only when a second person has also saved the rule without
     that action. If the register has no administrator who can sign in, the host application decides, so only saved rules
-    count and the defaults do not.
+    count and the defaults do not, unless `always_defaults` is set.
     """
     saved_rules = session.scalars(select(SecondPersonRule).order_by(SecondPersonRule.id.desc())).all()
     actions: frozenset[str] = frozenset()
@@ -139,7 +146,7 @@ def actions_needing_approval(session: Session) -> frozenset[str]:
         # Go back until a version by somebody else: what only one person has removed still needs approval.
         if rule.saved_by == SYSTEM.id or rule.saved_by != saved_rules[0].saved_by:
             return actions
-    return actions | _default_actions(session)
+    return actions | (_REQUIRED_BY_DEFAULT if always_defaults else _default_actions(session))
 
 
 def pending_rule_removals(session: Session) -> frozenset[str]:

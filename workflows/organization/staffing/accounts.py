@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, Protocol, TypeAlias
 from weakref import WeakKeyDictionary
 
-from sqlalchemy import Engine
+from sqlalchemy import Engine, or_, select
 from sqlalchemy.orm import Session
+
+from workflows.organization.models import ActingOrder, PositionAppointment
 
 if TYPE_CHECKING:
     from engine import ProcessEngine, UnitOfWork
-    from workflows.organization.models import PositionAppointment
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +40,7 @@ class Accounts(Protocol):
         """Return the given people who have started to use an account."""
 
     def revoke_links(self, uow: UnitOfWork, people: Collection[str]) -> None:
-        """Revoke the open invitations and sign-in slips of these people."""
+        """Revoke the open invitations and sign-in slips of these people, and cancel their queued emails."""
 
     def update(self, uow: UnitOfWork, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:
         """Notify the owners of new names and addresses, and revoke the links that went to earlier addresses."""
@@ -62,6 +64,16 @@ def account_users(session: Session, people: Collection[str]) -> set[str]:
     """Return the given people who use an account. If the host has connected no accounts, return all of them."""
     accounts = connected_accounts(session)
     return accounts.in_use(session, people) if accounts and people else set(people)
+
+
+def without_terms(session: Session, people: Collection[str], now: dt.datetime) -> set[str]:
+    """Return the given people who have no present or future appointment or acting order."""
+    remaining = set(people)
+    for table in (PositionAppointment, ActingOrder):
+        lasts = or_(table.valid_to.is_(None), (table.valid_to > now) & (table.valid_to > table.valid_from))
+        if remaining:
+            remaining -= set(session.scalars(select(table.person_id).where(table.person_id.in_(remaining), lasts)))
+    return remaining
 
 
 def update_accounts(uow: UnitOfWork, *, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:

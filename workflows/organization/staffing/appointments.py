@@ -19,13 +19,15 @@ from workflows.organization.approvals.differences import ApprovalDifference, Cod
 from workflows.organization.approvals.unit_staff import StaffConcern
 from workflows.organization.directory.staff import people_named
 from workflows.organization.directory.vacancies import filter_vacant_positions
-from workflows.organization.errors import OrderRefused
+from workflows.organization.errors import AddressDiffers, OrderRefused
 from workflows.organization.models import PositionAppointment, covers
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from workflows.organization.positions.appointments import (
     appoint,
     end_appointment,
     get_appointment,
+    get_person,
+    normalize_email,
     register_person,
 )
 from workflows.organization.positions.dates import end_of_day, start_of_day
@@ -58,7 +60,7 @@ class AppointmentCandidate:
 
     person: str = ""
     name: str = ""
-    email: str = ""
+    email: str = ""  # For somebody in the register, it must be empty or their registered address.
     # Whether the person gives up their current positions.
     leaves_positions: bool = False
 
@@ -108,8 +110,11 @@ class _CandidateCommand(StaffingCommand[AppointmentResult]):
     title: str = ""
 
     @override
-    def validate(self, _uow: UnitOfWork, /) -> None:
+    def validate(self, uow: UnitOfWork, /) -> None:
         validate_email(self.candidate.email)
+        address = normalize_email(self.candidate.email)
+        if self.candidate.person and address and address != get_person(uow.session, self.candidate.person).email:
+            raise AddressDiffers(person=self.candidate.person)
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:

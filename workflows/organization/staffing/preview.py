@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, ClassVar, Final, TypeAlias, TypeVar
 
 from sqlalchemy import event, func, select
@@ -24,8 +25,9 @@ from workflows.organization.models import Absence, ActingOrder, Person, Position
 from workflows.organization.positions.acting_orders import displayed_acting_kind
 from workflows.organization.positions.dates import last_day
 from workflows.organization.roles import split_group
+from workflows.organization.safeguards.account_status import units_manage_staff
 from workflows.organization.safeguards.last_administrator import check_administrator_remains
-from workflows.organization.staffing.accounts import connected_accounts
+from workflows.organization.staffing.accounts import connected_accounts, without_terms
 from workflows.organization.staffing.notices import STAFF_NOTIFIER
 
 if TYPE_CHECKING:
@@ -51,12 +53,22 @@ class StaffingCommand(ChangeCommand[Result]):
 
     @override
     def run(self, uow: UnitOfWork, /) -> Result:
-        """Apply the command, and invite the people whom it has appointed if the installation does so."""
+        """Apply the command, and let the invitations follow the terms.
+
+        Somebody who loses their last term before using their account loses the invitation too. The people whom the
+        command appoints are invited if the installation does so.
+        """
         accounts = connected_accounts(uow.session)
-        if accounts is None or accounts.welcome is None:
+        if accounts is None:
             return self.apply(uow)
         newest = uow.session.scalar(select(func.max(PositionAppointment.id))) or 0
-        result = self.apply(uow)
+        with _written_rows(uow.session) as (_added, changed):
+            result = self.apply(uow)
+        concerned = {row.person_id for row in changed if isinstance(row, PositionAppointment | ActingOrder)}
+        if unplaced := without_terms(uow.session, concerned, uow.now):
+            accounts.revoke_links(uow, unplaced - accounts.in_use(uow.session, unplaced))
+        if accounts.welcome is None:
+            return result
         added = select(PositionAppointment).where(
             PositionAppointment.id > newest,
             PositionAppointment.recorded_by == uow.actor.id,
@@ -84,9 +96,9 @@ def staff_label(code: str) -> CodedValue:
     return CodedValue("staff_label", code)
 
 
-def register_differences(uow: UnitOfWork, apply: Callable[[UnitOfWork], object]) -> list[ApprovalDifference]:
-    """Return every office, person, term, acting order and absence that `apply` adds or changes."""
-    session = uow.session
+@contextmanager
+def _written_rows(session: Session) -> Iterator[tuple[set[RegisterRow], set[RegisterRow]]]:
+    """Collect the rows of the register that a block adds, and those that it changes."""
     added: set[RegisterRow] = set()
     changed: set[RegisterRow] = set()
 
@@ -94,19 +106,42 @@ def register_differences(uow: UnitOfWork, apply: Callable[[UnitOfWork], object])
         added.update(row for row in session.new if isinstance(row, RegisterRow))
         changed.update(row for row in session.dirty if isinstance(row, RegisterRow))
 
+    event.listen(session, "before_flush", collect)
+    try:
+        yield added, changed
+        session.flush()
+    finally:
+        event.remove(session, "before_flush", collect)
+
+
+def register_differences(uow: UnitOfWork, apply: Callable[[UnitOfWork], object]) -> list[ApprovalDifference]:
+    """Return every office, person, term, acting order and absence that `apply` adds or changes."""
+    session = uow.session
     with dry_run(uow):
-        event.listen(session, "before_flush", collect)
-        try:
+        with _written_rows(session) as (added, changed):
             apply(uow)
             update_dependent_terms(session, STAFF_NOTIFIER.get().acting_end_moved)
             check_administrator_remains(session)
-        finally:
-            event.remove(session, "before_flush", collect)
+        addresses = _addresses_of_appointed(session, added)
         after = {row: _copy(row) for row in added | changed}
     _reload(session, changed - added)
     pairs = {copy: None if row in added else row for row, copy in after.items()}
     new_rows = [copy for copy, before in pairs.items() if before is None]
-    return [*_Comparison(pairs, uow.now).rows(), *_identity_warnings(session, new_rows)]
+    return [*_Comparison(pairs, addresses, uow.now).rows(), *_identity_warnings(session, new_rows)]
+
+
+def _addresses_of_appointed(session: Session, added: Collection[RegisterRow]) -> dict[str, str]:
+    """Return the addresses of the registered people who are appointed, if an appointment sends an invitation.
+
+    The state of the account does not matter. The requester must not learn it, and a first sign-in must not make the
+    request outdated.
+    """
+    people = {row.person_id for row in added if isinstance(row, PositionAppointment)}
+    people -= {row.id for row in added if isinstance(row, Person)}
+    if not people or not units_manage_staff(session):
+        return {}
+    addresses = session.execute(select(Person.id, Person.email).where(Person.id.in_(people)))
+    return {person: address for person, address in addresses if address}
 
 
 def _identity_warnings(session: Session, added: Collection[RegisterRow]) -> Iterator[ApprovalDifference]:
@@ -136,8 +171,11 @@ class _Comparison:
     New rows are described by name, never by id.
     """
 
-    def __init__(self, pairs: Mapping[RegisterRow, RegisterRow | None], now: dt.datetime) -> None:
+    def __init__(
+        self, pairs: Mapping[RegisterRow, RegisterRow | None], addresses: Mapping[str, str], now: dt.datetime
+    ) -> None:
         self._pairs = pairs
+        self._addresses = addresses
         self._now = now
         added = [row for row, before in pairs.items() if before is None]
         self._new_people = {row.id: row.name for row in added if isinstance(row, Person)}
@@ -228,7 +266,7 @@ class _Comparison:
         return text(self._new_people[person]) if person in self._new_people else CodedValue("person", person)
 
     def _term_details(self, row: Term, before: Term | None) -> Cell:
-        """Return the cell with a term's dates and its substitute, job title or predecessor."""
+        """Return the cell with a term's dates and its substitute, or its job title, predecessor and address."""
         if row.valid_to == row.valid_from:
             return (staff_label("cancelled"),)
         start = CodedValue("first_day", str(day_of(row.valid_from)))
@@ -242,7 +280,8 @@ class _Comparison:
         title = [text(row.title)] if row.title else []
         takes_over = before is None and row.replaces and row.replaces not in self._new_appointments
         succeeds = [CodedValue("succeeds", str(row.replaces))] if takes_over else []
-        return *days, *title, *succeeds
+        address = self._addresses.get(row.person_id) if before is None else None
+        return *days, *title, *succeeds, *((staff_label("email"), text(address)) if address else ())
 
     def _end_value(self, end: dt.datetime | None, before: dt.datetime | None) -> CodedValue:
         if end is None:

@@ -17,6 +17,7 @@ from web.organization.accounts.invites.invitations import issue_links
 from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
 from web.organization.accounts.models import Account, PasswordRequest, are_open
 from workflows.organization.models import Person
+from workflows.organization.staffing.accounts import without_terms
 
 log = logging.getLogger("web.accounts.worker")
 
@@ -36,7 +37,10 @@ class PasswordRequests:
         return oldest
 
     def run(self, uow: UnitOfWork) -> int:
-        """Handle a batch of requests. Requests for unknown names or people without an email are only deleted."""
+        """Handle a batch of requests. Requests for unknown names or people without an email are only deleted.
+
+        So is a request for an unused account whose owner has no term, because it would replace a cancelled invitation.
+        """
         due = select(PasswordRequest.id).where(PasswordRequest.asked_at <= uow.now)
         oldest = due.order_by(PasswordRequest.id).limit(_BATCH_SIZE)
         pop_requests = (
@@ -50,8 +54,11 @@ class PasswordRequests:
                 .join(Person, Person.id == Account.person_id)
                 .where(Account.id.in_(account_ids), are_open(uow.now), Person.email.is_not(None))
             ).all()
+            unused = [account.person_id for account in accounts if not account.has_begun]
+            uninvited = without_terms(uow.session, unused, uow.now)
             for account in accounts:
-                self._email_link(uow, account)
+                if account.person_id not in uninvited:
+                    self._email_link(uow, account)
         return len(requested_ids)
 
     def _email_link(self, uow: UnitOfWork, account: Account) -> None:

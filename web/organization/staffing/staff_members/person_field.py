@@ -92,7 +92,7 @@ class CandidateForm(StaffingForm, ABC):
     def candidate(self) -> AppointmentCandidate:
         """Return the known or new person that a valid form names."""
         if person := self.known_person():
-            return AppointmentCandidate(person, leaves_positions=self.present == LEAVES)
+            return AppointmentCandidate(person, email=self.email, leaves_positions=self.present == LEAVES)
         return AppointmentCandidate(name=self.name, email=self.email)
 
     def stored_command(self, read: Reading, stored_form: StoredForm) -> StaffingCommand[Any]:

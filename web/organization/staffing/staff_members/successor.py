@@ -116,7 +116,7 @@ class SuccessorForm(CandidateForm):
         key, message = staffing_field_error(error)
         if isinstance(error, PeriodRefused):
             message = str(_("The current holder started after this date."))
-        self.add_error(key if key == "person" else "start", message)
+        self.add_error(key if key in {"person", "email"} else "start", message)
 
 
 @blueprint.get("/positions/<position>/successor")

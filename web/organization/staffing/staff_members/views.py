@@ -53,6 +53,7 @@ from workflows.organization.positions.appointments import get_person
 from workflows.organization.positions.corrections import corrections_of
 from workflows.organization.positions.dates import last_day
 from workflows.organization.positions.departures import home_unit_of
+from workflows.organization.safeguards.two_person_rule import waits_for_approval
 from workflows.organization.staffing.people import (
     EndLastDay,
     UndoDeparture,
@@ -221,6 +222,8 @@ def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = No
         transfer_form=transfer_form,
         departure_form=rejected_form if isinstance(rejected_form, DepartureForm) else DepartureForm(read, member),
         approval_hints=_approval_hints(rules, member, appointment, editable_positions),
+        address_waits=waits_for_approval(session, current_user.actor, rules.email_change_actions([member.id])),
+        name_waits=waits_for_approval(session, current_user.actor, rules.rename_actions([member.id])),
         withdrawal_refusals=_withdrawal_refusals(read, rules, appointment) if appointment else {},
         can_return=rules.may_undo_departure(member),
         selected_appointment_id=appointment.id if appointment is not None else None,
