@@ -41,7 +41,8 @@ class Stage:
     slowest_request: float
     page_median: float
     page_p95: float
-    longest_lock: float
+    longest_plan_lock: float
+    longest_process_lock: float
     longest_wait: float
 
 
@@ -131,10 +132,14 @@ class Day:
             slowest_request=max(self._people.seconds[name], default=0.0),
             page_median=pages[len(pages) // 2],
             page_p95=pages[int(0.95 * len(pages))],
-            longest_lock=self._watch.longest_lock[name],
-            longest_wait=self._watch.longest_wait[name],
+            longest_plan_lock=self._watch.longest[name, "plan"],
+            longest_process_lock=self._watch.longest[name, "process"],
+            longest_wait=self._watch.longest[name, "waiting"],
         )
         self._report.stages.append(stage)
+        self._say(
+            f"  {stage.elapsed:.0f} s; locks: plan {stage.longest_plan_lock:.2f}, process {stage.longest_process_lock:.2f}"
+        )
 
     def _submit_and_sign(self, pool: ThreadPoolExecutor, begun: float) -> None:
         """Submit all plans. Each committee and signer then acts as soon as the plan's PDFs are ready."""

@@ -9,7 +9,16 @@ from rich.table import Table
 
 from tests.scale.deadline_day.day import DayReport
 
-_HEADINGS = ("elapsed", "CPU", "slowest request", "page median", "page p95", "longest lock", "longest wait for a lock")
+_HEADINGS = (
+    "elapsed",
+    "CPU",
+    "slowest request",
+    "page median",
+    "page p95",
+    "plan lock",
+    "process lock",
+    "wait for a lock",
+)
 
 
 def print_report(report: DayReport, console: Console) -> None:
@@ -20,7 +29,8 @@ def print_report(report: DayReport, console: Console) -> None:
         table.add_column(heading, justify="right")
     for stage in report.stages:
         cpu = sum(seconds for part, seconds in stage.cpu.items() if part != "driver")
-        times = (stage.slowest_request, stage.page_median, stage.page_p95, stage.longest_lock, stage.longest_wait)
+        times = (stage.slowest_request, stage.page_median, stage.page_p95)
+        times += (stage.longest_plan_lock, stage.longest_process_lock, stage.longest_wait)
         table.add_row(stage.name, f"{stage.elapsed:.0f}", f"{cpu:.0f}", *(f"{seconds:.2f}" for seconds in times))
     console.print(table)
     parts = report.cpu_for_each_plan

@@ -17,27 +17,28 @@ from tests.scale.cpu import ProcessGroup
 
 _LOCK_INTERVAL = 0.1  # seconds
 _MEMORY_INTERVAL = 2.0  # seconds
-# A command locks the row of its process instance first, and that of each plan that it changes.
+# A row lock shows as a lock on its table. A message to a plan locks the row of its subscription.
 _LOCKING = """
-SELECT pid, xact_start, wait_event_type IS NOT DISTINCT FROM 'Lock' FROM pg_stat_activity
-WHERE wait_event_type = 'Lock' OR backend_xid IS NOT NULL AND pid IN (
-  SELECT pid FROM pg_locks
-  WHERE relation IN ('bpm_process_instance'::regclass, 'bpm_subscription'::regclass) AND mode <> 'AccessShareLock'
-     OR relation = 'plan_document'::regclass AND mode = 'RowExclusiveLock')
+SELECT pid, xact_start, 'waiting' FROM pg_stat_activity WHERE wait_event_type = 'Lock'
+UNION
+SELECT pid, xact_start, CASE relation WHEN 'bpm_process_instance'::regclass THEN 'process' ELSE 'plan' END
+FROM pg_stat_activity JOIN pg_locks USING (pid)
+WHERE wait_event_type IS DISTINCT FROM 'Lock' AND backend_xid IS NOT NULL AND mode <> 'AccessShareLock'
+  AND relation IN ('bpm_process_instance'::regclass, 'plan_document'::regclass, 'bpm_subscription'::regclass)
 """
 
 
 class Watch:
     """Records the peaks of each stage in a thread.
 
-    `longest_lock` is the longest time that one transaction worked while it had locked any process or plan, even the
-    user's own. `longest_wait` is the longest time that one waited for locks. Both are accurate to one interval.
+    `longest` has the longest time that one transaction spent in each state, to within one interval: "process" while it
+    had locked any process instance, such as the national review, "plan" while it had locked any plan, even the user's
+    own, and "waiting" for a lock.
     """
 
     def __init__(self, url: str, parts: Callable[[], Sequence[ProcessGroup]]) -> None:
         self.stage = ""
-        self.longest_lock: dict[str, float] = defaultdict(float)  # seconds, by stage
-        self.longest_wait: dict[str, float] = defaultdict(float)  # seconds, by stage
+        self.longest: dict[tuple[str, str], float] = defaultdict(float)  # seconds, by stage and state
         self.peak_megabytes: Counter[str] = Counter()  # proportional set size, by part and in "all"
         self._url = make_url(url).set(drivername="postgresql").render_as_string(hide_password=False)
         self._parts = parts
@@ -55,7 +56,7 @@ class Watch:
             thread.join()
 
     def _watch_locks(self) -> None:
-        seconds: dict[tuple[object, ...], float] = defaultdict(float)  # by transaction and by whether it waits
+        seconds: dict[tuple[object, ...], float] = defaultdict(float)  # by transaction and state
         sampled_at = time.monotonic()
         with psycopg.connect(self._url, autocommit=True) as database:
             while not self._stop.wait(_LOCK_INTERVAL):
@@ -63,8 +64,8 @@ class Watch:
                 before, sampled_at = sampled_at, time.monotonic()
                 for transaction in transactions:
                     seconds[transaction] += sampled_at - before
-                    peaks = self.longest_wait if transaction[-1] else self.longest_lock
-                    peaks[self.stage] = max(peaks[self.stage], seconds[transaction])
+                    key = (self.stage, transaction[-1])
+                    self.longest[key] = max(self.longest[key], seconds[transaction])
 
     def _watch_memory(self) -> None:
         while not self._stop.wait(_MEMORY_INTERVAL):
