@@ -246,7 +246,7 @@ def _readable_request(read: Reading, number: int) -> tuple[ChangeRequest, bool]:
 def _is_own_as_head(change_request: ChangeRequest) -> bool:
     """Return whether the user made a request other than as an administrator, whose requests need that capacity."""
     is_own: bool = change_request.asked_by == current_user.person_id
-    return is_own and split_capacity(change_request.capacity)[0] != ADMIN
+    return is_own and not administers([split_capacity(change_request.capacity)[0]])
 
 
 def _render_list(text: str) -> str:
