@@ -61,7 +61,7 @@ def test_a_phone_lists_the_board_and_every_page_is_accessible(product: Product, 
     for path in (f"/{CYCLE}?state=done", f"/{CYCLE}/steps", "/new"):
         phone.goto(f"{address}/cycles{path}")
         look(f"/cycles{path}")
-    phone.get_by_label("ทั้งประเทศ").check()
+    phone.get_by_label("ทั่วประเทศ").check()
     phone.get_by_role("button", name="ดำเนินการต่อ").click()
     look("the cycle that would be opened")
     phone.goto(f"{address}/cycles/{CYCLE}/decisions")

@@ -230,7 +230,9 @@ def account_emails(site):
     for person in ("bad", "good"):
         sending.employ(person)
     with engine.unit_of_work() as uow:
-        uow.session.add_all(Account(person_id=name, login=name, created_at=uow.now) for name in ("bad", "good"))
+        uow.session.add_all(
+            Account(person_id=name, login=name, created_at=uow.now, password_hash="set") for name in ("bad", "good")
+        )
         own = select(Account.id).where(Account.login.in_(["bad", "good"])).order_by(Account.login)
         bad, good = uow.session.scalars(own)
         request_password_links(uow.session, [bad, good], now=uow.now)

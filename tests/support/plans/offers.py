@@ -19,7 +19,7 @@ from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Money, Place
-from workflows.plans.documents import forms
+from workflows.plans.documents import print_data
 
 SEEKING = "//@data-seeking"
 CYCLE = "FY2571-NEW"
@@ -97,7 +97,7 @@ class PlanDrafters:
 
     def to_the_meeting(self, write: Callable[[], None], patch: pytest.MonkeyPatch) -> Iterator[tuple[str, Browser]]:
         """Send a cluster's first edition, write, and consult on the second; yields its two steps with who does each."""
-        patch.setattr(forms, "as_pdf", lambda *_given: b"%PDF-")
+        patch.setattr(print_data, "render_forms", lambda *_given: b"%PDF-")
         product = self.product
         invited = [{"sector": "local", "name": "เทศบาล"}]
         product.act(self.key, "consolidate", {"note": "รวมแล้ว"})

@@ -11,7 +11,7 @@ from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.plans.offers import CLUSTER, PlanDrafters
 from tests.support.plans.plan_pages import send, taken
 from tests.support.product import Product
-from workflows.plans.documents import forms
+from workflows.plans.documents import print_data
 
 MILLIONS = {1: 1, 2: 2, 3: 4, 4: 8}
 """What the one project of each edition asks for."""
@@ -58,7 +58,7 @@ def beside(product: Product, key: str, element: str) -> list[str]:
 def test_each_body_compares_with_the_edition_that_it_has_seen_last(
     drafting: Product, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(forms, "as_pdf", lambda *_given: b"%PDF-")
+    monkeypatch.setattr(print_data, "render_forms", lambda *_given: b"%PDF-")
     day = drafting.day()
     said = {
         **LETTER,

@@ -42,6 +42,8 @@ ROUTES = {
     "staffing.change_office": (Versioned(EditOfficeForm, OFFICE_TEST), Versioned(ClosingForm, OFFICE_TEST), ADDS),
     "staffing.create_office": ADDS,
     "staffing.withdraw": CHANGES_STATE,
+    "staffing.invite_again": NoOverwrite("It only replaces the link of an account that was never used."),
+    "staffing.request_factor_reset": ADDS,
     "staffing.list_submit": NoOverwrite("It stores a file for a preview, and changes nothing in the register."),
     "staffing.list_change": OwnVersion("revision", "test_a_correction_outdates_the_page_in_another_tab"),
     "staffing.follow": OwnVersion("vacant", "test_a_page_that_showed_a_vacancy_ends_nobodys_term"),
