@@ -22,6 +22,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "The file names no area for the values at %(cell)s, and they may not be yours. Which area are they for?"
     ),
     "areas_differ": _l("The file names both %(text)s and %(other)s for one table. Which area are the values for?"),
+    "clues_differ": _l("%(label)s: the file can be read in more than one way: %(clues)s. What is right?"),
     "codes_differ": _l(
         "Column %(subject)s has the code of %(area)s in the row that names “%(text)s”. "
         "If the codes are not imported, the names decide. What does the column contain?"

@@ -6,6 +6,7 @@ answer. A check compares a total or count in the file with the rows that were re
 
 from __future__ import annotations
 
+from collections.abc import Hashable, Sequence
 from dataclasses import replace
 
 from workflows.imports.readers.findings import RowLocation
@@ -18,6 +19,7 @@ from workflows.imports.readers.interpretation.choices import (
     InterpretationChoice,
     get_chosen_value,
 )
+from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue, quote_clues
 from workflows.imports.readers.interpretation.model import (
     Check,
     Interpretation,
@@ -44,6 +46,7 @@ class Interpreter:
         """Questions about tables with unknown headings. They are asked only if such a table is needed."""
         self._choices: dict[str, InterpretationChoice] = {}
         self._questions: dict[str, InterpretationQuestion] = {}
+        self._first_choice_by_cause: dict[Hashable, InterpretationChoice] = {}
 
     def decide(self, proposal: InterpretationChoice) -> InterpretationChoice:
         """Record a proposal and return it, with the user's value if there is one."""
@@ -59,6 +62,43 @@ class Interpreter:
         choice = self.decide(proposal)
         if choice.origin is not ChoiceOrigin.USER:
             self.add_question(InterpretationQuestion(choice=choice, reason=reason, facts=facts))
+        return choice
+
+    def weigh(
+        self,
+        proposal: InterpretationChoice,
+        clues: Sequence[Clue],
+        reason: str = CLUES_DIFFER,
+        *,
+        cause: Hashable = None,
+        **facts: str,
+    ) -> InterpretationChoice:
+        """Decide a proposal from all its clues. It counts as read from the file only if they all support it.
+
+        Without clues, the proposal is assumed. If a clue speaks for another value, the user is asked, and the fact
+        `clues` quotes the conflicting cells. The values of the clues are the options, unless the proposal has its own.
+
+        Conflicts with the same `cause` share the question and the answer of the first. By default, the cause is the
+        aspect together with the conflicting values.
+        """
+        values = tuple(dict.fromkeys([proposal.value, *(clue.value for clue in clues)]))
+        source = proposal.source or next((clue.source for clue in clues if clue.value == proposal.value), None)
+        if len(values) == 1:
+            origin = ChoiceOrigin.FILE if clues else ChoiceOrigin.ASSUMED
+            return self.decide(replace(proposal, origin=origin, source=source))
+        # Without a basis, the answer is not remembered for the next file, whose clues may agree.
+        proposal = replace(
+            proposal,
+            origin=ChoiceOrigin.ASSUMED,
+            source=source or clues[0].source,
+            options=proposal.options or values,
+            basis="",
+        )
+        cause = (proposal.aspect, values if cause is None else cause)
+        if first := self._first_choice_by_cause.get(cause):
+            is_answered = first.origin is ChoiceOrigin.USER
+            return self.decide(replace(proposal, value=first.value, origin=first.origin) if is_answered else proposal)
+        choice = self._first_choice_by_cause[cause] = self.ask(proposal, reason, clues=quote_clues(clues), **facts)
         return choice
 
     def add_question(self, question: InterpretationQuestion) -> None:

@@ -1,0 +1,41 @@
+"""The clues that a file gives for one choice, which `Interpreter.weigh` compares."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Final
+
+from workflows.imports.readers.interpretation.choices import CellRef
+
+CLUES_DIFFER: Final = "clues_differ"
+"""The reason of a question about conflicting clues, unless the reader has more specific wording."""
+_MAX_QUOTED_CLUES: Final = 4
+_MAX_QUOTE_LENGTH: Final = 120
+
+
+@dataclass(frozen=True, slots=True)
+class Clue:
+    """A cell or a sheet's name that speaks for one value of a choice."""
+
+    value: str
+    source: CellRef
+    text: str
+    """What the file says there."""
+
+
+def quote_clues(clues: Iterable[Clue]) -> str:
+    """Quote the first clue for each value, as in `A1 “ปี 2567”; A2 “ปี 2568”`. A sheet's name has no address."""
+    first_by_value: dict[str, Clue] = {}
+    for clue in clues:
+        first_by_value.setdefault(clue.value, clue)
+    quotes = dict.fromkeys(
+        f"{clue.source.address} “{_shortened(clue.text)}”".strip() for clue in first_by_value.values()
+    )
+    return "; ".join([*quotes][:_MAX_QUOTED_CLUES])
+
+
+def _shortened(text: str) -> str:
+    """Cut the middle from a long text, because a title has its subject at the start and its year at the end."""
+    half = _MAX_QUOTE_LENGTH // 2
+    return text if len(text) <= _MAX_QUOTE_LENGTH else f"{text[:half]}…{text[-half:]}"
