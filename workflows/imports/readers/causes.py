@@ -22,6 +22,7 @@ _MISTAKES: Final = frozenset(
         Code.LATE,
         Code.MISSING,
         Code.NO_MONEY,
+        Code.ODD_NUMBER,
         Code.OVERSPENT,
         Code.PERIOD_REVERSED,
         Code.PERSONAL_DATA,

@@ -8,7 +8,7 @@ from typing import Final
 
 from workflows.core.errors import N_, DomainError
 from workflows.imports.readers.findings import ReaderFinding
-from workflows.imports.readers.interpretation.model import Interpretation
+from workflows.imports.readers.interpretation.model import FoundTable, Interpretation
 from workflows.imports.readers.sheets import MAX_CELLS, MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
 
 
@@ -64,6 +64,8 @@ class FileUnreadable(DomainError):
     """Findings about the parts of the file that were not read and may contain the list."""
     interpretation: Interpretation | None = None
     """The guessed tables, or the owners whose rows were left out, which a user can correct."""
+    found_table: FoundTable | None = None
+    """The table that came closest to the expected list."""
 
     def __init__(self, message: str | None = None, *, reason: UnreadableReason, **facts: object) -> None:
         super().__init__(message, reason=reason, **facts)

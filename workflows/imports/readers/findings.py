@@ -30,6 +30,7 @@ class Code(StrEnum):
     LATE = "late"  # the expected end has passed, and the work is not done
     MISSING = "missing"  # a row lacks a required field
     NO_MONEY = "no_money"  # a project without money in any year
+    ODD_NUMBER = "odd_number"  # the point or comma of the number `text` is unlike the rest of its `column`
     OTHER_AREAS = "other_areas"  # values of areas outside the plan were skipped; `text` is the number of areas
     NO_YEAR = "no_year"  # an amount, `text`, has no year, so it is missing from the yearly sums
     OTHER_CATALOGUE = "other_catalogue"  # a table covers the province `text` and not the one that imports it

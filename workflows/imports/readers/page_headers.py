@@ -31,13 +31,27 @@ class RepeatedHeader:
         """
         for start in starts:
             repetition = self._repetition_at(start)
-            if repetition and len({cell for index in repetition for cell in heading_cells(self._rows[index])}) < len(
-                self._cells
-            ):
+            if repetition and self._lacks_cells(repetition):
                 is_whole = len(repetition) >= len(self._header)
                 if is_whole or not (len(fields[start - 1]) > 1 or self._adds_headings(repetition.stop, fields)):
                     return repetition
         return None
+
+    def find_within(self, candidate: range) -> range | None:
+        """Return a repetition with blank cells that begins within a candidate for a new header.
+
+        The candidate's rows above it are then the last lines of the page before, whose words resemble headings. A
+        header of one row must follow an empty row, because it could also be the lower half of a new header.
+        """
+        for start in candidate[1:]:
+            if len(self._header) > 1 or self._rows[start - 1].number + 1 < self._rows[start].number:
+                repetition = self._repetition_at(start)
+                if len(repetition) == len(self._header) and self._lacks_cells(repetition):
+                    return repetition
+        return None
+
+    def _lacks_cells(self, repetition: range) -> bool:
+        return len({cell for index in repetition for cell in heading_cells(self._rows[index])}) < len(self._cells)
 
     def repeated_rows(self) -> Iterator[SheetRow]:
         """Yield the rows of all repetitions."""

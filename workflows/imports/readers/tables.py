@@ -310,15 +310,13 @@ class _HeaderFinder:
             header = self._best_header_from(index) if nearby_fields and self._is_enough(nearby_fields) else None
             if header and repeats and self._is_record(header):
                 header = None
-            if (
-                repeats
-                and rows[index].number not in self._sheet.data_rows
-                and (
-                    repetition := repeats.find_partial_repetition(
-                        range(index, header.first + 1 if header else index + 1), fields_by_row
-                    )
-                )
-            ):
+            repetition = None
+            if repeats and rows[index].number not in self._sheet.data_rows:
+                starts = range(index, header.first + 1 if header else index + 1)
+                repetition = repeats.find_partial_repetition(starts, fields_by_row)
+                if header and not repetition:
+                    repetition = repeats.find_within(range(header.first, header.last + 1))
+            if repetition:
                 header = _Header(repetition[0], repetition[-1], columns)
             elif header is not None:
                 header = self._with_figure_labels(header, first_free_row) if self._label_fields else header

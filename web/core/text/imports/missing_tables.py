@@ -8,6 +8,13 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
+from workflows.imports.readers.interpretation.model import TableGap
+
+TABLE_GAPS: Final[Mapping[TableGap, LazyString]] = {
+    TableGap.REQUIRED_COLUMN: _l("None of its columns was recognised as “%(field)s”."),
+    TableGap.OTHER_COLUMNS: _l("It has a column for “%(field)s”, but too few of its other headings were recognised."),
+    TableGap.ROWS: _l("Its headings were recognised, but none of the rows below them could be used."),
+}
 MISSING_TABLES: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
     "projects": (
         _l("No projects were found in “%(file)s”."),

@@ -14,7 +14,8 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.areas import area_name
-from web.core.text.imports.missing_tables import MISSING_TABLES
+from web.core.text.imports.interpretation_labels import COLUMNS, COLUMNS_BY_KIND
+from web.core.text.imports.missing_tables import MISSING_TABLES, TABLE_GAPS
 from web.core.text.imports.size_limits import TOO_LARGE, describe_exceeded_limit
 from web.core.text.imports.spending import spending_message
 from web.core.text.years import reader_year, with_era, year_label
@@ -172,6 +173,10 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.JUMP: _l("“%(field)s” is %(text)s, many times more or less than the years beside it; check its digits."),
     Code.MISSING: _l("“%(field)s” is missing."),
     Code.NO_MONEY: _l("This project has no budget in any year."),
+    Code.ODD_NUMBER: _l(
+        "“%(text)s” is written unlike the other numbers in column %(column)s. "
+        "Check whether its point or comma separates thousands or decimals."
+    ),
     Code.OTHER_AREAS: _l(
         "A plan stores only its own area's values. Other provinces and larger areas left out: %(text)s."
     ),
@@ -279,11 +284,23 @@ def describe_unreadable_spreadsheet(error: FileUnreadable, file: str) -> list[st
     placeholders: dict[str, object] = {}
     if error.reason in (UnreadableReason.NO_DATA, UnreadableReason.AMBIGUOUS_UNIT):
         placeholders |= {"unit": area_name(str(error.facts["unit"])), "text": error.facts["text"]}
-    remedies = [*map(_with_place, error.causes), str(remedy)]
+    remedies = [*_describe_found_table(error), *map(_with_place, error.causes), str(remedy)]
     if problem := error.facts.get("problem"):
         remedies.insert(0, spending_message(problem, error.facts["text"]))
     cause = describe_exceeded_limit(error, file) or str(message) % {"file": file, **placeholders}
     return [cause, *remedies, _("Nothing has been changed.")]
+
+
+def _describe_found_table(error: FileUnreadable) -> list[str]:
+    """Say which table a refused file has, and what that table lacks."""
+    table = error.found_table
+    if table is None:
+        return []
+    place = describe_row_location(table.at)
+    found = _("A table was found (%(place)s) with these headings: %(text)s.", place=place, text=table.headings or "–")
+    labels = {**COLUMNS, **COLUMNS_BY_KIND.get(str(error.facts.get("kind")), {})}
+    field = labels.get(table.required_field) or import_field_label(table.required_field)
+    return [found, str(TABLE_GAPS[table.gap]) % {"field": field}]
 
 
 def describe_wrong_list_kind(file: str, expected_kind: str, detected_kind: str) -> str:

@@ -48,7 +48,14 @@ from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
 from workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
-from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, named_scale, read_money, read_number
+from workflows.imports.readers.values.amounts import (
+    declared_scale,
+    is_blank_cell,
+    named_scale,
+    read_amount,
+    read_money,
+    read_number,
+)
 from workflows.imports.readers.values.scales import MONEY_UNITS
 
 # Matches a bullet, numbering, and the Thai words for "project" and "activity" at the start of a name.
@@ -563,7 +570,7 @@ class _ScreeningTableReader:
         return "" if field_name in ("activity", "remark") and not text.strip("-–") else text
 
     def _money(self, row: SheetRow, field_name: str) -> int | None:
-        return read_money(self._value(row, field_name), scale=self._scales[field_name])
+        return read_amount(self._value(row, field_name), self._scales[field_name])
 
     def _is_filled(self, row: SheetRow, field_name: str) -> bool:
         value = self._value(row, field_name)

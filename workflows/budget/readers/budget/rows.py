@@ -25,7 +25,7 @@ from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.owners.names import column_of_provinces
 from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.tables import SheetColumn, SheetTable
-from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, read_money, read_number
+from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, read_amount, read_number
 from workflows.imports.readers.values.years import split_years
 from workflows.imports.readers.vocabulary import budget_headings
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
@@ -140,7 +140,7 @@ class TableRows:
 
     def _read_entry(self, cells: RowCells) -> OutlineEntry:
         parsed_amounts = {
-            column: read_money(cells.values.get(column), scale=scale) for column, scale in self._scales.items()
+            column: read_amount(cells.values.get(column), scale) for column, scale in self._scales.items()
         }
         amounts = {
             column: amount

@@ -39,7 +39,7 @@ from workflows.imports.readers.values.amounts import (
     MIN_PROJECT_SATANG,
     declared_scale,
     is_blank_cell,
-    read_money,
+    read_amount,
     read_number,
 )
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
@@ -56,8 +56,6 @@ _PERIOD: Final = re.compile(
 _PART: Final = re.compile(
     "เอง|ลงทุน|งบดำเนินงาน|(?:งบ|รายจ่าย)ประจำ(?!ปี)|อุดหนุน|รายจ่ายอื่น|^(?!.*(?:สะสม|ถึง|หลัง|ปรับ|รวม)).*(?:งวด|ครั้ง|รอบ)(?:ที่)?[0-9]"
 )
-# Matches an amount that is followed by its percentage in brackets.
-_WITH_SHARE: Final = re.compile(r"([\d,.]+) ?\((?:[\d.]+ ?%|ร้อยละ ?[\d.]+)\)")
 # If a field has several columns, these heading patterns narrow the choice in order.
 _PREFERRED: Final = {
     ALLOTTED: (_NET, "จัดสรร|ได้รับ|allo|y1", "^(?!.*ขอ(?!ง))", _TOTAL),
@@ -152,14 +150,7 @@ class Figures:
                 self._guesses.flag_cell("unreadable_amount", cells, column.at)
 
     def _read_amount(self, cells: RowCells, column: SheetColumn) -> int | None:
-        value = cells.values.get(column.at)
-        if with_share := _WITH_SHARE.fullmatch(cells.texts.get(column.at, "")):
-            value = with_share[1]
-        elif "%" in cells.texts.get(column.at, ""):
-            return None
-        if isinstance(value, str) and re.fullmatch(r"[\d,]+\.\d\d-", value.strip()):  # GFMIS puts the minus last.
-            value = f"-{value.strip()[:-1]}"
-        amount = read_money(value, scale=self.scales[column.at])
+        amount = read_amount(cells.values.get(column.at), self.scales[column.at])
         maximum = IMPOSSIBLE_BAHT * SATANG_PER_BAHT * 10
         minimum = 0 if column.field in (ALLOTTED, STANDBY) else -maximum
         return amount if amount is not None and minimum <= amount < maximum else None

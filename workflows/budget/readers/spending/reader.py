@@ -29,7 +29,7 @@ from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.sheets import OpenedFile, SheetRow, column_to_letters, format_cell_value, join_truncated
-from workflows.imports.readers.values.amounts import read_number
+from workflows.imports.readers.values.amounts import has_unclear_point, read_number
 from workflows.imports.readers.values.scales import MONEY_UNITS, in_unit
 
 _MILLION: Final = 1_000_000
@@ -178,7 +178,7 @@ def _satang(table: SpendingTable, row: SheetRow, column: int, scale: int) -> int
     if text in {"-", "–"} or (not text and is_optional):
         return 0
     number = read_number(in_unit(value, scale))
-    if number is None or abs(number) > MAX_SATANG // (scale * SATANG_PER_BAHT):
+    if number is None or has_unclear_point(value, scale) or abs(number) > MAX_SATANG // (scale * SATANG_PER_BAHT):
         raise invalid_report_error("amount", f"{column_to_letters(column)}{row.number}")
     return int((number * scale * SATANG_PER_BAHT).to_integral_value(ROUND_HALF_UP))
 

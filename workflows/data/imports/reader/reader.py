@@ -24,6 +24,7 @@ from workflows.data.imports.reader.context import FileContext
 from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import (
     CATEGORY_LABEL,
+    DIMENSION,
     FIELDS,
     ISSUE,
     LABEL_FIELDS,
@@ -447,7 +448,7 @@ def _is_statistical(table: SheetTable) -> bool:
     return 2 * sum(map(names_area, names)) > max(len(rows), 2)
 
 
-INDICATOR_TABLES: Final = replace(_TABLES_BY_HEADINGS, detect=_detect_tables)
+INDICATOR_TABLES: Final = replace(_TABLES_BY_HEADINGS, detect=_detect_tables, label_field=DIMENSION)
 
 
 def with_full_regions(sheet: Sheet) -> Sheet:

@@ -22,6 +22,7 @@ from workflows.imports.readers.interpretation.choices import (
 from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue, quote_clues
 from workflows.imports.readers.interpretation.model import (
     Check,
+    FoundTable,
     Interpretation,
     InterpretationOutcome,
     InterpretationQuestion,
@@ -44,6 +45,8 @@ class Interpreter:
         self.listed_owners: set[str] = set()
         self.unknown_table_questions: list[InterpretationQuestion] = []
         """Questions about tables with unknown headings. They are asked only if such a table is needed."""
+        self.found_tables: list[FoundTable] = []
+        """The first table of each sheet, for the refusal of a file that gives no records."""
         self._choices: dict[str, InterpretationChoice] = {}
         self._questions: dict[str, InterpretationQuestion] = {}
         self._first_choice_by_cause: dict[Hashable, InterpretationChoice] = {}

@@ -126,6 +126,24 @@ class TableLayout:
     columns: Mapping[int, InterpretationChoice]
 
 
+class TableGap(StrEnum):
+    """What a table lacks if it gives no records."""
+
+    REQUIRED_COLUMN = "required_column"
+    OTHER_COLUMNS = "other_columns"
+    ROWS = "rows"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class FoundTable:
+    """A table as a refusal describes it."""
+
+    at: RowLocation
+    headings: str
+    required_field: str
+    gap: TableGap
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Interpretation:
     """Everything that was decided between the cells of a file and its records."""

@@ -44,6 +44,8 @@ from workflows.imports.readers.non_data_rows import is_note, is_signature
 from workflows.imports.readers.owners.report import OwnerReport
 from workflows.imports.readers.pipeline.equal_headings import combined_columns
 from workflows.imports.readers.pipeline.flat_tables import confirm_flat_tables
+from workflows.imports.readers.pipeline.found_tables import closest_table
+from workflows.imports.readers.pipeline.odd_numbers import odd_numbers
 from workflows.imports.readers.pipeline.possible_totals import possible_totals
 from workflows.imports.readers.pipeline.search import InterpretationSearch
 from workflows.imports.readers.pipeline.unused_columns import unused_columns
@@ -280,6 +282,7 @@ def _read_once(
                 raise owners.refusal(interpreter.result(InterpretationOutcome(0))) from error
             for question in interpreter.unknown_table_questions[:1]:
                 interpreter.add_question(question)
+            error.found_table = closest_table(interpreter)
             error.causes = list(dict.fromkeys([*unread, *error.causes]))
             error.interpretation = interpreter.result(InterpretationOutcome(0))
         raise
@@ -289,6 +292,7 @@ def _read_once(
     findings += possible_totals(prepared, interpreter, result, (line.at for line in reading.lines))
     result = confirm_flat_tables(result, findings)
     findings += list(unused_columns(prepared, result, findings))
+    findings += list(odd_numbers(prepared, result, findings))
     findings += list(combined_columns(interpreter.alternating_columns, result, findings))
     unused_sheets = {
         finding.sheet

@@ -29,6 +29,7 @@ from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
 from workflows.imports.readers.pipeline.contradicted_headings import without_contradictions
 from workflows.imports.readers.pipeline.equal_headings import alternating_columns, without_repeated_columns
 from workflows.imports.readers.pipeline.flat_tables import FLAT, RowShapes, find_printed_row, layout_choice
+from workflows.imports.readers.pipeline.found_tables import describe_table
 from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE, parse_range, parse_rows
 from workflows.imports.readers.sheets import (
     CellRange,
@@ -68,6 +69,8 @@ class TableKind:
     """The meanings that a user can give a column."""
     required_field: str
     """The field to ask for if the headings are unknown."""
+    label_field: str | None = None
+    """A field that makes a table readable instead of the required one, because it also tells the rows apart."""
     ignored_field: str | None = None
     """The field that the reader gets for a column that the user ignores."""
     single_fields: Collection[str] = ()
@@ -92,7 +95,11 @@ def sheet_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> lis
         tables = [_with_fitting_cells(table, interpreter, kind) for table in tables]
     tables = [_without_other_table(table, interpreter, kind) for table in tables]
     _record_layouts(tables, interpreter, kind)
-    if is_detected or any(_is_readable(table, kind) for table in tables):
+    is_readable = is_detected or any(_is_readable(table, kind) for table in tables)
+    interpreter.found_tables += [
+        describe_table(table, kind.required_field, is_readable=is_readable) for table in tables[:1]
+    ]
+    if is_readable:
         interpreter.alternating_columns += [pair for table in tables for pair in alternating_columns(table)]
         return tables
     interpreter.decide(replace(sheet_choice, value="skip", origin=ChoiceOrigin.ASSUMED))
@@ -299,7 +306,8 @@ def _without_other_table(table: SheetTable, interpreter: Interpreter, kind: Tabl
 
 
 def _is_readable(table: SheetTable, kind: TableKind) -> bool:
-    is_confirmed = any(column.is_chosen and column.field == kind.required_field for column in table.columns)
+    chosen = {column.field for column in table.columns if column.is_chosen and column.field}
+    is_confirmed = not chosen.isdisjoint((kind.required_field, kind.label_field))
     return is_confirmed or kind.is_enough(
         {column.field for column in table.columns if column.field and not column.is_hidden}
     )
@@ -348,7 +356,10 @@ def _record_layouts(tables: Sequence[SheetTable], interpreter: Interpreter, kind
 
 
 def _missing_column_question(table: SheetTable, kind: TableKind) -> InterpretationQuestion | None:
-    """Propose the unknown column with the most varied text as the required one. A link or ID counts as one letter."""
+    """Propose the unknown column with the most varied text as the required one. A link or ID counts as one letter.
+
+    If no unknown column has text, a column that this kind of list normally leaves out may label the rows.
+    """
     known = {column.at for column in table.columns if column.field or column.is_chosen}
 
     def count_letters(position: int) -> int:
@@ -363,10 +374,20 @@ def _missing_column_question(table: SheetTable, kind: TableKind) -> Interpretati
         position for position in table.positions() if position not in known
     ]
     best = max(candidates, key=count_letters, default=None)
+    field = kind.required_field
+    reason = "other_headings_unknown" if best in known else "missing_column"
+    if best is None or not count_letters(best):
+        unread = (
+            column.at
+            for column in table.columns
+            if column.field not in (*kind.fields, kind.ignored_field) and not (column.is_chosen or column.is_hidden)
+        )
+        best = max(unread, key=count_letters, default=None)
+        field = kind.label_field or field
+        reason = "missing_column"
     if best is None or not count_letters(best):
         return None
-    choice = _column_choice(table, best, kind.required_field, kind.fields)
-    reason = "other_headings_unknown" if best in known else "missing_column"
+    choice = _column_choice(table, best, field, kind.fields)
     return InterpretationQuestion(choice=replace(choice, origin=ChoiceOrigin.ASSUMED), reason=reason)
 
 

@@ -35,8 +35,13 @@ _NUMBER: Final = re.compile(
 _PLAIN: Final = re.compile(r"(?:\d{1,20}|\d{1,3}(?:,\d{3}){1,5})(\.\d{1,20})?", re.ASCII)
 _SCIENTIFIC: Final = re.compile(r"-?\d(?:\.\d{1,17})?[eE][+-][01]?\d")  # Statistics programs export 1e+05.
 _GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:(?:, ?| )\d{3})+")
-GROUPED_BY_POINT: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
-"""Matches a number whose point may be a thousands separator."""
+_GROUPED_BY_POINT: Final = re.compile(rf"[-\u2212(฿]? ?[1-9]\d{{0,2}}\.\d{{3}}(?:{CLOSING_MARK}|\))? ?(?:บาท|บ\.)?")
+# An amount that its percentage or its funding source follows.
+_WITH_REMARK: Final = re.compile(
+    r"(?P<amount>[^(\n]+)(?:\n?\((?:[\d.]+ ?%|ร้อยละ ?[\d.]+)\)"
+    r"|(?:\n\(?|\()(?:งบ|เงิน|อบ[ตจ]|เทศบ|อุดหนุน|ข้อบัญญัติ)[^\d๐-๙]*)\s*"
+)
+_MINUS_LAST: Final = re.compile(r"[\d,]+\.\d\d-")  # The government's accounting system writes 1,500.00-.
 _BY_POINTS: Final = re.compile(r"[1-9]\d{0,2}(?:\.\d{3}){2,}")
 _SEVERAL_TERMS: Final = re.compile(rf"{MULTIPLIER_WORD} *\d")  # On one line, as in "2 ล้าน 5 แสน".
 _SCALE: Final = re.compile(
@@ -96,6 +101,28 @@ def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> 
         return value * scale * SATANG_PER_BAHT
     satang = _parse_satang(value, scale or scale_of(heading))
     return None if satang is None or _loses_digits(satang) else round(satang)
+
+
+def read_amount(value: Value, scale: int) -> int | None:
+    """Return the satang in a cell of a money column whose unit is `scale` baht, or None if they are unclear.
+
+    A percentage is not an amount. A remark on the amount's share or funding source is ignored.
+    """
+    if isinstance(value, str):
+        if match := _WITH_REMARK.fullmatch(value):
+            value = match["amount"]
+        if "%" in value or has_unclear_point(value, scale):
+            return None
+        if _MINUS_LAST.fullmatch(value.strip()):
+            value = f"-{value.strip()[:-1]}"
+    return read_money(value, scale=scale)
+
+
+def has_unclear_point(value: Value, scale: int) -> bool:
+    """Return whether the point of an amount such as `236.000` may separate thousands. Baht have two decimals."""
+    return (
+        scale == 1 and isinstance(value, str) and "." in value and bool(_GROUPED_BY_POINT.fullmatch(canonical(value)))
+    )
 
 
 def would_lose_digits(value: Value) -> bool:

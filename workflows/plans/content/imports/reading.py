@@ -98,6 +98,7 @@ def unreadable_list_error(
     likely_kind = detect_other_list_kind(opened, frame, instead_of=kind)
     combined_error = no_table(str(kind or "projects or indicators"), causes, looks_like=likely_kind)
     combined_error.interpretation = errors[0].interpretation
+    combined_error.found_table = errors[0].found_table
     return combined_error
 
 

@@ -19,7 +19,7 @@ from workflows.core.thai import canonical
 from workflows.imports.readers.cells.preparation import prepare_exported
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.sheets import OpenedFile, Sheet, column_to_letters, format_cell_value
-from workflows.imports.readers.values.amounts import is_blank_cell, read_money, read_number
+from workflows.imports.readers.values.amounts import is_blank_cell, read_amount, read_number
 from workflows.imports.readers.values.scales import in_unit
 from workflows.imports.readers.values.years import read_year
 from workflows.plans.content.imports.activities import PROJECT, activity_cells
@@ -282,7 +282,7 @@ def _read_sheet_rows(sheet: Sheet, kind: ListKind, findings: list[ReaderFinding]
             if name.partition(".")[0] not in (*_YEARLY_FIELDS, TOTAL):
                 cells[name] = format_cell_value(value).strip()
             else:
-                number = read_number(value) if kind is ListKind.INDICATORS else read_money(value)
+                number = read_number(value) if kind is ListKind.INDICATORS else read_amount(value, 1)
                 raw_numbers[name] = format_cell_value(value)
                 cells[name] = number if number is not None or is_blank_cell(value) else format_cell_value(value)
         uid, stamp = (str(cells.pop(name, "")) for name in (_UID, _STAMP))

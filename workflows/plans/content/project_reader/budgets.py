@@ -15,7 +15,7 @@ from typing import Final
 from workflows.core.thai import canonical
 from workflows.core.typed_values.numbers import CLOSING_MARK
 from workflows.imports.readers.sheets import Value
-from workflows.imports.readers.values.amounts import GROUPED_BY_POINT, read_money
+from workflows.imports.readers.values.amounts import read_amount
 from workflows.imports.readers.values.years import YEAR_PREFIX, split_years
 
 # Matches "per year" (`each`), years, an amount, the word "total", or filler words and punctuation.
@@ -25,7 +25,6 @@ _TOKEN: Final = re.compile(
     rf"|(?P<amount>\d(?:[\d,]*\d)?(?:\.\d+)?{CLOSING_MARK}? ?(?:(?:พัน|หมื่น|แสน|ล้าน)*บาท|(?:พัน|หมื่น|แสน|ล้าน)+|ลบ\.)?)"
     r"|(?P<total>รวม(?:ทั้งสิ้น)?(?: ?\d ปี)?)|งบประมาณ|วงเงิน|จำนวน|เป็นเงิน|และ|[ :=,;()/–-]"
 )
-_WITH_REMARK: Final = re.compile(r"(?P<amount>[^(\n]+)(?:\n\(?|\()(?:งบ|เงิน|อบ[ตจ]|เทศบ|อุดหนุน|ข้อบัญญัติ)[^\d๐-๙]*")
 _NEGATIVE: Final = re.compile(r"-\d[\d,.]*(?: ?บาท)?")
 _MAX_TEXT_LENGTH: Final = 600
 
@@ -71,15 +70,8 @@ def sum_row_money(parts: Iterable[RowMoney]) -> RowMoney:
 
 
 def read_single_amount(value: Value, scale: int) -> int | None:
-    """Return a cell's amount in satang, or None if it is negative or unreadable.
-
-    `2.500` baht counts as unreadable, because the point may be a thousands separator.
-    """
-    if isinstance(value, str) and scale == 1 and GROUPED_BY_POINT.fullmatch(canonical(value)):
-        return None
-    amount = read_money(value, scale=scale)
-    if amount is None and isinstance(value, str) and (match := _WITH_REMARK.fullmatch(value)):
-        return read_single_amount(match["amount"], scale)  # The funding source follows the amount.
+    """Return a cell's amount in satang, or None if it is negative or unreadable."""
+    amount = read_amount(value, scale)
     return amount if amount is not None and amount >= 0 else None
 
 

@@ -1,0 +1,72 @@
+"""Every reader understands amounts alike, and reports a number that is written unlike its column."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.imports.list_files import csv_text
+from workflows.budget.readers.budget.reader import read_budget
+from workflows.budget.readers.progress.reader import read_progress
+from workflows.data.imports.reader import read_indicators
+from workflows.imports.readers.values.amounts import read_amount
+from workflows.plans.content.project_reader import read_projects
+
+NAMES = ("ซ่อมฝายห้วยใส", "ขุดลอกสระ", "ปรับปรุงลานตากข้าว", "ติดตั้งไฟทาง")
+HEADINGS = {
+    read_projects: ("ชื่อโครงการ", "งบประมาณ 2571 ({})"),
+    read_budget: ("รายการ", "งบประมาณ ({})"),
+    read_progress: ("ชื่อโครงการ", "เบิกจ่าย ({})"),
+    read_indicators: ("ตัวชี้วัด", "ปี 2568 ({})"),
+}
+
+
+def reported(read, unit, cells):
+    name, figure = HEADINGS[read]
+    content = csv_text((name, figure.format(unit)), *zip(NAMES, cells, strict=True)).encode()
+    findings = read(content, province="TH-52").findings
+    return [(found.at.row, found.text) for found in findings if found.code in ("unreadable", "odd_number")]
+
+
+@pytest.mark.parametrize("read", HEADINGS)
+@pytest.mark.parametrize(
+    ("unit", "cells"),
+    [
+        ("บาท", ("48,500", "1,250,000", "236.000", "92,300")),
+        ("พันบาท", ("4,850", "12,500", "23.600", "9,230")),
+        ("ล้านบาท", ("2.75", "0.80", "1,250", "4.10")),
+    ],
+)
+def test_a_number_with_the_other_mark_is_reported_once(read, unit, cells) -> None:
+    assert reported(read, unit, cells) == [(4, cells[2])]
+
+
+@pytest.mark.parametrize("read", HEADINGS)
+@pytest.mark.parametrize(
+    "cells", [("2.75", "0.8", "1.250", "4"), ("2", "8", "1.250", "4"), ("850", "92.5", "1,250", "410")]
+)
+def test_numbers_that_fit_their_column_are_not_reported(read, cells) -> None:
+    assert reported(read, "ล้านบาท", cells) == []
+
+
+def test_a_row_of_rates_among_counts_is_not_reported() -> None:
+    rows = [("ตัวชี้วัด", 2567, 2568), *((name, "48,500", "49,100") for name in NAMES), ("อัตราส่วน", "1.25", "1.234")]
+
+    assert "odd_number" not in [
+        found.code for found in read_indicators(csv_text(*rows).encode(), province="TH-52").findings
+    ]
+
+
+@pytest.mark.parametrize(
+    ("cell", "satang"),
+    [
+        ("236.000.-", None),
+        ("236.000 บาท", None),
+        ("12%", None),
+        ("1.250 ล้านบาท", 125_000_000),
+        ("5,000 (12.5%)", 500_000),
+        ("5,000 (งบ อบจ.)", 500_000),
+        ("1,500.00-", -150_000),
+    ],
+)
+def test_amounts_in_baht(cell, satang) -> None:
+    assert read_amount(cell, 1) == satang

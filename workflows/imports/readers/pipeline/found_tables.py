@@ -1,0 +1,41 @@
+"""Describes the table of a refused file, so that the refusal says what was found and what is missing."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from workflows.core.thai import shortened
+from workflows.imports.readers.findings import RowLocation
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import FoundTable, TableGap
+from workflows.imports.readers.personal_numbers import find_personal_number
+from workflows.imports.readers.sheets import join_truncated
+from workflows.imports.readers.tables import SheetTable
+
+_MAX_HEADING_LENGTH: Final = 40
+
+
+def describe_table(table: SheetTable, required_field: str, *, is_readable: bool) -> FoundTable:
+    """Return a table's headings, and what it lacks if it gives no records.
+
+    A guessed header may be a record, so a row with a phone or ID number is not quoted.
+    """
+    headings = [column.heading for column in table.columns if column.heading and not column.is_hidden]
+    quoted = [] if any(map(find_personal_number, headings)) else headings
+    gap = TableGap.OTHER_COLUMNS if table.columns_with_field(required_field) else TableGap.REQUIRED_COLUMN
+    return FoundTable(
+        at=RowLocation(table.sheet.name, table.heading_cell(0).row or 1),
+        headings=join_truncated([f"“{shortened(heading, _MAX_HEADING_LENGTH)}”" for heading in quoted]),
+        required_field=required_field,
+        gap=TableGap.ROWS if is_readable else gap,
+    )
+
+
+def closest_table(interpreter: Interpreter) -> FoundTable | None:
+    """Return the table that the refusal asks about, or else the first one with recognised headings."""
+    asked = {question.choice.sheet for question in interpreter.unknown_table_questions[:1]}
+    return min(
+        interpreter.found_tables,
+        key=lambda table: (table.at.sheet not in asked, table.gap is not TableGap.ROWS),
+        default=None,
+    )
