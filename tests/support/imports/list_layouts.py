@@ -235,10 +235,11 @@ def staff_file(layout):
     return _file(layout, rows + [["รวม 3 คน"]] * layout.pick("count"))
 
 
-def statistics_file(layout):
-    """Return `STATISTICS` as a file."""
+def statistics_file(layout, above=(), below=(), notes=(), mark=""):
+    """Return `STATISTICS` as a file, with lines `above` and `below` its title, `notes`, and a `mark` on its last year."""
     name = layout.pick("areas", "{0}", "{1}", "{0} {1}")
     years = [layout.pick("years", "{be}", "{y}", "ปี {be}").format(y=year, be=year + 543) for year in YEARS]
+    years[-1] += mark
     heading = layout.pick("area heading", "จังหวัด", "ภาคและจังหวัด", "Province")
     wide = [
         [name.format(*names), *(_number(layout, amount) for amount in values)] for _code, *names, values in STATISTICS
@@ -259,7 +260,8 @@ def statistics_file(layout):
         "{name} (บาท) (ปรับปรุงเมื่อ มีนาคม 2568)",
         "{name} (บาท) รายจังหวัด (ประมาณการไตรมาส 2 เดือนมิถุนายน 2568)",
     )
-    titles = [[title.format(name="รายได้เฉลี่ยของครัวเรือน")]]
+    titles = [[line] for line in (*above, title.format(name="รายได้เฉลี่ยของครัวเรือน"), *below)]
+    rows += [[note] for note in notes]
     return _file(layout, [*titles, *rows, *[["ที่มา: สำนักงานสถิติแห่งชาติ"]] * layout.pick("source")])
 
 

@@ -198,7 +198,10 @@ def test_a_stray_word_beside_a_year_is_told_with_what_became_of_it(heads, measur
 
 def test_words_in_rows_and_marks_in_headings_of_their_own_are_not_lost() -> None:
     assert odd(read(csv_text(NAMED[:1], ("ปี", "งาว"), (2568, 4), ("2569 เป้าหมาย", 5)))) == ["beside_year 4 A"]
-    assert odd(read(csv_text(NAMED[:1], YEARS, ("หาดใหญ่",), ("งาว", 4, 5)))) == ["heading_guessed 3"]
+    assert odd(read(csv_text(NAMED[:1], YEARS, ("หาดใหญ่",), ("งาว", 4, 5)))) == [
+        "heading_guessed 3",
+        "title_in_names 1",
+    ]
 
     found = read(csv_text(("อำเภอ", "วิตามิน E", "ไอโอดีน (เบื้องต้น)"), (None, 2569, 2569), ("งาว", 4, 5)))
 

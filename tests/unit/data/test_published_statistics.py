@@ -112,7 +112,8 @@ def test_each_value_keeps_its_area(layout):
 
     found = read(f"{TITLE};{table}")
 
-    assert (first_values(found), codes(found)) == (expected, [])
+    assert first_values(found) == expected
+    assert codes(found) == (["title_in_names"] if layout in ("the nation in a title", "a province in a title") else [])
 
 
 def test_the_name_of_a_sheet_gives_the_area_and_an_answer_only_fills_the_gaps():

@@ -94,6 +94,42 @@ def test_every_layout_gives_the_list(kind, rounds):
         check(kind, known.Layout(seed))
 
 
+# Each has the text that is planted in a clean file, and the right answer to a question about it.
+CONTRADICTIONS = {
+    "another unit above the title": ({"above": ["หน่วย: ล้านบาท"]}, "บาท"),
+    "another unit below the title": ({"below": ["(หน่วย: พันบาท)"]}, "บาท"),
+    "another unit in a note": ({"notes": ["หมายเหตุ: หน่วย: ล้านบาท"]}, "บาท"),
+    "another year above the title": ({"above": ["ปี 2550"]}, None),
+    "a star for a forecast": ({"mark": "*", "notes": ["* ค่าพยากรณ์"]}, None),
+    "a star with two meanings": ({"mark": "*", "notes": ["* ข้อมูลจริง", "* ค่าพยากรณ์"]}, "estimate"),
+    "a comment above the title": ({"above": ["ส่งออกจากระบบคลังกลาง"]}, "รายได้เฉลี่ยของครัวเรือน"),
+    "a comment below the title": ({"below": ["ส่งออกจากระบบคลังกลาง"]}, "รายได้เฉลี่ยของครัวเรือน"),
+}
+
+
+@pytest.mark.parametrize(("planted", "answer"), CONTRADICTIONS.values(), ids=CONTRADICTIONS)
+def test_a_contradiction_gives_the_right_statistics_or_one_question(planted, answer):
+    *_, fields, expected = KINDS["statistics"]
+    for seed in (None, *range(100 if IN_FULL else 12)):
+        layout = known.Layout(seed)
+        layout |= {"codes": None, "subtotal": None}
+        opened = open_file(known.statistics_file(layout, **planted))
+
+        found = read_indicators(opened, province="TH-52")
+
+        if found.interpretation.questions:
+            (question,) = found.interpretation.questions
+            assert answer, layout
+            assert "“" in question.facts["clues"], layout
+            found = read_indicators(opened, province="TH-52", choices={question.choice.key: answer})
+        assert not found.interpretation.questions, layout
+        assert [fields(line) for line in found.lines] == expected, layout
+        estimates = {
+            figure.period.year for line in found.lines for figure in line.figures.values() if figure.is_estimate
+        }
+        assert estimates == ({known.YEARS[-1]} if "mark" in planted else set()), layout
+
+
 @pytest.mark.parametrize(
     ("kind", "fields"),
     [

@@ -18,7 +18,16 @@ from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 from workflows.imports.store import ParsedFile, choices_of, options_of
 
 _VERSION_SPECIFIC_CHOICES: Final = frozenset(
-    {Aspect.RANGE, Aspect.ROW, Aspect.CELL, Aspect.OTHER_TABLE, Aspect.MISMATCH, Aspect.STORED_FIGURES, Aspect.PERIOD}
+    {
+        Aspect.RANGE,
+        Aspect.ROW,
+        Aspect.CELL,
+        Aspect.OTHER_TABLE,
+        Aspect.MISMATCH,
+        Aspect.STORED_FIGURES,
+        Aspect.PERIOD,
+        Aspect.VALUE_STATUS,
+    }
 )
 """The choices that are not carried over.
 

@@ -19,6 +19,7 @@ from workflows.imports.readers.cells.ditto import Dittos, has_dittos, is_ditto
 from workflows.imports.readers.errors import no_table
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
+from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import filled_down
@@ -327,6 +328,8 @@ class RowReader:
         self._table: SheetTable | None = None
         self._repeating_columns: dict[int, bool] = {}
         self.notes: list[str] = []
+        self.note_cells: list[CellRef] = []
+        """The first cell of each of the `notes`."""
 
     def read_rows(
         self,
@@ -381,6 +384,7 @@ class RowReader:
                     self._interpreter.roles.setdefault(place, RowRole.NOTE)
             if in_note:
                 self.notes.append(" ".join(row_texts))
+                self.note_cells.append(CellRef(self._sheet.name, row.number, min(texts)))
             elif row_texts and not in_signature:
                 data_rows.append(
                     RowCells(

@@ -28,7 +28,9 @@ class Code(StrEnum):
     JOINED = "joined"  # a row was read as part of the record at `other`
     JUMP = "jump"  # the value `text` is many times larger or smaller than its neighbours
     LATE = "late"  # the expected end has passed, and the work is not done
+    MARK_UNUSED = "mark_unused"  # marked values were read as final; `text` is the note about the mark, or the mark
     MISSING = "missing"  # a row lacks a required field
+    NOTE_UNUSED = "note_unused"  # the note `text` speaks of provisional values or estimates, but of none that was read
     NO_MONEY = "no_money"  # a project without money in any year
     ODD_NUMBER = "odd_number"  # the point or comma of the number `text` is unlike the rest of its `column`
     OTHER_AREAS = "other_areas"  # values of areas outside the plan were skipped; `text` is the number of areas
@@ -61,6 +63,7 @@ class Code(StrEnum):
     SUM_MISMATCH = "sum_mismatch"  # the years of a project do not add up to its total
     SUSPECT_ZERO = "suspect_zero"  # some zeros probably mean no data; `text` is their count
     TINY_AMOUNT = "tiny_amount"  # one project costs under 100 baht, unlike the others
+    TITLE_IN_NAMES = "title_in_names"  # the words `text` above a table were added to the names of its measures
     # a total is not the sum of its rows; `kind` is `unreadable` if some rows are
     TOTAL_MISMATCH = "total_mismatch"
     UNCOMPUTED = "uncomputed"  # formulas saved without their values, from `at` on; `text` names their cells

@@ -28,7 +28,15 @@ from workflows.imports.readers.interpretation.model import CheckKind, Interpreta
 from workflows.imports.readers.pipeline.validation import NONE
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
-_STATED: Final = (Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.CONTEXT, Aspect.SUBJECT, Aspect.UNIT)
+_STATED: Final = (
+    Aspect.MONEY_UNIT,
+    Aspect.AREA,
+    Aspect.PERIOD,
+    Aspect.CONTEXT,
+    Aspect.SUBJECT,
+    Aspect.UNIT,
+    Aspect.VALUE_STATUS,
+)
 """The aspects that a cell can state. The file reader infers all others."""
 
 
@@ -40,6 +48,13 @@ def choice_label(choice: InterpretationChoice) -> str:
         return f"{label} {subject}".strip()
     if choice.aspect in (Aspect.MEASURE_NAME, Aspect.MEASURE_UNIT):
         return f"{label} ({subject})"
+    if choice.aspect is Aspect.VALUE_STATUS:
+        # The subject is a mark, optionally preceded by the first row of its table and a slash.
+        row, mark = subject.split("/", 1) if re.match(r"\d+/.", subject) else ("", subject)
+        label = label if mark == "all" else f"{label} ({format_years_in(mark)})"
+        subject = row
+    if choice.aspect is Aspect.EMPTY_CELLS:
+        return f"{label} ({ASPECTS[Aspect.COLUMN]} {subject})"
     if choice.aspect is Aspect.UNIT:
         # The subject is the unit that the file states, optionally preceded by a row number and a slash.
         subject, _slash, stated = subject.partition("/") if re.match(r"\d+/", subject) else ("", "", subject)
@@ -87,7 +102,10 @@ def question_text(question: InterpretationQuestion, kind: str) -> str:
     if placeholders.get("check") == CheckKind.RUNNING_NUMBERS and question.reason in NUMBERING_QUESTIONS:
         return str(NUMBERING_QUESTIONS[question.reason]) % placeholders
     if question.reason in QUESTIONS:
-        return str(QUESTIONS[question.reason]) % placeholders
+        wording = str(QUESTIONS[question.reason])
+        if (clues := question.facts.get("clues")) and "%(clues)s" not in wording:
+            return f"{wording % placeholders} ({clues})"
+        return wording % placeholders
     return str(_("Is “%(value)s” right for “%(label)s”?", **placeholders))
 
 

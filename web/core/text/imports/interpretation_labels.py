@@ -37,6 +37,8 @@ ASPECTS: Final[Labels] = {
     Aspect.PERIOD: _l("Year or period"),
     Aspect.SUBJECT: _l("Subject of the table"),
     Aspect.UNIT: _l("Unit of measure"),
+    Aspect.VALUE_STATUS: _l("Status of values"),
+    Aspect.EMPTY_CELLS: _l("Empty cells"),
     Aspect.MEASURE_NAME: _l("Name of the measure"),
     Aspect.MEASURE_UNIT: _l("Unit of measure"),
     Aspect.OLDER_NAME: _l("Measure with an older name"),
@@ -106,6 +108,12 @@ VALUES: Final[Mapping[Aspect, Labels]] = {
         "point": _l("Point (1,234.5)"),
         "comma": _l("Comma (1.234,5)"),
     },
+    Aspect.VALUE_STATUS: {
+        "final": _l("Final values"),
+        "provisional": _l("Provisional values"),
+        "estimate": _l("Estimates or forecasts"),
+    },
+    Aspect.EMPTY_CELLS: {"above": _l("Repeat the cell above"), "empty": _l("Leave empty")},
     Aspect.OLDER_NAME: {"same": _l("Add the values to the stored measure"), "new": _l("Create a new measure")},
     Aspect.YEARLY_VALUE: {
         "sum": _l("The sum of the year"),

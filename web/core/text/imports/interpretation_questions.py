@@ -154,8 +154,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "Column %(subject)s has texts such as “%(text)s” for some periods only. As a breakdown, they divide the "
         "series. Footnotes should not be imported. What does the column contain?"
     ),
-    "period_doubtful": _l(
-        "The title and the sheet's name mention both %(text)s and %(other)s. Which period are the values for?"
+    "period_doubtful": _l("The file mentions both %(text)s and %(other)s. Which period are the values for?"),
+    "unit_or_name": _l(
+        "Is “%(text)s” in %(cell)s a unit? Other headings continue their names in that row. "
+        "Choose “None” if it is part of the name."
     ),
     "corrected_before": _l(
         "%(label)s: what is right for this file? "

@@ -148,6 +148,13 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
         "“%(text)s” in column %(column)s was left out, and the values were read as ordinary ones of their year; "
         "please check them."
     ),
+    Code.MARK_UNUSED: _l(
+        "Values with a footnote mark were read as final: “%(text)s”. If they are not, change “Status of values”."
+    ),
+    Code.NOTE_UNUSED: _l("The note “%(text)s” was not applied to any value. Check which values it describes."),
+    Code.TITLE_IN_NAMES: _l(
+        "“%(text)s” was added to the names of the measures. If it is not part of them, change “Subject of the table”."
+    ),
     Code.CODE_RESTORED: _l("Excel dropped the last zero of this code. It was read as %(text)s."),
     Code.CODES_NUMBERED: _l(
         "Goals without a unique code were numbered, beginning with %(text)s. Keep their order in later files."

@@ -57,6 +57,7 @@ from workflows.data.imports.reader.locations import (
 )
 from workflows.data.imports.reader.measures import RANK, is_unit, shared_unit, split_mark, split_unit
 from workflows.data.imports.reader.periods import period_in_column, split_period
+from workflows.data.imports.reader.statuses import FINAL_WORDS
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, REMARK, ROW_NUMBER, YEAR
 from workflows.imports.readers.non_data_rows import TOTAL, is_note
@@ -79,7 +80,6 @@ _EXPLANATION: Final = re.compile(r"หมายถึง|หมายเหต�
 _NOTE_HEADING: Final = re.compile(r"เชิงอรรถ|คำอธิบาย|สถานะ|attribute|status|note|comment|flag", re.IGNORECASE)
 # "Data" or "figures".
 _ABOUT_DATA: Final = re.compile("ข้อมูล|ตัวเลข")
-_FINAL: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
 _CATEGORY_HEADING: Final = re.compile(r"ประเภท|ชนิด|กลุ่ม|ระดับ|สาขา|type|category|group", re.IGNORECASE)
 # "Broken down by".
 _BROKEN_DOWN: Final = re.compile(r"(?:จำแนก|แยก)ตาม")
@@ -621,7 +621,7 @@ class ColumnMeanings:
             return PLACE
         is_dimension = False
         if field == STATUS:
-            is_dimension = not any(split_mark(text)[1] or _FINAL.search(text) for text in self.samples[position])
+            is_dimension = not any(split_mark(text)[1] or FINAL_WORDS.search(text) for text in self.samples[position])
             if is_dimension and self._is_translation(position):
                 return IGNORE
         elif field == MONTH:

@@ -4,20 +4,21 @@ Titles, sheet names and notes supply a proposal, called a choice. The `Interpret
 replaces it with the user's answer if there is one, and collects questions for the user. The importing unit is the
 province or cluster whose staff uploaded the file. A row's `subject` holds its measure, unit of measurement and area.
 
-If the title, the sheet's name and the rows name different areas or years, the user is asked. An unstated area is the
+If the titles, the sheet's name and the cells name different areas or years, the user is asked. An unstated area is the
 importing unit, but it is a question if the file looks national or mentions another province.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from math import inf
 from typing import Final, NamedTuple
 
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.province_table import NATION
+from workflows.core.thai import canonical
 from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import AREA_CODE, REGION
 from workflows.data.imports.reader.layout import Layout
@@ -35,7 +36,9 @@ from workflows.data.imports.reader.locations import (
 from workflows.data.imports.reader.measures import CONTINUED, Title, read_titles, unit_multiplier
 from workflows.data.imports.reader.periods import ParsedPeriod, combine_periods, split_period
 from workflows.data.imports.reader.series import ValueRow
+from workflows.data.imports.reader.statuses import Remark
 from workflows.data.imports.reader.subjects import subject_of_sheet
+from workflows.data.imports.reader.title_periods import PeriodClue
 from workflows.imports.readers.budget_names import unit_name
 from workflows.imports.readers.figures import OF_PROVINCE, OF_TAMBON
 from workflows.imports.readers.findings import RowLocation
@@ -46,6 +49,7 @@ from workflows.imports.readers.interpretation.choices import (
     InterpretationChoice,
     choice_key,
 )
+from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import InterpretationQuestion
 from workflows.imports.readers.non_data_rows import TOTAL, is_note
@@ -73,6 +77,8 @@ _PROVINCIAL: Final = re.compile(r"จังหวัด|provinc|\bgpp\b", re.IGN
 _RESIDENTS: Final = re.compile(
     r"(?:จำนวน)?(?:ประชากร|คน(?:ยาก)?จน|ผู้สูงอายุ|(?:กำลัง)?แรงงาน|ผู้มีงานทำ|นักเรียน|ครัวเรือน|population)", re.IGNORECASE
 )
+_NOTE_ON_PERIOD: Final = re.compile(r"(?:หมายเหตุ|note|เป็น|ข้อมูล|ตัวเลข|ของ|data|for|[\s:.])+", re.IGNORECASE)
+"""The other words of a note that only says which period the values are for."""
 _MAX_PROVINCE_RESIDENTS: Final = 3e6
 _PROVINCE_LIMITS: Final = {"บาท": 2e11, "baht": 2e11, "ครัวเรือน": 2e6, "คน": 4e7, "persons": 4e7, "ไร่": 1.3e7}
 """For each unit of measurement, a value so large that few provinces reach it."""
@@ -104,9 +110,12 @@ class FileContext:
         self.for_plan = for_plan
         # The development issue (a theme of the plan) of each row.
         self.issues: dict[RowLocation, str] = {}
+        self.has_one_sheet = False
         self.notes: list[str] = []
         self.titles: list[str] = []
         self.tables: list[TableFacts] = []
+        self.block_headings: dict[tuple[str | None, str], RowLocation] = {}
+        """The headings of blocks of rows that no finding mentions yet, by sheet and text."""
         self.corrections: dict[tuple[Aspect, str], TitleCorrection] = {}
         """The user's corrections of titles. Each also applies to later tables with the same title."""
         self.owners = OwnerSelection(interpreter, unit, provinces, Aspect.OTHER_PROVINCES, takes_others=takes_others)
@@ -267,6 +276,8 @@ class SheetContext:
         self.title = Title()
         self.sheet_lines: tuple[str, ...] = ()
         """The name of this sheet, or of the sheet that it continues, without areas and periods."""
+        self.notes: Sequence[Remark] = ()
+        """The notes that belong to the current table."""
         self.choice_keys: list[str] = []
         """The keys of the choices that were made for the current table."""
 
@@ -290,16 +301,20 @@ class SheetContext:
     def with_sheet_period(self, title: Title, sheet_period: ParsedPeriod, *, is_fiscal: bool) -> Title:
         """Complete the period of a title from the name of its sheet. If the two disagree, the period is in doubt."""
         stated = title.period
-        if title.span or sheet_period.day or not any(sheet_period):
+        if sheet_period.day or not any(sheet_period):
             return title
+
+        def with_rival(period: ParsedPeriod) -> Title:
+            return replace(title, rivals=(*title.rivals, PeriodClue(period, self._sheet.name or "")))
+
         if stated.year and sheet_period.reporting_year(is_fiscal=is_fiscal) not in (0, stated.year):
             is_year = re.search(r"\d{4}|ปี", self._sheet.name or "") or any(sheet_period[1:])  # Sheets have numbers too.
-            return replace(title, alternative_period=sheet_period) if is_year and not title.has_edition_date else title
+            return with_rival(sheet_period) if is_year and not title.has_edition_date else title
+        if title.span:
+            return title
         period = combine_periods(stated, sheet_period, is_fiscal=is_fiscal)
         if self._is_only_table and stated.year and period != stated and (sheet_period.year or title.has_edition_date):
-            return (
-                title if title.has_edition_date else replace(title, alternative_period=period)
-            )  # It may be the day of the export.
+            return title if title.has_edition_date else with_rival(period)  # It may be the day of the export.
         return replace(title, period=period)
 
     def stated_area(self, table: SheetTable, layout: Layout, *, continues: bool) -> Location | None:
@@ -419,17 +434,10 @@ class SheetContext:
         """Return the period for values that have no year in their row or column. Ask if no title states one."""
         stated = title.period
         if stated.year:
-            titled = self._first_page or table
-            titles = (
-                text for text in titled.title_texts if split_period(text)[0].year or stated.year in split_years(text)[0]
-            )
-            source = title_cell(titled, next(titles, ""))
-            if any(title.alternative_period):
-                options = (stated.text, title.alternative_period.text)
-                proposal = replace(self._propose_choice(Aspect.PERIOD, stated.text, table, source), options=options)
-                text, other = (f"{to_buddhist_year(int(option[:4]))}{option[4:]}" for option in options)
-                self._file.interpreter.ask(proposal, "period_doubtful", text=text, other=other)
-            period = split_period(self._resolve_stated_value(Aspect.PERIOD, stated.text, table, source))[0]
+            clues = self._period_clues(table, title)
+            if len({clue.value for clue in clues}) > 1:
+                return self._ask_which_period(table, clues) or stated
+            period = split_period(self._resolve_stated_value(Aspect.PERIOD, stated.text, table, clues[0].source))[0]
             return period if period.year else stated
         source = CellRef(self._sheet.name, _header_row(table), table.columns[0].at)
         proposal = replace(
@@ -439,6 +447,67 @@ class SheetContext:
         if not period.year:
             self._file.interpreter.add_question(InterpretationQuestion(choice=proposal, reason="period_unstated"))
         return combine_periods(period, stated)
+
+    def year_correction(self, table: SheetTable, title: Title, layout: Layout) -> int:
+        """Ask if the cells of a table state only one year and its title another. Return the years to add to them.
+
+        Above several years, a title's year is often that of the publication, so it contradicts nothing.
+        """
+        if not title.period.year:
+            return 0
+        periods = {position: [heading.period] for position, heading in layout.value_headings.items()} | {
+            position: [parsed[0] for parsed in by_text.values()]
+            for position, by_text in layout.periods_by_column.items()
+        }
+        dated = {period: position for position, column in periods.items() for period in column if period.year}
+        years = {period.year for period in dated}
+        reported = {period.reporting_year(is_fiscal=layout.is_fiscal) for period in dated}
+        stated = {title.period.year, title.period.reporting_year(is_fiscal=layout.is_fiscal)}
+        is_partly_dated = not layout.has_dated_rows and not all(
+            one.period.year for one in layout.value_headings.values()
+        )
+        if len(years) != 1 or is_partly_dated or stated & (years | reported):
+            return 0
+        year = years.pop()
+        position = next(iter(dated.values()))
+        texts = [layout.column_names[position], *list(layout.periods_by_column.get(position, ()))[:1]]
+        in_cells = Clue(str(year), table.heading_cell(position), " ".join(texts))
+        in_title = replace(self._period_clues(table, title)[0], value=str(title.period.year))
+        answer = self._ask_which_period(table, [in_cells, in_title])
+        return answer.year - year if answer else 0
+
+    def _period_clues(self, table: SheetTable, title: Title) -> list[Clue]:
+        """Return the period of a title, followed by those that other lines, the sheet's name or a note give instead."""
+        titled = self._first_page or table
+        stated = title.period
+        rivals = {canonical(rival.text) for rival in title.rivals}
+        lines = [
+            text for text in titled.title_texts if split_period(text)[0].year or stated.year in split_years(text)[0]
+        ]
+        line = min(
+            lines,
+            key=lambda text: (stated.year not in split_years(text)[0], canonical(text) in rivals),
+            default=self._sheet.name or "",
+        )
+        clues = [
+            Clue(period.text, title_cell(titled, text), text)
+            for period, text, _first_year in (PeriodClue(stated, line), *title.rivals)
+            if period.year
+        ]
+        for source, text in self.notes:
+            period, rest = split_period(text)
+            is_other = period.year and not PeriodClue(period, text).allows(stated, is_fiscal=True)
+            if is_other and _NOTE_ON_PERIOD.fullmatch(rest):
+                clues.append(Clue(period.text, source, text))
+        return clues
+
+    def _ask_which_period(self, table: SheetTable, clues: Sequence[Clue]) -> ParsedPeriod | None:
+        """Ask which of several periods is meant, and propose the first. Return None if the answer names no year."""
+        proposal = self._propose_choice(Aspect.PERIOD, clues[0].value, table, clues[0].source)
+        text, other, *_ = dict.fromkeys(f"{to_buddhist_year(int(clue.value[:4]))}{clue.value[4:]}" for clue in clues)
+        answer = self._file.interpreter.weigh(proposal, clues, "period_doubtful", text=text, other=other)
+        period = split_period(answer.value)[0]
+        return period if period.year else None
 
     def _areas_in_titles(self, table: SheetTable) -> Iterator[tuple[Location, CellRef]]:
         """Yield each area that a table's titles or its top left cell name, with the cell that names it."""
@@ -524,7 +593,8 @@ def _has_column_without_area(layout: Layout) -> bool:
 
 def title_cell(table: SheetTable, title: str) -> CellRef:
     """Return the cell of a title, or else the name of the sheet."""
-    return next((cell for cell, text in table.titles if text == title), CellRef(table.sheet.name))
+    cells = (cell for cell, text in table.titles if canonical(text) == canonical(title))
+    return next(cells, CellRef(table.sheet.name))
 
 
 def _header_row(table: SheetTable) -> int:

@@ -22,6 +22,7 @@ from workflows.data.imports.reader.headings import MEASURE, UNIT
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.measures import Title, read_titles, split_unit
 from workflows.data.imports.reader.series import ValueRow, ValueSubject
+from workflows.data.imports.reader.statuses import Remark
 from workflows.data.imports.reader.subjects import (
     is_quantity,
     name_with_subject,
@@ -31,21 +32,28 @@ from workflows.data.imports.reader.subjects import (
     subject_of_sheet,
     words_not_in,
 )
+from workflows.data.imports.reader.unit_clues import MAX_NAME_LENGTH_IN_KEY, rival_units, units_in
+from workflows.imports.readers.figures import unused_row
+from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
+from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.non_data_rows import is_note
 from workflows.imports.readers.pipeline.validation import NONE
 from workflows.imports.readers.tables import SheetTable
 
 _FULL_NAMES: Final = re.compile(r"ตัวชี้วัด|ตัวบ่งชี้|เครื่องชี้|ชื่อข้อมูล|indicator|measure|kpi|tablename", re.IGNORECASE)
 """The headings of a column whose cells name indicators in full."""
+_NOTE_LABEL: Final = re.compile(r"(?:หมายเหตุ|notes?|remarks?|[\s:*])*", re.IGNORECASE)
 _MAX_CORRECTABLE_UNITS: Final = 6
-_MAX_NAME_LENGTH_IN_KEY: Final = 60
 
 
 class TableDescription:
     """Proposes the subject and the units of one table, and applies the user's corrections."""
 
-    def __init__(self, table: SheetTable, layout: Layout, title: Title, file: FileContext, sheet: SheetContext) -> None:
+    def __init__(
+        self, table: SheetTable, layout: Layout, title: Title, file: FileContext, sheet: SheetContext, *, is_alone: bool
+    ) -> None:
+        self._is_alone = is_alone  # whether the file has no other table, apart from further pages of this one
         self._table = table
         self._layout = layout
         self._title = title
@@ -54,6 +62,7 @@ class TableDescription:
         self._sheet_lines = sheet.sheet_lines
         self._is_titled = title.lines != sheet.sheet_lines or bool(read_titles(table.title_texts).lines)
         self.choice_keys: list[str] = []
+        self.findings: list[ReaderFinding] = []
         self.subject_key = ""
         """The key of the subject choice, if the file adds a subject to the names from rows or columns."""
 
@@ -85,10 +94,24 @@ class TableDescription:
         if name and not subject and not (labels and is_quantity(name)):
             chosen = self._decide_subject(name, self._name_cell(name), rows).value
             return rows if chosen in (name, NONE) else _rename_measures(rows, {name: chosen})
-        choice = self._decide_subject(subject, self._subject_cell(subject, series_names), rows)
+        if name and not labels and (lines_as_names := self._rival_names(name)):
+            return self._with_chosen_name(rows, name, subject, lines_as_names)
+        choice = self._decide_addition(subject, series_names, labels, rows)
+        return self._with_addition(rows, choice, series_names, labels_to_extend, is_proposed=bool(subject))
+
+    def _with_addition(
+        self,
+        rows: list[ValueRow],
+        choice: InterpretationChoice,
+        series_names: Collection[str],
+        labels_to_extend: Collection[str],
+        *,
+        is_proposed: bool,
+    ) -> list[ValueRow]:
+        """Add the chosen subject to some names, or to all of them if only the user has given one."""
         if choice.origin is not ChoiceOrigin.USER:
-            self.subject_key = choice.key if subject else ""
-        elif not subject:
+            self.subject_key = choice.key if is_proposed else ""
+        elif not is_proposed:
             labels_to_extend = series_names
         if choice.value == NONE or choice.key in self._file.omitted_subject_keys:
             return rows
@@ -96,11 +119,70 @@ class TableDescription:
         title_measure = self._title.measure or ""  # The title names a column that is headed just จำนวน (count).
         if (
             title_measure
-            and title_measure in names - series_names
+            and title_measure not in series_names
+            and any(row.subject.name == title_measure for row in rows)
             and (added := words_not_in(choice.value, [title_measure]))
         ):
             renamed[title_measure] = name_with_subject(title_measure, added)
         return _rename_measures(rows, renamed)
+
+    def _rival_names(self, name: str) -> list[Clue]:
+        """Return the lines of a title that could each name the measure, if there are several.
+
+        In a file with several tables, a further line is usually the name of the report, and is only reported.
+        """
+        if not self._is_alone or name != self._title.measure:
+            return []
+        lines = ((read_titles([text]).measure, cell, text) for cell, text in self._table.titles)
+        clues = [Clue(line, cell, text) for line, cell, text in lines if line and line in self._title.lines]
+        return clues if len({clue.value for clue in clues}) > 1 else []
+
+    def _with_chosen_name(self, rows: list[ValueRow], name: str, subject: str, lines: Sequence[Clue]) -> list[ValueRow]:
+        """Ask which line of the title names the measure. Any other answer is a subject that completes `name`."""
+        joined = name_with_subject(name, subject)
+        choice = self._decide_subject(joined, lines[0].source, rows, lines)
+        if choice.origin is not ChoiceOrigin.USER and subject:
+            self.subject_key = choice.key
+        if choice.value == NONE or choice.key in self._file.omitted_subject_keys:
+            return rows
+        is_whole = choice.value in (joined, *(line.value for line in lines))
+        return _rename_measures(rows, {name: choice.value if is_whole else name_with_subject(name, choice.value)})
+
+    def _decide_addition(
+        self, subject: str, series_names: set[str], labels: Collection[str], rows: Sequence[ValueRow]
+    ) -> InterpretationChoice:
+        """Decide the subject that completes the names, and report the words in it that may be a comment instead.
+
+        These are the words of a title with several lines, and those that follow names which are already complete. The
+        only table of a file needs no sheet's name to tell it from others, so that name is a rival of its title.
+        """
+        parts = self._subject_parts(subject, series_names)
+        lines = [part for part in parts if part.source.row]
+        source = self._subject_cell(subject, series_names)
+        if self._is_alone and lines and lines != parts:
+            return self._decide_subject(subject, source, rows, parts)
+        is_complete = not labels or (self._has_full_names and not any(map(is_quantity, labels)))
+        doubtful = lines if is_complete or len(lines) > 1 else []
+        choice = self._decide_subject(subject, source, rows, is_assumed=bool(doubtful))
+        if choice.origin is not ChoiceOrigin.USER and choice.key not in self._file.omitted_subject_keys:
+            self.findings += (
+                unused_row(RowLocation(part.source.sheet, part.source.row or 1), [part.value], Code.TITLE_IN_NAMES)
+                for part in doubtful
+            )
+        return choice
+
+    def _subject_parts(self, subject: str, series_names: Collection[str]) -> list[Clue]:
+        """Return the words that each line of the title and the sheet's name contribute to a subject."""
+        parts = {
+            part: Clue(part, cell, text)
+            for cell, text in self._table.titles
+            if (part := subject_of(read_titles([text]).lines, series_names)) and part in subject
+        }
+        sheet = self._table.sheet.name
+        words = words_not_in(subject_of_sheet(self._sheet_lines, series_names, self._file.provinces), parts)
+        if words and subject.endswith(words) and words_not_in(words, self._title.lines):
+            parts[words] = Clue(words, CellRef(sheet), sheet or "")
+        return list(parts.values())
 
     def _title_lines(self, series_names: Collection[str], *, are_labels: bool) -> list[str]:
         """Return the lines of the title that are not themselves the names of the series."""
@@ -130,14 +212,20 @@ class TableDescription:
         ]
         return f"{subject} {words_not_in(sheet_subject, shared)}".strip()
 
-    def with_units(self, rows: list[ValueRow]) -> list[ValueRow]:
-        """Replace the units that the user has corrected. Values are not converted."""
+    def with_units(self, rows: list[ValueRow], notes: Iterable[Remark]) -> list[ValueRow]:
+        """Decide each unit from all cells that state one, or take the user's. Values are not converted."""
         first_row_by_unit: dict[str | None, ValueRow] = {}
         for row in rows:
             first_row_by_unit.setdefault(row.subject.unit, row)
+        stated = self._stated_units(rows, notes)
         corrected: dict[str | None, str | None] = {}
         for unit, row in list(first_row_by_unit.items())[:_MAX_CORRECTABLE_UNITS]:
-            choice = self._decide_unit(unit or NONE, unit or "", self._unit_cell(row) if unit else None)
+            source = self._unit_cell(row) if unit else None
+            clues = []
+            if unit and source and (rivals := rival_units(unit, stated, first_row_by_unit)):
+                own = next((clue for clue in stated if clue.value == unit), Clue(unit, source, unit))
+                clues = [own, *rivals]
+            choice = self._decide_unit(unit or NONE, unit or "", source, clues)
             if choice.origin is ChoiceOrigin.USER:
                 corrected[unit] = None if choice.value == NONE else choice.value
         units_by_name = (
@@ -154,27 +242,54 @@ class TableDescription:
 
         return [ValueRow(subject._replace(unit=unit_of(subject)), figures) for subject, figures in rows]
 
+    def _stated_units(self, rows: Sequence[ValueRow], notes: Iterable[Remark]) -> list[Clue]:
+        """Return the units of titles, of notes that only state one, and of rows whose column has another."""
+        sheet = self._table.sheet.name
+        titles = [(cell, text) for cell, text in self._table.titles if not is_note([text])]
+        declarations = [note for note in notes if _NOTE_LABEL.fullmatch(split_unit(canonical(note.text))[0])]
+        lines = [*titles, *declarations, *([(CellRef(sheet), sheet or "")] if self._is_alone else [])]
+        clues = [clue for source, text in lines for clue in units_in(text, source)]
+        column = next(iter(self._layout.columns_of(UNIT, MEASURE)[::-1]), None)
+        overruled = {
+            row.subject.row_unit: row.at.row for row in reversed(rows) if row.subject.row_unit != row.subject.unit
+        }
+        return [*clues, *(Clue(unit, CellRef(sheet, row, column), unit) for unit, row in overruled.items() if unit)]
+
     def _units_by_name(self, unitless: Iterable[ValueSubject]) -> dict[str | None, str | None]:
         """Let the user give each of a few measures its own unit, as for people beside households."""
         names = [name for name in dict.fromkeys(subject.label or subject.name for subject in unitless) if name]
         if not 1 < len(names) <= _MAX_CORRECTABLE_UNITS:
             return {}
-        choices = {name: self._decide_unit(f"{NONE}/{name[:_MAX_NAME_LENGTH_IN_KEY]}", "", None) for name in names}
+        choices = {name: self._decide_unit(f"{NONE}/{name[:MAX_NAME_LENGTH_IN_KEY]}", "", None) for name in names}
         chosen = {name: choice.value for name, choice in choices.items() if choice.origin is ChoiceOrigin.USER}
         return {name: None if unit == NONE else unit for name, unit in chosen.items()}
 
-    def _decide_unit(self, stated: str, value: str, source: CellRef | None) -> InterpretationChoice:
+    def _decide_unit(
+        self, stated: str, value: str, source: CellRef | None, clues: Sequence[Clue] = ()
+    ) -> InterpretationChoice:
         """Decide a unit. Headings that name their measures identify a table without a title."""
         key = re.sub("[@=]", "", canonical(stated))
         headings = sorted({figures.measure for figures in self._layout.value_headings.values()})
         is_named = not self._layout.columns_of(MEASURE) and all(map(names_subject, headings))
         lines = self._title.lines or (headings if is_named else ())
         basis = self._basis(lines, key)
-        return self._decide(Aspect.UNIT, "/".join(filter(None, (self._table_key, key))), value, source, basis)
+        return self._decide(
+            Aspect.UNIT, "/".join(filter(None, (self._table_key, key))), value, source, basis, clues=clues
+        )
 
-    def _decide_subject(self, value: str, source: CellRef | None, rows: Sequence[ValueRow]) -> InterpretationChoice:
+    def _decide_subject(
+        self,
+        value: str,
+        source: CellRef | None,
+        rows: Sequence[ValueRow],
+        clues: Sequence[Clue] = (),
+        *,
+        is_assumed: bool = False,
+    ) -> InterpretationChoice:
         basis = self._basis(self._title.lines, value)
-        return self._decide(Aspect.SUBJECT, self._table_key, value, source, basis, rows=rows)
+        return self._decide(
+            Aspect.SUBJECT, self._table_key, value, source, basis, rows=rows, clues=clues, is_assumed=is_assumed
+        )
 
     def _basis(self, lines: Sequence[str], value: str) -> str:
         """Return the text by which a correction is matched to other tables with the same title."""
@@ -197,9 +312,14 @@ class TableDescription:
         basis: str,
         *,
         rows: Sequence[ValueRow] = (),
+        clues: Sequence[Clue] = (),
+        is_assumed: bool = False,
     ) -> InterpretationChoice:
-        """Resolve a choice. An earlier table's correction applies too, unless its values overlap `rows`."""
-        is_stated = names_subject(value) if aspect is Aspect.SUBJECT else bool(value)
+        """Resolve a choice, which is a question if it has conflicting `clues`.
+
+        An earlier table's correction applies too, unless its values overlap `rows`.
+        """
+        is_stated = not is_assumed and (names_subject(value) if aspect is Aspect.SUBJECT else bool(value))
         proposal = InterpretationChoice(
             aspect=aspect,
             subject=choice_subject,
@@ -213,7 +333,9 @@ class TableDescription:
         earlier = self._file.corrections.get((aspect, proposal.basis))
         if earlier and earlier.value_keys.isdisjoint(_value_keys(rows)):
             proposal = replace(proposal, value=earlier.value, origin=ChoiceOrigin.USER)
-        choice = self._file.interpreter.decide(proposal)
+        interpreter = self._file.interpreter
+        is_open = clues and proposal.origin is not ChoiceOrigin.USER
+        choice = interpreter.weigh(proposal, clues) if is_open else interpreter.decide(proposal)
         if choice.origin is ChoiceOrigin.USER and choice.basis:
             if not earlier or earlier.value != choice.value:
                 earlier = self._file.corrections[aspect, choice.basis] = TitleCorrection(choice.value, set())

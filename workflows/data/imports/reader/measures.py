@@ -1,4 +1,4 @@
-"""Reads the measure, unit, years and provisional marks from an imported table's titles and notes.
+"""Reads the measure, unit and period from an imported table's titles, and the footnote marks from its cells.
 
 The measure is the name of the statistic. A title can also contain a division (a phrase such as "by sex"), a span (a
 part of the year) and an edition date (when the table was made or revised). These must not be mistaken for the measure
@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Final, NamedTuple
 
@@ -26,12 +26,12 @@ from workflows.data.imports.reader.periods import (
     split_span,
     without_months,
 )
+from workflows.data.imports.reader.title_periods import PeriodClue, agreed_period, clues_in_line, rival_periods
 from workflows.imports.readers.non_data_rows import is_note
 from workflows.imports.readers.sheets import normalize_full_width
 from workflows.imports.readers.values.amounts import is_blank_cell, scale_of
 from workflows.imports.readers.values.areas import PROVINCE, is_province
 from workflows.imports.readers.values.office_headings import is_office
-from workflows.imports.readers.values.years import split_years
 
 _UNITS: Final = (
     r"(?:(?:ร้อย|พัน|หมื่น|แสน|ล้าน)*(?:บาท|คน|ราย|ครัวเรือน|ครอบครัว|แห่ง|ไร่|ตัน|กิโล[ก-๙]+|กก\.?|กม\.?|เมตร|ลิตร"
@@ -53,12 +53,15 @@ CONTINUED: Final = re.compile(r" ?\((?:ต่อ|cont(?:inued|'?d)?\.?)\)", re.I
 _PROVISIONAL: Final = (
     r"เบื้องต้น|ประมาณการ|คาดการณ์|ชั่วคราว|ไม่เป็นทางการ|ยังไม่(?:ครบ|สมบูรณ์|ยืนยัน)|provisional|preliminary|estimate"
 )
+_FORECAST: Final = r"พยากรณ์|คาดการณ์|ประมาณการ|คาดประมาณ|forecast|estimate|project(?:ed|ion)"
+FORECAST: Final = re.compile(_FORECAST, re.IGNORECASE)
+NOT_FINAL: Final = re.compile(_PROVISIONAL, re.IGNORECASE)
 _FOOTNOTE_MARK: Final = re.compile(
     rf" ?(?:\(?(?P<sign>\*+|(?<![a-z])[pe](?![a-z])|(?:(?<= )|(?<=^25\d\d))\d/)\)?"
-    rf"|\(?(?:ข้อมูล|ตัวเลข)?(?P<word>{_PROVISIONAL})\)?)$",
+    rf"|\(?(?P<word>(?:ข้อมูล|ตัวเลข)?(?:{_PROVISIONAL})"
+    rf"|(?<![ก-๙a-z])(?:ข้อมูล|ตัวเลข|ค่า)?(?:{_FORECAST}))\)?)$",
     re.IGNORECASE,
 )
-_MARK_IN_NOTE: Final = re.compile(r"(\*+|(?<![\d/])\d/(?!\d))")
 _TABLE_NUMBER: Final = re.compile(
     r"(?:ตาราง(?:ที่)?|table|ตัวชี้วัด(?=ที่| ?[:\d])(?:ที่)?) ?[\d.-]* ?:? ?(?:แสดง)?", re.IGNORECASE
 )
@@ -70,7 +73,6 @@ _EDITION: Final = re.compile(
     re.IGNORECASE,
 )
 """The words before the date on which a table was made."""
-_FORECAST: Final = re.compile("พยากรณ์|คาดการณ์|ประมาณการ|forecast", re.IGNORECASE)
 _AFTER_DATE: Final = re.compile(r"\d{4}\)?(?: ?เวลา ?[\d.:]+(?: ?น\.)?)?(\D*)$")
 # Leading words that add nothing to a name, such as "of", "in" and "data".
 _FILLER: Final = re.compile(rf"^(?:ของ|ใน|เขต|พื้นที่|ระหว่าง|ตั้งแต่|ช่วง|ประจำ|ข้อมูล|ตัวเลข|ผล|พยากรณ์|{_PROVISIONAL})+")
@@ -90,7 +92,6 @@ PERCENT: Final = "ร้อยละ"
 PROVISIONAL_MARK: Final = "p"
 """The mark that needs no note to mean provisional."""
 ESTIMATE_MARK: Final = "e"
-_ESTIMATED: Final = frozenset({ESTIMATE_MARK, "estimate", "ประมาณการ", "คาดการณ์"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,12 +105,10 @@ class Title:
     """The part of the year that the values cover."""
     lines: tuple[str, ...] = ()
     """The text of each line without areas, periods and units. `measure` is one of these lines."""
-    alternative_period: ParsedPeriod = NO_PERIOD
-    """Another period that may be meant."""
+    rivals: tuple[PeriodClue, ...] = field(default=(), compare=False)
+    """The other periods that the file gives for the same values."""
     has_edition_date: bool = False
     """Whether the title says when the table was made."""
-    is_forecast: bool = False
-    """Whether the title calls the values of its year a forecast or an estimate."""
 
     def with_fallback(self, other: Title) -> Title:
         """Return this title, with its missing parts taken from another."""
@@ -173,35 +172,22 @@ def split_mark(text: str) -> tuple[str, str | None]:
     match = _FOOTNOTE_MARK.search(text) if len(text) <= _MAX_TEXT_LENGTH else None
     if match is None:
         return text, None
-    if (match["word"] or match["sign"]).lower() in _ESTIMATED:
+    if FORECAST.search(match["word"] or "") or (match["sign"] or "").lower() == ESTIMATE_MARK:
         return text[: match.start()], ESTIMATE_MARK
     return text[: match.start()], PROVISIONAL_MARK if match["word"] or match["sign"].isalpha() else match["sign"]
-
-
-def provisional_marks(notes: Iterable[str]) -> set[str | int]:
-    """Return the marks and the years that notes call provisional."""
-    marks: set[str | int] = {PROVISIONAL_MARK, ESTIMATE_MARK}
-    for note in notes:
-        first, *marked = _MARK_IN_NOTE.split(canonical(note))
-        if re.search(_PROVISIONAL, first, re.IGNORECASE):
-            marks.update(split_years(re.split("ณ |ที่มา", first)[0])[0])
-        for mark, explanation in zip(marked[::2], marked[1::2], strict=True):
-            if re.search(_PROVISIONAL, explanation, re.IGNORECASE):
-                marks.add(mark)
-    return marks
 
 
 def read_titles(texts: Sequence[str]) -> Title:
     """Parse the title lines of a table.
 
     If several lines name a measure, Thai lines are preferred, then lines with a table number or a unit, and then the
-    lowest line.
+    lowest line. The period is the first that a line states, and those that contradict it are its rivals.
     """
     # Each candidate is (is Thai, has a table number or unit, line number, name), so the largest is the best.
     measures: list[tuple[bool, bool, int, str]] = []
     unit = None
-    period = NO_PERIOD
-    as_of = NO_PERIOD
+    clues: list[PeriodClue] = []
+    as_of = PeriodClue(NO_PERIOD, "")
     span = ""
     additions: list[str] = []
     cleaned_titles = _without_editions([canonical(text)[:_MAX_TEXT_LENGTH] for text in texts])
@@ -209,18 +195,16 @@ def read_titles(texts: Sequence[str]) -> Title:
         rest, named_unit = split_unit(CONTINUED.sub("", text))
         unit = named_unit or (text if is_unit(text) else unit)
         if date := _AS_OF.search(text):
-            as_of = ParsedPeriod(split_period(date[0])[0].year)
+            as_of = PeriodClue(ParsedPeriod(split_period(date[0])[0].year), texts[line_number])
         if not text or is_note([text]) or is_unit(text):
             continue
         table_prefix = _TABLE_NUMBER.match(rest)
         rest = rest[table_prefix.end() :] if table_prefix else rest
         base_years = _BASE_YEAR.findall(rest)  # A base year belongs to the name, and is not the year of the values.
-        stated, rest = split_period(_BASE_YEAR.sub("", _AS_OF.sub("", rest)))
-        period = combine_periods(stated, period, is_fiscal=any(map(FISCAL.search, texts)))
-        undated, months = split_span(_AS_OF.sub("", text))
-        if months and not span:
-            span = months
-            period = period if period.year else split_period(undated)[0]
+        dated = _BASE_YEAR.sub("", _AS_OF.sub("", rest))
+        clues += clues_in_line(dated, texts[line_number])
+        rest = split_period(dated)[1]
+        span = span or split_span(_AS_OF.sub("", text))[1]
         rest, trailing_words = split_division(_repair_brackets(rest))
         rest = _AREA_MENTION.sub(_without_area, rest).strip(" :,-")
         is_publisher = is_office(rest) and not (table_prefix or named_unit or trailing_words is not None)
@@ -241,19 +225,18 @@ def read_titles(texts: Sequence[str]) -> Title:
                     " ".join([*rest.split(), *base_years]),
                 )
             )
-    period = period if period.year else combine_periods(period, as_of)
+    is_fiscal = any(map(FISCAL.search, texts))
+    period = agreed_period(clues, is_fiscal=is_fiscal)
+    period = period if period.year else combine_periods(period, as_of.period)
+    rivals = [*rival_periods(period, clues, is_fiscal=is_fiscal), *cleaned_titles.rivals]
+    # Values are often reported after their year, but only a forecast is older than its year.
+    if 0 < as_of.period.year < period.year - is_fiscal and not any(map(FORECAST.search, texts)):
+        rivals.append(as_of)
     is_thai, _is_marked, _number, measure = max(measures, default=(False, False, 0, None))
     measure = measure or next(iter(additions), None)
     lines = tuple(dict.fromkeys([*(candidate[-1] for candidate in measures if candidate[0] == is_thai), *additions]))
     return Title(
-        measure,
-        unit,
-        period,
-        span,
-        lines,
-        cleaned_titles.alternative_period,
-        cleaned_titles.has_edition_date or any(as_of),
-        cleaned_titles.is_forecast,
+        measure, unit, period, span, lines, tuple(rivals), cleaned_titles.has_edition_date or any(as_of.period)
     )
 
 
@@ -276,9 +259,8 @@ class _CleanedTitles(NamedTuple):
     """Title lines without the dates of their edition. The other fields are those of `Title`."""
 
     texts: list[str]
-    alternative_period: ParsedPeriod
+    rivals: list[PeriodClue]
     has_edition_date: bool
-    is_forecast: bool
 
 
 def _without_editions(texts: Sequence[str]) -> _CleanedTitles:
@@ -288,9 +270,9 @@ def _without_editions(texts: Sequence[str]) -> _CleanedTitles:
     separate from the year of the title, either in a forecast or among words that do not explain it.
     """
     cleaned = list(texts)
-    alternative_period = NO_PERIOD
+    rivals = []
     has_edition_date = False
-    is_forecast = any(_FORECAST.search(text) for text in texts if not is_note([text]))
+    is_forecast = any(FORECAST.search(text) for text in texts if not is_note([text]))
     for line_number, text in enumerate(texts):
         if is_note([text]) or split_span(text)[1]:
             continue
@@ -321,17 +303,17 @@ def _without_editions(texts: Sequence[str]) -> _CleanedTitles:
                 has_edition_date = True
             elif is_introduced and any(period[1:]):
                 cleaned[line_number] = without_months(text)
-                alternative_period = period
+                rivals.append(PeriodClue(period, text))
             elif years and period.year and period.year not in years and not any(map(FISCAL.search, texts)):
                 cleaned[line_number] = rest or words
-                alternative_period = period
+                rivals.append(PeriodClue(period, text))
             elif years and "ประจำ" not in part and (is_forecast or (words and (start, end) in separate_ranges)):
                 cleaned[line_number] = rest if (start, end) in separate_ranges else without_months(text)
-                alternative_period = combine_periods(period, ParsedPeriod(min(years)))
+                rivals.append(PeriodClue(combine_periods(period, ParsedPeriod(min(years))), text))
             else:
                 continue
             break
-    return _CleanedTitles(cleaned, alternative_period, has_edition_date, is_forecast)
+    return _CleanedTitles(cleaned, rivals, has_edition_date)
 
 
 def _second_date(text: str) -> list[tuple[int, int]]:

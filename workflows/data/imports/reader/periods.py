@@ -156,6 +156,14 @@ def split_span(text: str) -> tuple[str, str]:
     return rest, span
 
 
+def cut_span(text: str) -> tuple[str, str]:
+    """Return a text without its range of months or dates, and that range as it is written."""
+    match = _SPAN.search(text)
+    if match is None or not match["first"] or _QUARTER.search(text):
+        return text, ""
+    return f"{text[: match.start()]} {text[match.end() :]}".strip(), match[0]
+
+
 def begins_with_period(text: str) -> bool:
     """Return whether a text begins with a date, a month, a quarter or a bare year."""
     return bool(_QUARTER.match(text) or _MONTH.match(text) or re.match(rf"[/-]\d|{_YYYY}\b", text))

@@ -39,8 +39,9 @@ from workflows.data.imports.reader.page_headers import complete_repeated_headers
 from workflows.data.imports.reader.periods import Frequency, ParsedPeriod, split_period
 from workflows.data.imports.reader.rows import DataSheetReader
 from workflows.data.imports.reader.series import IndicatorLine, ValueCell, ValueRow, build_series, group_duplicates
+from workflows.data.imports.reader.subjects import subject_of, words_not_in
 from workflows.imports.readers.columns import ColumnFields
-from workflows.imports.readers.figures import TABLE_TITLE, figures_table_kind, read_figures
+from workflows.imports.readers.figures import TABLE_TITLE, figures_table_kind, read_figures, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.choices import (
@@ -213,9 +214,10 @@ def read_indicators(
             takes_others=other_provinces == "read",
         )
         file.omitted_subject_keys = omitted_subject_keys
+        file.has_one_sheet = sum(bool(sheet.rows) for sheet in opened.sheets) == 1
 
         def read_sheet(sheet: Sheet, tables: list[SheetTable], findings: list[ReaderFinding]) -> list[ValueRow]:
-            is_only_table = len(tables) == sum(bool(other_sheet.rows) for other_sheet in opened.sheets) == 1
+            is_only_table = len(tables) == 1 and file.has_one_sheet
             sheet_findings: list[ReaderFinding] = []
             rows = list(DataSheetReader(sheet, file, sheet_findings, is_only_table=is_only_table).read_values(tables))
             if _is_understood(rows, for_plan=for_plan):
@@ -226,6 +228,7 @@ def read_indicators(
 
         rows, findings = read_figures(opened, interpreter, table_kind, read_sheet, kind="indicators")
         lines = build_series(file.with_default_area(rows), findings)
+        findings += _unused_block_headings(file, rows, lines)
         partly_read = {
             location.province for location in file.skipped_locations
         }  # The parts of their totals were not all read.
@@ -254,6 +257,24 @@ def read_indicators(
     )
     tables = next(tables for lines, tables in passes if lines is reading.lines)
     return IndicatorList(reading.lines, reading.findings, reading.interpretation, tables)
+
+
+def _unused_block_headings(
+    file: FileContext, rows: Sequence[ValueRow], lines: Sequence[IndicatorLine]
+) -> list[ReaderFinding]:
+    """Report each heading of a block of rows whose words are in none of the names of the series below it."""
+    if not file.block_headings:
+        return []
+    heading_by_row = {row.at: row.subject.sections[1] for row in rows}
+    names = {
+        (figure.at.sheet, heading_by_row.get(figure.at, ""), line.measure or "")
+        for line in lines
+        for figure in line.figures.values()
+    }
+    unused = {(sheet, heading) for sheet, heading, _name in names} - {
+        (sheet, heading) for sheet, heading, name in names if not words_not_in(subject_of([heading], [name]), [name])
+    }
+    return [unused_row(at, [key[1]]) for key, at in file.block_headings.items() if key in unused]
 
 
 def _is_understood(rows: Sequence[ValueRow], *, for_plan: bool) -> bool:

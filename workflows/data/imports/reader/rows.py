@@ -46,9 +46,7 @@ from workflows.data.imports.reader.locations import (
 )
 from workflows.data.imports.reader.measures import (
     CONTINUED,
-    ESTIMATE_MARK,
     Title,
-    provisional_marks,
     read_titles,
     shared_unit,
     split_mark,
@@ -67,11 +65,14 @@ from workflows.data.imports.reader.series import (
     ValueRow,
     ValueSubject,
 )
+from workflows.data.imports.reader.statuses import ESTIMATE, FINAL, Remark, ValueStatuses, mark_in_status_cell
 from workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.non_data_rows import TOTAL, is_note
+from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 from workflows.imports.readers.sheets import Sheet, column_to_letters
 from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.amounts import is_blank_cell, read_number
@@ -91,8 +92,10 @@ _CONJUNCTIONS: Final = ("และ", "หรือ", "and ", "or ")
 class LabelTracker:
     """Remembers the last label of each column."""
 
-    def __init__(self, rows: RowReader) -> None:
+    def __init__(self, rows: RowReader, interpreter: Interpreter) -> None:
         self._rows = rows
+        self._interpreter = interpreter
+        self._repeats: dict[int, bool] = {}
         self._last: dict[int, str] = {}
 
     def begin_group(self, position: int, text: str, layout: Layout) -> None:
@@ -125,6 +128,7 @@ class LabelTracker:
                     continues = True
                 is_required = field in (MEASURE, YEAR) and not (has_typed_label and position in layout.sublabel_columns)
                 text = self._last.get(position) if continues or is_required else None
+                text = text if text and self._repeats_label(cells.at, position) else None
             if field in (MEASURE, DIMENSION) or position in layout.area_columns:
                 # "ไม่ระบุ" (unspecified) is a label.
                 text = text or (cells.texts[position] if cells.texts.get(position, "").startswith("ไม่") else None)
@@ -138,6 +142,21 @@ class LabelTracker:
             if text:
                 labels[position] = text
         return labels
+
+    def _repeats_label(self, at: RowLocation, position: int) -> bool:
+        """Return whether a column's empty cells repeat the label above them, and show that as a choice."""
+        if position not in self._repeats:
+            proposal = InterpretationChoice(
+                aspect=Aspect.EMPTY_CELLS,
+                subject=column_to_letters(position),
+                sheet=at.sheet,
+                value="above",
+                origin=ChoiceOrigin.ASSUMED,
+                source=CellRef(at.sheet, at.row, position),
+                options=ALLOWED_VALUES[Aspect.EMPTY_CELLS],
+            )
+            self._repeats[position] = self._interpreter.decide(proposal).value == proposal.value
+        return self._repeats[position]
 
 
 def join_wrapped_labels(rows: Sequence[RowCells], layout: Layout, interpreter: Interpreter) -> list[RowCells]:
@@ -184,6 +203,7 @@ class _Page(NamedTuple):
     title: Title
     value_rows: list[ValueRow]
     choice_keys: list[str]
+    notes: Sequence[Remark]
 
 
 class DataSheetReader:
@@ -197,7 +217,7 @@ class DataSheetReader:
         self._roles = file.interpreter.roles
         self._rows = RowReader(sheet, findings, file.interpreter)
         self._sheet_title = self._title = self._group_title = read_titles([sheet.name or ""])
-        self._labels = LabelTracker(self._rows)
+        self._labels = LabelTracker(self._rows, file.interpreter)
         self._parent_measure = ""  # the last measure, which rows such as ชาย (male) break down
         self._outer_label = ""  # the last label that is not nested
         self._year = 0  # the year of the last row, which applies to the months below it
@@ -212,34 +232,46 @@ class DataSheetReader:
         ] = {}  # cached for the last row's period, which most rows share
         self._subject_cache: dict[object, ValueSubject] = {}
         self._seen_comparisons: set[object] = set()
-        self._provisional_marks: set[str | int] = set()
+        self._statuses = ValueStatuses((), file.interpreter, findings)
+        self._status_titles: list[Remark] = []  # Further printed pages keep those of the first.
+        self._year_correction = 0  # the years that the user adds to those in the cells of the table
 
     def read_values(self, tables: Sequence[SheetTable]) -> Iterator[ValueRow]:
         """Yield the values of each row."""
         parsed_tables = []
-        for table in (table for table in tables if not _lists_projects(table)):
+        table_notes: list[list[Remark]] = [[]]  # The first list is for the notes above all tables.
+        for table in tables:
+            table_notes[-1] += (Remark(cell, text) for cell, text in table.titles if is_note([text]))
+            if _lists_projects(table):
+                continue
             layout = Layout(table, self._file.provinces, self._file.interpreter, for_plan=self._file.for_plan)
             if layout.value_headings:
                 used_columns = {*layout.value_headings, *layout.label_fields, *layout.issue_columns}
+                first = len(self._rows.notes)
                 table_rows = self._rows.read_rows(table, used_columns, layout.non_personal_columns, self._names_area)
                 parsed_tables.append((table, layout, table_rows))
-        notes = [*self._rows.notes, *(text for table in tables for text in table.title_texts if is_note([text]))]
+                table_notes.append(list(map(Remark, self._rows.note_cells[first:], self._rows.notes[first:])))
+        remarks = [remark for own in table_notes for remark in own]
+        notes = [remark.text for remark in remarks]
         self._file.notes += notes
-        self._provisional_marks = provisional_marks(notes)
+        self._statuses = ValueStatuses(remarks, self._file.interpreter, self._findings)
         self._title = self._sheet_title = self._sheet_title.with_fallback(Title(unit=read_titles(notes).unit))
         self._group_title = Title()
         titles = {text for table in tables for text in table.title_texts}
         self._file.titles += titles
         areas = None
         pages: list[_Page] = []
-        for table, layout, rows in parsed_tables:
+        for (table, layout, rows), own_notes in zip(parsed_tables, table_notes[1:], strict=True):
+            self._context.notes = own_notes if pages else [*table_notes[0], *own_notes]
             areas = self._begin_table(table, layout, areas)
             self._findings += layout.findings
             self._record_development_issues(rows, layout)
             value_rows = list(self._read_table(table, rows, areas, titles))
-            pages.append(_Page(table, layout, self._title, value_rows, self._context.choice_keys))
-        for _title, group in groupby(pages, lambda page: (page.title.lines, page.title.unit)):
-            yield from self._apply_description(list(group))
+            pages.append(_Page(table, layout, self._title, value_rows, self._context.choice_keys, self._context.notes))
+        groups = [list(group) for _title, group in groupby(pages, lambda page: (page.title.lines, page.title.unit))]
+        for group in groups:
+            yield from self._apply_description(group, is_alone=len(groups) == 1 and self._file.has_one_sheet)
+        self._findings += self._statuses.unused_notes()
 
     def _read_table(
         self, table: SheetTable, rows: Sequence[RowCells], areas: RowAreas, titles: Collection[str]
@@ -274,14 +306,16 @@ class DataSheetReader:
             if row.texts.keys() & layout.label_fields and not any(map(TOTAL.fullmatch, row.texts.values()))
         }
 
-    def _apply_description(self, pages: Sequence[_Page]) -> list[ValueRow]:
+    def _apply_description(self, pages: Sequence[_Page], *, is_alone: bool) -> list[ValueRow]:
         """Decide the subject and the units once for the printed pages that share a title."""
-        table, layout, title, _value_rows, _keys = pages[0]
+        table, layout, title, *_ = pages[0]
         value_rows = [value_row for page in pages for value_row in page.value_rows]
         if not value_rows:
             return []
-        description = TableDescription(table, layout, title, self._file, self._context)
-        value_rows = description.with_units(list(with_qualifiers(description.with_subject(value_rows))))
+        description = TableDescription(table, layout, title, self._file, self._context, is_alone=is_alone)
+        value_rows = list(with_qualifiers(description.with_subject(value_rows)))
+        value_rows = description.with_units(value_rows, [note for page in pages for note in page.notes])
+        self._findings += description.findings
         keys = dict.fromkeys([*description.choice_keys, *(key for page in pages for key in page.choice_keys)])
         if any(value_row.subject.location == UNSTATED_AREA for value_row in value_rows):
             key, value_rows = self._context.with_chosen_area(table, value_rows)
@@ -299,12 +333,13 @@ class DataSheetReader:
     def _begin_table(self, table: SheetTable, layout: Layout, previous_areas: RowAreas | None) -> RowAreas:
         """Read the titles of a table. Without a measure of its own, it continues the printed page before it."""
         title = read_titles(table.title_texts)
+        is_dated = any(title.period)
         inherited = self._title if previous_areas else self._context.first_title(table, self._sheet_title)
         continues = title.measure in (None, inherited.measure)
         if not continues:
             inherited = self._sheet_title
             self._group_title = Title()
-            self._labels = LabelTracker(self._rows)
+            self._labels = LabelTracker(self._rows, self._file.interpreter)
             self._parent_measure = ""
         elif self._group_title.measure == inherited.measure or any(title.period):
             self._group_title = Title()
@@ -317,6 +352,13 @@ class DataSheetReader:
         self._subject_cache = {}
         self._seen_comparisons = set()
         self._context.begin_table(table, title)
+        self._year_correction = self._context.year_correction(table, title, layout)
+        if not continues or not previous_areas or is_dated:
+            self._status_titles = [Remark(cell, text) for cell, text in table.titles if not is_note([text])]
+            self._status_titles.append(Remark(CellRef(self._sheet.name), self._sheet.name or ""))
+        self._statuses.begin_table(
+            self._context.table_key(table), self._status_titles, self._context.notes, title.period.year
+        )
         self._season = _season(title.period, layout)
         self._span = _span(title, layout)
         stated = self._context.stated_area(table, layout, continues=continues)
@@ -393,6 +435,8 @@ class DataSheetReader:
                 self._findings.append(unused_row(cells.at, [text]))
             elif not title.unit and position in layout.area_columns:
                 self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
+            else:
+                self._file.block_headings.setdefault((self._sheet.name, title.measure), cells.at)
 
     def _read_row(
         self, cells: RowCells, table: SheetTable, areas: RowAreas, role: RowRole | None
@@ -436,6 +480,7 @@ class DataSheetReader:
             self._findings.append(unused_row(cells.at, cells.texts.values()))
             return
         row_period, is_year_total, row_mark = period_details
+        stars = (split_mark(text)[1] for text in labels.values() if text.endswith("*"))
         row = self._parse_labels(labels, layout, area._replace(is_total=area.is_total or is_year_total))
         row = row._replace(is_total=role is RowRole.TOTAL) if role else row
         location = row.location
@@ -450,7 +495,7 @@ class DataSheetReader:
                 ReaderFinding(code=code, at=cells.at, field="area", text=location.guessed_from or location.place or "")
             )
         self._roles[cells.at] = RowRole.TOTAL if row.is_total else RowRole.DATA
-        yield from self._read_figures(cells, table, layout, row, (row_period, row_mark))
+        yield from self._read_figures(cells, table, layout, row, (row_period, (row_mark, *stars)))
 
     def _read_figures(
         self,
@@ -458,10 +503,10 @@ class DataSheetReader:
         table: SheetTable,
         layout: Layout,
         row: _RowLabels,
-        period_and_mark: tuple[ParsedPeriod, str | None],
+        period_and_marks: tuple[ParsedPeriod, tuple[str | None, ...]],
     ) -> Iterator[ValueRow]:
         """Yield the figures of a row, grouped by subject."""
-        row_period, row_mark = period_and_mark
+        row_period, row_marks = period_and_marks
         typed = (cells.texts[position] for position in layout.value_headings if position in cells.texts)
         typed_unit = None if row.unit or self._title.unit else shared_unit(typed)
         value_rows: dict[object, ValueRow] = {}
@@ -480,18 +525,17 @@ class DataSheetReader:
                 if group[1:]
                 else group
             )
+            beside = [cells.texts.get(position) for position in group if position not in filled] if group[1:] else ()
             for position in filled or group[:1]:
                 value, mark = self._read_value(cells, position, period, subject.unit)
                 if position in layout.comparison_columns and self._is_repeated((position, period, subject, value)):
                     continue
-                is_forecast = self._title.is_forecast and period.year == self._title.period.year
-                marks = (period.year, mark, row_mark, column.mark, ESTIMATE_MARK if is_forecast else None)
-                is_provisional = not self._provisional_marks.isdisjoint(marks)
+                status = self._statuses.status_of(
+                    (mark, column.mark, *row_marks, *beside), period.year, cells.at, position
+                )
                 text = cells.texts.get(position, "") if value is None else ""
                 figures.append(
-                    ValueCell(
-                        cells.at, position, period, value, is_provisional, ESTIMATE_MARK in marks, row.source, text
-                    )
+                    ValueCell(cells.at, position, period, value, status != FINAL, status == ESTIMATE, row.source, text)
                 )
         yield from (value_row for value_row in value_rows.values() if value_row.figures)
 
@@ -511,7 +555,9 @@ class DataSheetReader:
                 (column.period, row_period) if group[0] in layout.year_columns else (row_period, column.period)
             )
             period = combine_periods(*by_precedence, self._group_title.period, self._season, is_fiscal=layout.is_fiscal)
-            if not period.year:
+            if period.year:
+                period = period._replace(year=period.year + self._year_correction)
+            else:
                 self._default_period = self._default_period or self._context.period(table, self._title)
                 period = combine_periods(period, self._default_period, is_fiscal=layout.is_fiscal)
             span = "" if period.month or period.quarter else column.span or row_span or self._span
@@ -534,7 +580,8 @@ class DataSheetReader:
         parts = []
         is_total = False
         mark = next(
-            (split_mark(labels[position])[1] for position in layout.columns_of(STATUS) if position in labels), None
+            (mark_in_status_cell(labels[position]) for position in layout.columns_of(STATUS) if position in labels),
+            None,
         )
         for position, parsed_periods in layout.periods_by_column.items():
             text = canonical(labels.get(position, ""))
@@ -647,6 +694,7 @@ class DataSheetReader:
             source=row.source,
             label=label,
             qualifier=column.qualifier,
+            row_unit=row.unit,
         )
 
     def _read_value(

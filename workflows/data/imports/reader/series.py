@@ -43,6 +43,8 @@ class ValueSubject(NamedTuple):
     """The name as the row and the column give it. It is empty if only a title names the measure."""
     qualifier: str = ""
     """The text that distinguishes its column from others with the same heading."""
+    row_unit: str | None = None
+    """The unit that the row states, which differs from `unit` if the column states another."""
 
 
 class ValueCell(NamedTuple):

@@ -43,6 +43,8 @@ class Aspect(StrEnum):
     PERIOD = "period"  # 2028 or 2022-12
     SUBJECT = "subject"  # What a table of statistics is about, as text, or none
     UNIT = "unit"  # Subject: the unit that a table of statistics states, none, or none/MEASURE. The right unit
+    VALUE_STATUS = "value_status"  # Subject: a mark such as *, a Buddhist year or all. final, provisional or estimate
+    EMPTY_CELLS = "empty_cells"  # Subject: the letters of a column of labels. above (they repeat that label) or empty
     MEASURE_NAME = "measure_name"  # Subject: the proposed name of a measure. The name to use instead
     MEASURE_UNIT = "measure_unit"  # Subject: the proposed name of a measure. Its unit, or none
     OLDER_NAME = "older_name"  # Whether a table continues measures that were stored without its subject: same or new

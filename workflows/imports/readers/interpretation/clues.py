@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from workflows.imports.readers.interpretation.choices import CellRef
+from workflows.imports.readers.personal_numbers import find_personal_number
 
 CLUES_DIFFER: Final = "clues_differ"
 """The reason of a question about conflicting clues, unless the reader has more specific wording."""
@@ -36,6 +37,11 @@ def quote_clues(clues: Iterable[Clue]) -> str:
 
 
 def _shortened(text: str) -> str:
-    """Cut the middle from a long text, because a title has its subject at the start and its year at the end."""
+    """Cut the middle from a long text, because a title has its subject at the start and its year at the end.
+
+    A text with a phone or ID number is not quoted.
+    """
+    if find_personal_number(text):
+        return "…"
     half = _MAX_QUOTE_LENGTH // 2
     return text if len(text) <= _MAX_QUOTE_LENGTH else f"{text[:half]}…{text[-half:]}"

@@ -36,6 +36,8 @@ ALLOWED_VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.OTHER_PROVINCES: ("skip", "read"),
     Aspect.ROWS_OF: ("skip", "read"),
     Aspect.DECIMAL_MARK: ("point", "comma"),
+    Aspect.VALUE_STATUS: ("final", "provisional", "estimate"),
+    Aspect.EMPTY_CELLS: ("above", "empty"),
     Aspect.OLDER_NAME: ("same", "new"),
     Aspect.STORED_FIGURES: ("accept",),
     Aspect.YEARLY_VALUE: ("sum", "mean", "last", "skip"),
@@ -120,6 +122,7 @@ def normalize(key: str, value: str) -> tuple[str, str]:
         Aspect.MEASURE_UNIT,
         Aspect.CONTEXT,
         Aspect.UNIT,
+        Aspect.VALUE_STATUS,
     ):
         subject = subject.upper()
     if aspect is Aspect.ROWS_OF and subject:

@@ -1,0 +1,131 @@
+"""The year, unit, name and status of a statistical value come from the file only if none of its cells disagrees."""
+
+import pytest
+
+from tests.support.data.statistics import codes, read_statistics
+
+ROWS = "จังหวัด|ผลผลิต (ตัน);ลำปาง|11;น่าน|12"
+YEARS = "ผลผลิตข้าว (ตัน);จังหวัด|2566|2567{};ลำปาง|11|12;น่าน|13|14"
+
+
+def facts(found):
+    line = found.lines[0]
+    figure = line.figures_by_date()[-1]
+    status = "estimate" if figure.is_estimate else "provisional" if figure.is_provisional else "final"
+    return {"period": figure.period.text, "unit": line.unit, "subject": line.name, "value_status": status}
+
+
+# Each has a table, the aspect in doubt, the quoted cells, an answer, and the result if it differs from the answer.
+CONFLICTS = {
+    "dates that end in another year": (f"ข้าว ปี 2567;(9 สิงหาคม - 14 มกราคม 2568);{ROWS}", "period", "A1 A2", "2025"),
+    "dates on the line of the year": (f"ข้าว ปี 2567 (สิงหาคม - มกราคม 2568);{ROWS}", "period", "A1", "2024"),
+    "dates of another fiscal year": (f"ข้าว ปีงบประมาณ 2567;ต.ค. 2567 - ก.ย. 2568;{ROWS}", "period", "A1 A2", "2025"),
+    "two lines with a year": (f"ข้าว ปี 2567;ปี 2566;{ROWS}", "period", "A1 A2", "2023"),
+    "two months": (f"ข้าว มกราคม 2567;ประจำเดือนมีนาคม 2567;{ROWS}", "period", "A1 A2", "2024-03"),
+    "a report before its year": (f"ข้าว ปี 2567;ข้อมูล ณ วันที่ 31 ธันวาคม 2565;{ROWS}", "period", "A1 A2", "2022"),
+    "a year in a note": (f"ข้าว ปี 2567;{ROWS};หมายเหตุ: ข้อมูลปี 2565", "period", "A1 A5", "2022"),
+    "a year in the heading": ("ข้าว ปี 2567;จังหวัด|2566;ลำปาง|11;น่าน|12", "period", "B2 A1", "2024"),
+    "a year in the rows": ("ข้าว ปี 2567;ปี|จังหวัด|ผลผลิต;2566|ลำปาง|11;2566|น่าน|12", "period", "A2 A1", "2024"),
+    "a unit in the title": (f"ข้าว ปี 2567;หน่วย: พันตัน;{ROWS}", "unit", "B3 A2", "พันตัน"),
+    "a unit in the row": ("ปี 2567;รายการ|หน่วย|มูลค่า (บาท);ข้าว|ล้านบาท|11", "unit", "C2 B3", "ล้านบาท"),
+    "a word that may be a unit": (
+        "ปี 2567;จังหวัด|ติดตาม|ดูแล|ย้าย;^|ครอบครัว|ผู้ป่วย|ที่อยู่;ลำปาง|1|2|3",
+        "unit",
+        "B3 C3",
+        "ครอบครัว",
+    ),
+    "two lines with a name": ("ครู;สำเนาจากระบบกลาง;จังหวัด|2566|2567;ลำปาง|1|2", "subject", "A1 A2", "ครู"),
+    "the name of the sheet": (f"#อ้อย;ข้าว ปี 2567;{ROWS}", "subject", "A1", "ข้าว", "ผลผลิต (ข้าว)"),
+    "a star with two notes": (f"{YEARS.format('*')};* ข้อมูลจริง;* ค่าพยากรณ์", "value_status", "A5 A6", "final"),
+}
+
+
+@pytest.mark.parametrize("case", CONFLICTS.values(), ids=CONFLICTS)
+def test_a_conflict_is_one_question_that_quotes_its_cells(case):
+    table, aspect, cells, answer, *result = case
+
+    (question,) = read_statistics(table).interpretation.questions
+
+    assert (question.choice.aspect, question.choice.origin) == (aspect, "assumed")
+    assert [quote.split()[0] for quote in question.facts["clues"].split("; ") if quote[0] != "“"] == cells.split()
+    answered = read_statistics(table, choices={question.choice.key: answer})
+    assert facts(answered)[aspect] == (result[0] if result else answer)
+    assert not {"question", "choice_unused"} & {*codes(answered)}
+
+
+AGREEMENTS = {
+    "dates of the fiscal year": (f"ข้าว ปีงบประมาณ 2567;ต.ค. 2566 - ก.ย. 2567;{ROWS}", "period", "2024"),
+    "a month of the fiscal year": (f"ข้าว ปีงบประมาณ 2567;เดือนตุลาคม 2566;{ROWS}", "period", "2023-10"),
+    "dates that begin in the year": (f"ข้าว ปี 2567;สิงหาคม 2567 - มกราคม 2568;{ROWS}", "period", "2024"),
+    "a report after its year": (f"ข้าว ปี 2567;ข้อมูล ณ วันที่ 15 มกราคม 2568;{ROWS}", "period", "2024"),
+    "a translated unit": (f"ข้าว ปี 2567;(Unit: tons);{ROWS}", "unit", "ตัน"),
+    "an abbreviated unit": ("ข้าว ปี 2567 (กก.);จังหวัด|ผลผลิต (กิโลกรัม);ลำปาง|1", "unit", "กิโลกรัม"),
+    "an exception to the unit": ("ข้าว ปี 2567 (ตัน);จังหวัด|เนื้อที่ (ไร่)|ผลผลิต;ลำปาง|1|2", "unit", "ไร่"),
+    "a row of units": ("ข้าว ปี 2567;จังหวัด|เนื้อที่|ผลผลิต;^|ไร่|ตัน;ลำปาง|1|2", "unit", "ไร่"),
+    "a starred year": (f"{YEARS.format('*')};หมายเหตุ: * ค่าพยากรณ์", "value_status", "estimate"),
+    "a starred area": ("ข้าว ปี 2567;จังหวัด|ผลผลิต;ลำปาง*|1;น่าน|2;* ข้อมูลเบื้องต้น", "value_status", "provisional"),
+    "a starred title": (f"ข้าว ปี 2567*;{ROWS};* ข้อมูลเบื้องต้น", "value_status", "provisional"),
+    "a status in the title": (f"ข้าว ปี 2567 (ข้อมูลเบื้องต้น);{ROWS}", "value_status", "provisional"),
+    "a note on a year": (f"{YEARS.format('')};หมายเหตุ: ปี 2567 เป็นค่าพยากรณ์", "value_status", "estimate"),
+    "a note on all values": (f"{YEARS.format('')};หมายเหตุ: ข้อมูลเบื้องต้น", "value_status", "provisional"),
+}
+
+
+@pytest.mark.parametrize(("table", "aspect", "expected"), AGREEMENTS.values(), ids=AGREEMENTS)
+def test_agreeing_clues_ask_nothing(table, aspect, expected):
+    found = read_statistics(table)
+
+    assert facts(found)[aspect] == expected
+    assert not found.interpretation.questions
+    assert {choice.origin for choice in found.interpretation.choices if choice.aspect == aspect} == {"file"}
+
+
+REPORTED = {
+    "a star without a note": (YEARS.format("*"), "mark_unused", "*"),
+    "a star with another meaning": (f"{YEARS.format('*')};* ครึ่งปี", "mark_unused", "* ครึ่งปี"),
+    "a note without its star": (f"{YEARS.format('')};* ค่าพยากรณ์", "note_unused", "* ค่าพยากรณ์"),
+    "a comment above full names": ("ส่งออกจากระบบ;ตัวชี้วัด|2566|2567;ครู|1|2;แพทย์|3|4", "title_in_names", "ส่งออกจากระบบ"),
+    "a block's heading": (
+        "ปี 2567;จังหวัด|ครู|นักเรียน;ในเมือง (คน);ลำปาง|1|2;ชนบท (คน);น่าน|3|4",
+        "row_unused",
+        "ในเมือง",
+    ),
+}
+
+
+@pytest.mark.parametrize(("table", "code", "text"), REPORTED.values(), ids=REPORTED)
+def test_what_is_not_used_or_may_not_belong_is_reported(table, code, text):
+    found = read_statistics(table)
+
+    assert (code, text) in [(finding.code, finding.text) for finding in found.findings]
+    assert not found.interpretation.questions
+
+
+def test_the_user_can_give_a_mark_its_status():
+    found = read_statistics(YEARS.format("*"), choices={"value_status:*": "provisional"})
+
+    assert (found.lines[0].provisional, codes(found)) == ([2024], [])
+
+
+def test_an_unknown_word_in_a_column_of_statuses_is_reported():
+    found = read_statistics("ครู;ปี|จังหวัด|จำนวน|สถานะ;2567|ลำปาง|1|รอตรวจ", choices={"column:D": "status"})
+
+    assert [(finding.code, finding.text) for finding in found.findings] == [("mark_unused", "รอตรวจ")]
+
+
+def test_each_table_keeps_its_own_meaning_of_a_star():
+    second = YEARS.format("*").replace("ข้าว", "อ้อย").replace("ผลผลิต", "ตาราง 2 ผลผลิต")
+
+    found = read_statistics(f"{YEARS.format('*')};* ข้อมูลเบื้องต้น;{second};* ค่าพยากรณ์")
+
+    assert [line.figures_by_date()[-1].is_estimate for line in found.lines] == [False, False, True, True]
+    assert not found.interpretation.questions
+
+
+def test_a_label_that_is_carried_down_is_a_choice():
+    table = "ตัวชี้วัด|อำเภอ|2566|2567;ครู|งาว|1|2;|เถิน|3|4"
+
+    (choice,) = (choice for choice in read_statistics(table).interpretation.choices if choice.aspect == "empty_cells")
+
+    assert (choice.value, choice.origin, choice.source.address) == ("above", "assumed", "A3")
+    assert [line.name for line in read_statistics(table, choices={choice.key: "empty"}).lines] == ["ครู", None]
