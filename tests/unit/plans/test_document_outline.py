@@ -1,16 +1,22 @@
-"""Numbering that restarts is a lower level, and the user can change every level."""
+"""A heading's level comes from all its clues, conflicts are questions, and the user can change every level."""
 
 import json
 
 import pytest
 from click.testing import CliRunner
 
-from tests.support.files.word_files import document, p, table
-from tests.support.files.word_text import bold
+from tests.support.files.word_files import BOLD, document, p, r, table
+from tests.support.files.word_text import TEXT, bold
 from web.cli.importing.read import command
+from web.plans.projects.importing.store import dump_text, load_text
 from workflows.imports.readers.pipeline.validation import InvalidChoice
-from workflows.plans.content.document_reader.outline import with_levels
+from workflows.plans.content.document_reader.outline import lookalikes, with_levels
 from workflows.plans.content.document_reader.reader import read_text
+
+INDENTED = '<w:ind w:left="720"/>'
+CENTRED = '<w:jc w:val="center"/>'
+BOLD_STYLE = f'<w:style w:styleId="top"><w:basedOn w:val="1"/><w:rPr>{BOLD}</w:rPr></w:style>'
+SENTENCE = p(r("ฝนตกมากขึ้นทุกปี ทำให้", '<w:b w:val="0"/>'), style="top")
 
 
 @pytest.mark.parametrize(
@@ -47,3 +53,83 @@ def test_the_command_changes_levels_and_checks_them_again(tmp_path):
     result = json.loads(output.stdout)
     assert [row["level"] for row in result["rows"]] == [1, 2, 1]
     assert result["findings"] == []
+
+
+OUTLINES = {
+    "consistent styles": ([p("1. น้ำ", style=1), p("1.1 ฝาย", style=2), bold("ข้อควรระวัง"), TEXT], "1200", {}),
+    "consistent numbers": (
+        [bold("1. น้ำ"), bold("1.1 ฝาย"), bold("2. ป่า"), p("1. สัก"), p("2. ยาง"), p("3. ไผ่")],
+        "121000",
+        {},
+    ),
+    "indented items": ([bold("1. น้ำ"), bold("1. ฝาย", INDENTED), bold("2. อ่าง", INDENTED), bold("2. ป่า")], "1221", {}),
+    "items after tabs": ([bold("1. น้ำ"), bold("\t1. ฝาย"), bold("\t2. อ่าง"), bold("\t3. บ่อ")], "1222", {}),
+    "two sequences": ([bold("1. น้ำ"), bold("1. ฝาย"), bold("2. อ่าง")], "121", {"two_sequences": [3]}),
+    "indented chapter": ([bold("1. น้ำ"), bold("2. ป่า", INDENTED)], "11", {"layout": [2]}),
+    "section in a chapter's size": (
+        [bold("1. น้ำ", size=40), bold("1.1 ฝาย", size=32), bold("1.2 อ่าง", size=40)],
+        "122",
+        {"layout": [3]},
+    ),
+    "sentence between sections": (
+        [bold("บทที่ 1 น้ำ"), bold("1.1 ฝาย"), SENTENCE, TEXT, bold("1.2 อ่าง")],
+        "12002",
+        {"styled_text": [3]},
+    ),
+    "sentence between chapters": (
+        [p("น้ำ", style="top"), TEXT, SENTENCE, TEXT, p("ป่า", style="top")],
+        "10101",
+        {"styled_text": [3]},
+    ),
+    "caption in a style": ([p("น้ำ", style=1), p("ตารางที่ 1 ฝน", style=2)], "10", {"styled_text": [2]}),
+    "wrong style": ([p("1. น้ำ", style=1), p("1.1 ฝาย", style=2), p("1.2 อ่าง", style=3)], "123", {"style": [3]}),
+    "section without bold": (
+        [bold("1. น้ำ"), bold("1.1 ฝาย"), p("1.2 อ่าง"), bold("1.3 บ่อ")],
+        "1202",
+        {"plain_number": [3]},
+    ),
+    "plain chapters under a styled title": ([p("แผน", style=1), p("บทที่ 1 น้ำ"), TEXT], "100", {"plain_number": [2]}),
+    "bold sections": (
+        [bold("บทที่ 1 น้ำ", CENTRED), bold("ฝาย"), TEXT, bold("อ่าง"), TEXT],
+        "12020",
+        {"bold_line": [2, 4]},
+    ),
+    "bold lines beside sections": (
+        [bold("1. น้ำ"), bold("ฝาย"), TEXT, bold("อ่าง"), TEXT, bold("1.1 บ่อ")],
+        "100002",
+        {"bold_line": [2, 4]},
+    ),
+    "only bold lines": ([bold("ฝาย"), TEXT, bold("อ่าง"), TEXT], "1010", {"bold_line": [1, 3]}),
+    "bold caption": ([bold("1. น้ำ"), bold("ตารางที่ 1"), bold("ฝน"), table(("ก", "ข"), ("1", "2"))], "1000", {}),
+}
+
+
+@pytest.mark.parametrize("case", OUTLINES)
+def test_conflicting_clues_are_one_question_for_each_cause(case):
+    body, levels, questions = OUTLINES[case]
+
+    text = load_text(dump_text(read_text(document(*body, styles=BOLD_STYLE))))
+
+    assert "".join(str(passage.level) for passage in text.passages) == levels
+    assert dict(text.questions) == questions
+    assert text.needs_confirmation == (case != "consistent styles")
+
+
+def test_lookalikes_have_the_same_look_and_the_former_level():
+    text = read_text(document(bold("1. น้ำ"), bold("ฝาย"), TEXT, bold("อ่าง"), TEXT, bold("บ่อ", INDENTED), TEXT))
+
+    changed = with_levels(text, {2: 0, 3: 1})
+
+    assert lookalikes(changed, {2: 2, 3: 0}) == {2: [4]}
+    assert [piece.bold for piece in changed.passages[1].pieces] == [True]
+
+
+def test_the_command_reports_the_paragraphs_that_have_no_chosen_level(tmp_path):
+    file = tmp_path / "plan.docx"
+    file.write_bytes(document(bold("1. น้ำ"), bold("ฝาย"), TEXT, bold("อ่าง"), TEXT))
+    arguments = ["documents", str(file), "--heading", "2=2"]
+
+    (finding,) = json.loads(CliRunner().invoke(command, [*arguments, "--json"]).stdout)["findings"]
+
+    assert [finding[key] for key in ("code", "kind", "at", "proposal")] == ["question", "bold_line", {"block": 4}, 2]
+    assert CliRunner().invoke(command, arguments).stdout.endswith(f"? {finding['what']}\n  --heading 4=2  อ่าง\n")

@@ -16,7 +16,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web.cli.importing.read import findings_as_json, show_findings
-from web.cli.importing.read_documents import note_as_json
+from web.cli.importing.read_documents import note_as_json, questions_as_json, show_questions
 from web.cli.output import print_as_json, print_line, print_table
 from web.core.text.finding_kinds import by_cause
 from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, describe_row_location
@@ -122,7 +122,7 @@ def print_text_import(plan: str, proposal: TextProposal, *, is_applied: bool, as
             chapter | {"uid": None} if chapter["state"] is ImportOutcomeState.NEW and not is_applied else chapter
             for chapter in report["chapters"]
         ]
-        notes = list(map(note_as_json, proposal.text.notes))
+        notes = [*map(note_as_json, proposal.text.notes), *questions_as_json(proposal.text)]
         print_as_json({**metadata, "chapters": chapters, "opening": report["opening"], "text_findings": notes})
         return
     for chapter in report["chapters"]:
@@ -134,6 +134,7 @@ def print_text_import(plan: str, proposal: TextProposal, *, is_applied: bool, as
         )
     for notice in (*describe_skipped_opening(report["opening"]), *report["notices"]):
         print_line(notice)
+    show_questions(proposal.text)
     if not is_applied or not proposal.changes:
         print_line(_("Nothing has been changed."))
 

@@ -9,10 +9,11 @@ from flask_babel import gettext as _
 from web.cli.output import print_line
 from web.core.text.imports.causes import cause_as_json
 from web.core.text.imports.word_documents import describe_note, describe_note_group, document_notices, notes_by_cause
+from web.core.text.imports.word_outline import OUTLINE_QUESTIONS, question_lines, quote_line
 from workflows.core.richtext.walk import texts
 from workflows.core.thai import canonical
 from workflows.imports.readers.formats.docx.grid import flatten_cell_text
-from workflows.imports.readers.formats.docx.passages import Passage, PassageKind, PassageNote, Text
+from workflows.imports.readers.formats.docx.passages import OutlineQuestion, Passage, PassageKind, PassageNote, Text
 from workflows.plans.content.document_reader.outline import outline_of
 
 
@@ -34,6 +35,14 @@ def show_text(text: Text) -> None:
             print_line(f"  --heading {position}={passage.level}  {passage.text}")
     for notice in document_notices(text):
         print_line(f"! {notice}")
+    show_questions(text)
+
+
+def show_questions(text: Text) -> None:
+    """Print the open questions about a document's outline."""
+    for question in text.questions:
+        for line in question_lines(question, text):
+            print_line(line)
 
 
 def text_as_json(text: Text) -> Mapping[str, object]:
@@ -43,7 +52,28 @@ def text_as_json(text: Text) -> Mapping[str, object]:
         for cause in notes_by_cause(text.notes)
     ]
     rows = [_passage_as_json(passage) for passage in text.passages]
-    return {"rows": rows, "findings": findings}
+    return {"rows": rows, "findings": [*findings, *questions_as_json(text)]}
+
+
+def questions_as_json(text: Text) -> list[Mapping[str, object]]:
+    """Return one finding for each open question about the outline."""
+    return [_question_as_json(question, text) for question in text.questions]
+
+
+def _question_as_json(question: OutlineQuestion, text: Text) -> Mapping[str, object]:
+    message = str(OUTLINE_QUESTIONS[question.conflict])
+    rows = [
+        {
+            "code": "question",
+            "kind": question.conflict,
+            "at": {"block": position},
+            "text": quote_line(text.passages[position - 1]),
+            "proposal": text.passages[position - 1].level,
+            "what": message,
+        }
+        for position in question.positions
+    ]
+    return cause_as_json(rows, message)
 
 
 def note_as_json(note: PassageNote) -> Mapping[str, object]:

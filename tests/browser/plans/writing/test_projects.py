@@ -8,6 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.files.word_files import PICTURE, document, p
+from tests.support.files.word_text import TEXT, bold
 from tests.support.imports.list_files import workbook
 from tests.support.pages.browser import ConsoleErrors, flaws, sign_in
 from tests.support.pages.drafting_site import PLANNER, product, site
@@ -96,3 +97,20 @@ def test_the_preview_of_a_word_chapter_shows_its_map_and_table(site: str, phone:
     expect(phone.locator("[data-added] img")).to_have_js_property("naturalWidth", 900)
     expect(phone.locator("[data-added] thead tr")).to_have_count(2)
     assert flaws(phone) == []
+
+
+def test_an_outline_is_corrected_and_confirmed(site: str, phone: Page, tmp_path: Path) -> None:
+    file = tmp_path / "plan.docx"
+    file.write_bytes(document(bold("บทที่ 1 แหล่งน้ำ"), bold("ฝาย"), TEXT, bold("อ่างเก็บน้ำ"), TEXT, bold("บ่อบาดาล"), TEXT))
+    sign_in(phone, site, PLANNER)
+    phone.goto(f"{site}/plans/{LAMPANG}/import/text")
+    phone.locator("#file").set_input_files(file)
+    phone.locator("main .btn-primary").click()
+    phone.locator("#level-2").select_option("0")
+    phone.locator("[data-outline] [value=show]").click()
+    expect(phone.locator("[data-lookalikes] li")).to_have_count(2)
+    assert flaws(phone) == []
+    phone.locator("[data-lookalikes] button").click()
+    expect(phone.locator("#level-6")).to_have_value("0")
+    phone.locator("[value=confirm]").click()
+    expect(phone.locator("#take .btn-primary")).to_be_visible()

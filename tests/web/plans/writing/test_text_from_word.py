@@ -12,6 +12,7 @@ from lxml import html
 from engine import TaskFilter
 from tests.support.command import Command
 from tests.support.files.word_files import BOLD, PICTURE, document, p, r, table
+from tests.support.files.word_text import TEXT, bold
 from tests.support.imports.list_files import rewritten, workbook
 from tests.support.imports.project_lists import HEADS
 from tests.support.imports.project_lists import upload as upload_list
@@ -271,3 +272,22 @@ def test_a_corrected_outline_is_previewed_before_it_is_imported(drafting: Produc
     take(planner, address, **{"level-2": "2"})
     assert list(outline(drafting)) == ["1 น้ำ", "1.1 ฝาย", "2 ป่า"]
     assert texts_of(drafting, outline(drafting)["1.1 ฝาย"]) == ["คำเตือน"]
+
+
+def test_an_outline_without_styles_is_confirmed_and_lookalikes_change_together(drafting: Product) -> None:
+    planner = drafting.browser(PLANNER)
+    address = upload(planner, bold("1. น้ำ"), bold("ฝาย"), TEXT, bold("อ่าง"), TEXT, bold("บ่อ"), TEXT).location
+
+    refused = take(planner, address)
+    assert texts_at(refused, "//*[@data-outline-question='bold_line']//a") == ["ฝาย", "อ่าง", "บ่อ"]
+    assert (outline(drafting), texts_at(refused, "//*[@id='take']//*[@data-busy]")) == ({}, [])
+
+    offered = take(planner, address, act="show", **{"level-2": "1"})
+    assert texts_at(offered, "//*[@data-lookalikes]//a") == ["อ่าง", "บ่อ"]
+    changed = take(planner, address, like="2")
+    assert html.fromstring(changed.text).xpath("//*[@data-outline]/ul/li/@data-level") == ["1"] * 4
+    confirmed = take(planner, address, act="confirm")
+    assert (outline(drafting), texts_at(confirmed, "//*[@data-lookalikes or @data-outline-question]")) == ({}, [])
+
+    take(planner, address)
+    assert list(outline(drafting)) == ["1 น้ำ", "2 ฝาย", "3 อ่าง", "4 บ่อ"]

@@ -23,7 +23,10 @@ from workflows.imports.models import StoredImport
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.formats.docx.passages import (
+    Look,
     NoteCode,
+    OutlineConflict,
+    OutlineQuestion,
     Passage,
     PassageKind,
     PassageNote,
@@ -149,7 +152,14 @@ def dump_text(text: Text) -> str:
         {field.name: to_plain(getattr(passage, field.name)) for field in fields(passage)} for passage in text.passages
     ]
     return orjson.dumps(
-        {"text": {"passages": passages, "notes": text.notes, "leading": to_plain(text.leading)}}
+        {
+            "text": {
+                "passages": passages,
+                "notes": text.notes,
+                "leading": to_plain(text.leading),
+                "questions": to_plain(text.questions),
+            }
+        }
     ).decode()
 
 
@@ -161,6 +171,9 @@ def load_text(content: str) -> Text:
         list(map(_load_passage, stored["passages"])),
         notes,
         [from_plain(Block, block) for block in stored.get("leading", ())],
+        questions=[
+            OutlineQuestion(OutlineConflict(conflict), positions) for conflict, positions in stored.get("questions", ())
+        ],
     )
 
 
@@ -170,6 +183,7 @@ def _load_passage(stored: dict[str, Any]) -> Passage:
         "pieces": [TextFragment(*piece) for piece in stored["pieces"]],
         "form": from_plain(Block, stored.get("form", {})),
         "attached": [from_plain(Block, block) for block in stored.get("attached", ())],
+        "look": Look(*stored["look"]) if stored.get("look") else None,
     }
     return Passage(**stored | built)
 

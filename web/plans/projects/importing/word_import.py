@@ -30,11 +30,11 @@ from web.imports.importer import ImportPage
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.importing.plan_importer import PlanImporter
 from web.plans.projects.importing.store import apply_text, dump_text, load_text, store_images
-from workflows.imports.errors import PreviewOutdated
+from workflows.imports.errors import PreviewOutdated, QuestionsOpen
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.formats.docx.passages import MAX_PARAGRAPHS, Text
-from workflows.imports.store import ParsedFile, options_of, outcome_of
+from workflows.imports.store import ParsedFile, outcome_of
 from workflows.plans.content.imports.applying import preview_text
 
 
@@ -46,6 +46,7 @@ class ChapterChoices(Action):
     skipped = Many(str, name="skip")
     overriding = Many(str, name="override")
     levels = ByKey("level-")
+    like = Code()
     act = Code()
     seen = Code()
     seen_into = Code()
@@ -103,13 +104,22 @@ class TextImporter(PlanImporter):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
+        from web.core.text.imports import word_outline
         from web.plans.projects.importing import word_preview
-        from workflows.plans.content.document_reader.outline import outline_of, possible_headings, with_levels
+        from web.plans.projects.importing.outline_choices import OutlineChoices
+        from workflows.plans.content.document_reader.outline import (
+            lookalikes,
+            outline_of,
+            possible_headings,
+            with_levels,
+        )
         from workflows.plans.content.imports.chapters import TextImportChoices
 
         query = ChapterQuery()
-        levels = _stored_levels(stored)
-        text = with_levels(load_text(stored.content), levels)
+        original = load_text(stored.content)
+        outline = OutlineChoices.of(stored)
+        levels = outline.levels
+        text = with_levels(original, levels)
         # A heading that the user has turned into ordinary text gives up its chapter.
         targets = {at: target for at, target in _parse_targets(query.targets).items() if levels.get(at) != 0}
         choices = TextImportChoices(into=query.into, targets=targets)
@@ -123,26 +133,41 @@ class TextImporter(PlanImporter):
             outline=outline_of(text, levels),
             possible_headings=possible_headings(text, levels),
             level_labels=word_preview.level_labels(text),
+            is_outline_open=outline.is_open(original),
+            outline_questions=() if outline.is_confirmed else text.questions,
+            lookalikes=lookalikes(text, outline.former_levels),
+            outline_words=word_outline,
         )
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        from web.plans.projects.importing.outline_choices import OutlineChoices
         from workflows.plans.content.document_reader.outline import with_levels
         from workflows.plans.content.imports.chapters import TextImportChoices
 
         form = ChapterChoices()
         original = load_text(stored.content)
-        levels = _submitted_levels(form, original, _stored_levels(stored))
-        text = with_levels(original, levels)
-        has_new_outline = levels != _stored_levels(stored)
+        shown = OutlineChoices.of(stored)
+        outline = shown.updated(original, form.levels, like=form.like, confirms=form.act == "confirm")
+        text = with_levels(original, outline.levels)
+        has_new_outline = outline != shown
         if has_new_outline:
-            corrected = ParsedFile(stored.content, options={"levels": list(levels.items())})
+            corrected = ParsedFile(stored.content, options=outline.as_options())
             flow.save_reading(uow, self, stored.id, corrected, stored.revision)
         targets = _parse_targets(form.targets)
         has_moved = targets != _parse_targets(form.seen_targets)
-        if has_new_outline or has_moved or (form.into or "") != form.seen_into or form.act == "show":
+        if (
+            has_new_outline
+            or has_moved
+            or (form.into or "") != form.seen_into
+            or form.act in {"show", "confirm"}
+            or form.like
+        ):
             self._skipped = form.skipped
             return  # Preview the new outline or target chapters before importing.
+        if outline.is_open(original):
+            self._skipped = form.skipped
+            raise QuestionsOpen
         proposal = preview_text(uow, self.plan_key, text, TextImportChoices(into=form.into, targets=targets))
         if proposal.stamp != form.seen:
             self._skipped = form.skipped  # Ticks that overwrite text were meant for the outdated preview only.
@@ -165,22 +190,6 @@ class TextImporter(PlanImporter):
             "projects/text_review.html",
             {**self.context, **context, "words": word_preview, "skipped_chapters": ChapterQuery().skipped},
         )
-
-
-def _stored_levels(stored: StoredImport) -> dict[int, int]:
-    return dict(options_of(stored).get("levels", ()))
-
-
-def _submitted_levels(form: ChapterChoices, original: Text, earlier: dict[int, int]) -> dict[int, int]:
-    """Return the levels that differ from the document's own. A level that the form omits stays as it was."""
-    entries = form.levels
-    levels = {}
-    for position, passage in enumerate(original.passages, 1):
-        entry = entries.get(str(position), "")
-        level = int(entry) if re.fullmatch("[0-9]", entry) else earlier.get(position, passage.level)
-        if level != passage.level:
-            levels[position] = level
-    return levels
 
 
 def _parse_targets(values: Sequence[str]) -> dict[int, str]:

@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.imports.word_documents import document_notices
+from web.core.text.imports.word_outline import describe_level
 from web.core.text.plan_content import STATES
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.core.richtext.numbering import list_labels
@@ -56,7 +57,7 @@ def split_visible_and_collapsed(chapters: Sequence[Mapping[str, Any]]) -> tuple[
 def level_labels(text: Text) -> dict[int, str]:
     """Return the heading levels to offer, which go two levels deeper than the document's."""
     deepest = min(max((passage.level for passage in text.passages), default=0) + 2, WORD_LEVEL_COUNT)
-    return {level: _("Level %(level)s", level=level) for level in range(1, deepest + 1)}
+    return {level: describe_level(level) for level in range(1, deepest + 1)}
 
 
 def added_blocks(text: RewrittenText) -> list[Block]:

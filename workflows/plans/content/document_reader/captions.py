@@ -41,6 +41,11 @@ def is_unit_line(block: Block) -> bool:
     return block.kind is BlockKind.PARAGRAPH and _UNIT.fullmatch(tidy(run_text(block))) is not None
 
 
+def is_source_or_unit(line: str) -> bool:
+    """Return whether a line states the source or the unit of a table or figure."""
+    return bool(_SOURCE.match(line) or _UNIT.fullmatch(line))
+
+
 class _CaptionAttacher:
     """Walks through blocks, moving neighbouring captions and source lines into their table or figure."""
 

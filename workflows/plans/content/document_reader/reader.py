@@ -45,7 +45,7 @@ from workflows.imports.readers.formats.xlsx import related_parts
 from workflows.imports.readers.formats.zip_archives import ZipPackage
 from workflows.imports.readers.personal_numbers import find_personal_number
 from workflows.plans.content.document_reader.headings import with_headings, with_styled_headings
-from workflows.plans.content.document_reader.outline import skipped_levels
+from workflows.plans.content.document_reader.outline import outline_questions, skipped_levels
 from workflows.plans.content.document_reader.totals import wrong_totals
 from workflows.plans.content.document_reader.typed_contents import with_typed_contents
 
@@ -103,7 +103,11 @@ def read_text(content: bytes) -> Text:
     )
     files = {image.sha256: drawings.images[image.sha256] for image in used_images}
     return Text(
-        [paragraph.passage for paragraph in paragraphs], sorted(notes, key=lambda note: note.block), leading, files
+        [paragraph.passage for paragraph in paragraphs],
+        sorted(notes, key=lambda note: note.block),
+        leading,
+        files,
+        outline_questions(paragraphs),
     )
 
 

@@ -37,4 +37,4 @@ def without_images(text: Text, hashes: Collection[str]) -> Text:
         )
         for place, passage in enumerate(text.passages, 1)
     ]
-    return Text(passages, sorted(dict.fromkeys(notes), key=lambda note: note.block), leading)
+    return Text(passages, sorted(dict.fromkeys(notes), key=lambda note: note.block), leading, questions=text.questions)

@@ -22,7 +22,7 @@ from workflows.core.richtext.walk import has_content
 from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER, PrintedChapter, digest, parse_chapter_mark
 from workflows.imports.readers.formats.docx.passages import EMPTY_PASSAGE, LOSSES, Passage, Text, TextFragment
 from workflows.plans.content.document_reader.blocks import chapter_blocks
-from workflows.plans.content.document_reader.headings import heading_without_number
+from workflows.plans.content.document_reader.heading_clues import heading_without_number
 from workflows.plans.content.document_reader.mentions import Label, mentions_in
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.imports.edited_book import blocks_of_book, make_chapter_bookmark, merge_book_edits

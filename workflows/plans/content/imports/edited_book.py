@@ -26,7 +26,7 @@ from workflows.imports.readers.formats.docx.grid import row_as_text
 from workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, Passage, TextFragment
 from workflows.imports.readers.formats.docx.runs import merge_pieces
 from workflows.plans.content.document_reader.blocks import chapter_blocks
-from workflows.plans.content.document_reader.headings import heading_without_number
+from workflows.plans.content.document_reader.heading_clues import heading_without_number
 from workflows.plans.content.imports.paragraphs import RewrittenText, describe_rewrite, non_empty_blocks, with_ids
 from workflows.plans.content.objects.codec import dumps, from_plain, to_plain
 from workflows.plans.content.objects.kinds import Section

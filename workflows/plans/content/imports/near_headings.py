@@ -8,7 +8,7 @@ from difflib import SequenceMatcher
 from typing import Final
 
 from engine import fold
-from workflows.plans.content.document_reader.headings import heading_without_number
+from workflows.plans.content.document_reader.heading_clues import heading_without_number
 from workflows.plans.content.new_plan.dated_tables import read_applicable_rows
 from workflows.plans.content.objects.tree import PlanFrame
 

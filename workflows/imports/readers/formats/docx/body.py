@@ -40,7 +40,7 @@ from workflows.imports.readers.formats.docx.runs import (
     RunReader,
     merge_pieces,
 )
-from workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT, Styles, properties_by_name
+from workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT, Settings, Styles, properties_by_name
 from workflows.imports.readers.formats.xlsx import related_parts
 from workflows.imports.readers.formats.zip_archives import ZipPackage, broken_workbook
 from workflows.imports.readers.sheets import MAX_FILE_BYTES
@@ -54,6 +54,8 @@ _LONG_INDENT: Final = re.compile(r"(?: *\t){4}|\s{30}")
 _TYPED_LABEL: Final = re.compile(r"^(?:\S{0,12}ที่ ?[\d.-]+|\(?[\d.]+\)?|\(?\w[.)]|\S) *\t\s*")
 _TAIL_LENGTH: Final = 30
 _TEXT_WIDTH: Final = 9_000  # the default, in twips (twentieths of a point)
+_TAB_WIDTH: Final = 720
+_SPACE_WIDTH: Final = 70
 _ALIGNMENTS: Final = {
     "center": Align.CENTER,
     "right": Align.RIGHT,
@@ -222,6 +224,15 @@ class DocumentBodyReader:
             ),
             size=max(paragraph_content.sizes, key=paragraph_content.sizes.__getitem__, default=0),
             is_centred=align is Align.CENTER,
+            indent=_first_line_indent(
+                (
+                    properties["ind"],
+                    item.indent if item else MISSING_ELEMENT,
+                    style.paragraph.get("ind", MISSING_ELEMENT),
+                ),
+                typed,
+            ),
+            has_bold_turned_off=bool(level) and _turns_bold_off(style.run, paragraph_content),
             is_contents=style.is_contents or paragraph_content.is_contents,
             is_listed=style.name == "list",
             ends_in_tab=_SHORT_WORD_AFTER_TAB.search(typed[-_TAIL_LENGTH:]) is not None,
@@ -276,6 +287,26 @@ class DocumentBodyReader:
             if passage.cells
             else _empty_passage([block for block, _ in passage.blocks()], notes)
         )
+
+
+def _first_line_indent(indents: Sequence[XmlElement], typed: str) -> int:
+    """Return where a paragraph's text starts, in twips. Each of `indents` overrides those after it."""
+    left = next(
+        (twips for indent in indents for side in ("left", "start") if (twips := indent.number(side)) is not None), 0
+    )
+    first = next(
+        (indent for indent in indents if indent.attribute("firstLine") or indent.attribute("hanging")), MISSING_ELEMENT
+    )
+    gap = typed[: len(typed) - len(typed.lstrip())]
+    offset = (first.number("firstLine") or 0) - (first.number("hanging") or 0)
+    return left + offset + gap.count("\t") * _TAB_WIDTH + gap.count(" ") * _SPACE_WIDTH
+
+
+def _turns_bold_off(style: Settings, content: ParagraphContent) -> bool:
+    """Return whether most of a paragraph turns off the bold type that its style has for Latin or Thai letters."""
+    names = [name for name in ("b", "bCs") if style.get(name, MISSING_ELEMENT).is_on]
+    plain = sum(len(text) for text, run in content.runs if any(name in run and not run[name].is_on for name in names))
+    return 2 * plain > sum(len(text) for text, _run in content.runs)
 
 
 def is_too_large(block: Block) -> bool:

@@ -88,6 +88,35 @@ LOSSES: Final = LOST_PICTURES | {
 """The codes that report content of the document which is missing from its passages."""
 
 
+class OutlineConflict(StrEnum):
+    """The way in which the clues about a paragraph's heading level disagree."""
+
+    BOLD_LINE = "bold_line"  # a short bold line has no number or heading style
+    LAYOUT = "layout"  # the number suggests one level, and the indentation or font size another
+    PLAIN_NUMBER = "plain_number"  # the number continues the headings, but the line looks like text
+    STYLE = "style"  # the number suggests one level, and the heading style another
+    STYLED_TEXT = "styled_text"  # a paragraph has a heading style, but reads like text
+    TWO_SEQUENCES = "two_sequences"  # the number and layout fit two levels equally
+
+
+class OutlineQuestion(NamedTuple):
+    """The paragraphs that have one kind of conflict. Their positions count from 1."""
+
+    conflict: OutlineConflict
+    positions: Sequence[int]
+
+
+class Look(NamedTuple):
+    """How a possible heading was formatted in Word. Lines with equal looks probably have the same level."""
+
+    style: int  # the level of its heading style, or 0
+    numbering: str  # the form of its number, such as "##" for 2.1
+    is_bold: bool
+    size: int
+    is_centred: bool
+    indent: int  # in half tabs
+
+
 class TextFragment(NamedTuple):
     """A piece of text with uniform formatting, or a footnote."""
 
@@ -129,6 +158,7 @@ class Passage:
     mark: str = ""  # identifies the passage in a plan book (see `bookmarks.py`)
     form: Block = _PARAGRAPH  # its alignment and numbering, or its table, as a block without runs
     attached: Sequence[Block] = ()  # the figures and section breaks up to the next passage
+    look: Look | None = None  # running text, tables and the passages of a plan book have none
 
     @property
     def text(self) -> str:
@@ -179,6 +209,14 @@ class Text:
     notes: Sequence[PassageNote]
     leading: Sequence[Block] = ()  # the figures and section breaks before the first passage
     images: Mapping[str, EncodedImage] = field(default_factory=dict, repr=False)  # by hash, until they are stored
+    questions: Sequence[OutlineQuestion] = ()
+
+    @property
+    def needs_confirmation(self) -> bool:
+        """Whether the outline comes from anything other than consistent heading styles."""
+        return bool(self.questions) or any(
+            passage.level and passage.look and not passage.look.style for passage in self.passages
+        )
 
     @property
     def is_book(self) -> bool:
@@ -193,6 +231,9 @@ class RawPassage:
     passage: Passage
     size: int = 0  # the font size of most of its text, in half points
     is_centred: bool = False
+    indent: int = 0  # where its first line starts, in twips, including typed tabs and spaces
+    has_bold_turned_off: bool = False  # most of its text overrides the bold type of its style
+    conflict: OutlineConflict | None = None
     # Whether it is part of a table of contents.
     is_contents: bool = False
     is_listed: bool = False  # it has the style of the plan book's lists
