@@ -36,6 +36,7 @@ CONFLICTS = {
     ),
     "two lines with a name": ("ครู;สำเนาจากระบบกลาง;จังหวัด|2566|2567;ลำปาง|1|2", "subject", "A1 A2", "ครู"),
     "the name of the sheet": (f"#อ้อย;ข้าว ปี 2567;{ROWS}", "subject", "A1", "ข้าว", "ผลผลิต (ข้าว)"),
+    "a word that may be a status": ("ปี 2567;จังหวัด|ลูกจ้างชั่วคราว;ลำปาง|1", "value_status", "B2", "final"),
     "a star with two notes": (f"{YEARS.format('*')};* ข้อมูลจริง;* ค่าพยากรณ์", "value_status", "A5 A6", "final"),
 }
 
@@ -62,6 +63,8 @@ AGREEMENTS = {
     "an abbreviated unit": ("ข้าว ปี 2567 (กก.);จังหวัด|ผลผลิต (กิโลกรัม);ลำปาง|1", "unit", "กิโลกรัม"),
     "an exception to the unit": ("ข้าว ปี 2567 (ตัน);จังหวัด|เนื้อที่ (ไร่)|ผลผลิต;ลำปาง|1|2", "unit", "ไร่"),
     "a row of units": ("ข้าว ปี 2567;จังหวัด|เนื้อที่|ผลผลิต;^|ไร่|ตัน;ลำปาง|1|2", "unit", "ไร่"),
+    "dates below the name": ("ครู ปี 2567;1 ม.ค. - 31 มี.ค.;จังหวัด|จำนวน;ลำปาง|1", "period", "2024"),
+    "a status below the name": ("ครู;(ข้อมูลเบื้องต้น);จังหวัด|2566|2567;ลำปาง|1|2", "subject", "ครู"),
     "a starred year": (f"{YEARS.format('*')};หมายเหตุ: * ค่าพยากรณ์", "value_status", "estimate"),
     "a starred area": ("ข้าว ปี 2567;จังหวัด|ผลผลิต;ลำปาง*|1;น่าน|2;* ข้อมูลเบื้องต้น", "value_status", "provisional"),
     "a starred title": (f"ข้าว ปี 2567*;{ROWS};* ข้อมูลเบื้องต้น", "value_status", "provisional"),
@@ -111,6 +114,12 @@ def test_an_unknown_word_in_a_column_of_statuses_is_reported():
     found = read_statistics("ครู;ปี|จังหวัด|จำนวน|สถานะ;2567|ลำปาง|1|รอตรวจ", choices={"column:D": "status"})
 
     assert [(finding.code, finding.text) for finding in found.findings] == [("mark_unused", "รอตรวจ")]
+
+
+def test_a_word_that_is_no_status_stays_in_the_name():
+    found = read_statistics("ปี 2567;จังหวัด|ลูกจ้างชั่วคราว;ลำปาง|1", choices={"value_status:ชั่วคราว": "final"})
+
+    assert found.lines[0].name == "ลูกจ้างชั่วคราว"
 
 
 def test_each_table_keeps_its_own_meaning_of_a_star():

@@ -61,6 +61,17 @@ def test_a_clean_file_opens_with_sentences_and_asks_nothing(product):
     assert lampang(product) == {("ผลผลิต (กระเทียม)", "2024"): 1234, ("ผลผลิต (ข้าว)", "2024"): 5000}
 
 
+def test_the_question_about_two_years_quotes_both_cells(product):
+    planner = product.browser(PLANNER)
+    url = upload(planner, f"ปี 2566*\n{crop('กระเทียม')}* ค่าพยากรณ์\n").location
+
+    page = planner.get(url)
+
+    assert question(page) == ["period_doubtful"]
+    assert "A1 “ปี 2566*”; A2 “กระเทียม : ผลผลิต ปี 2567”" in page.text
+    assert "สถานะของตัวเลข (*)" in planner.get(f"{url}?sheet_edit=1").text
+
+
 def test_a_sentence_names_its_month(product):
     planner = product.browser(PLANNER)
 

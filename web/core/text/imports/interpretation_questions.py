@@ -155,6 +155,9 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "series. Footnotes should not be imported. What does the column contain?"
     ),
     "period_doubtful": _l("The file mentions both %(text)s and %(other)s. Which period are the values for?"),
+    "status_or_name": _l(
+        "Does “%(text)s” in %(cell)s give the status of the values? Choose “Final values” if it is part of the name."
+    ),
     "unit_or_name": _l(
         "Is “%(text)s” in %(cell)s a unit? Other headings continue their names in that row. "
         "Choose “None” if it is part of the name."

@@ -21,6 +21,7 @@ from workflows.data.imports.reader.context import FileContext, SheetContext, Tit
 from workflows.data.imports.reader.headings import MEASURE, UNIT
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.measures import Title, read_titles, split_unit
+from workflows.data.imports.reader.periods import is_only_dates
 from workflows.data.imports.reader.series import ValueRow, ValueSubject
 from workflows.data.imports.reader.statuses import Remark
 from workflows.data.imports.reader.subjects import (
@@ -134,7 +135,11 @@ class TableDescription:
         if not self._is_alone or name != self._title.measure:
             return []
         lines = ((read_titles([text]).measure, cell, text) for cell, text in self._table.titles)
-        clues = [Clue(line, cell, text) for line, cell, text in lines if line and line in self._title.lines]
+        clues = [
+            Clue(line, cell, text)
+            for line, cell, text in lines
+            if line and line in self._title.lines and not is_only_dates(line)
+        ]
         return clues if len({clue.value for clue in clues}) > 1 else []
 
     def _with_chosen_name(self, rows: list[ValueRow], name: str, subject: str, lines: Sequence[Clue]) -> list[ValueRow]:

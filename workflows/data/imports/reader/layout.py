@@ -50,6 +50,7 @@ from workflows.data.imports.reader.periods import (
     periods_of_dates,
     split_span,
 )
+from workflows.data.imports.reader.statuses import with_weighed_marks
 from workflows.data.imports.reader.unit_clues import with_weighed_units
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.figures import OF_TAMBON, YEAR
@@ -100,6 +101,7 @@ class Layout:
         self.value_headings: dict[int, ValueHeading] = {}
         self._assign_fields(table, headings)
         self.value_headings = with_weighed_units(table, columns, self.value_headings, interpreter)
+        self.value_headings = with_weighed_marks(table, self.value_headings, interpreter)
         self.category_column_names = {self.column_names[position] for position in self.column_meanings.category_columns}
         self.non_personal_columns = {
             position

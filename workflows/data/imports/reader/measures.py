@@ -22,6 +22,7 @@ from workflows.data.imports.reader.periods import (
     ParsedPeriod,
     begins_with_period,
     combine_periods,
+    is_only_dates,
     split_period,
     split_span,
     without_months,
@@ -177,6 +178,12 @@ def split_mark(text: str) -> tuple[str, str | None]:
     return text[: match.start()], PROVISIONAL_MARK if match["word"] or match["sign"].isalpha() else match["sign"]
 
 
+def is_only_status(text: str) -> bool:
+    """Return whether a text only says that values are provisional or estimates."""
+    rest, mark = split_mark(text)
+    return not rest and mark in (PROVISIONAL_MARK, ESTIMATE_MARK) and len(text) > 1
+
+
 def read_titles(texts: Sequence[str]) -> Title:
     """Parse the title lines of a table.
 
@@ -196,7 +203,7 @@ def read_titles(texts: Sequence[str]) -> Title:
         unit = named_unit or (text if is_unit(text) else unit)
         if date := _AS_OF.search(text):
             as_of = PeriodClue(ParsedPeriod(split_period(date[0])[0].year), texts[line_number])
-        if not text or is_note([text]) or is_unit(text):
+        if not text or is_note([text]) or is_unit(text) or is_only_status(text):
             continue
         table_prefix = _TABLE_NUMBER.match(rest)
         rest = rest[table_prefix.end() :] if table_prefix else rest
@@ -211,7 +218,9 @@ def read_titles(texts: Sequence[str]) -> Title:
         if date and rest and not is_publisher and (ending := _AFTER_DATE.search(split_unit(date[0])[0])):
             trailing_words = " ".join(filter(None, (trailing_words, *split_division(ending[1]))))
         additions += filter(None, [_extra_title_words(trailing_words or "")])
-        if (
+        if is_only_dates(rest) and any(map(str.isalpha, rest)):
+            additions.append(" ".join(rest.split()))  # Dates can tell tables apart, but do not name a measure.
+        elif (
             not _PLACEHOLDER_NAME.fullmatch(rest)
             and any(map(str.isalpha, rest))
             and not is_publisher

@@ -51,6 +51,7 @@ _SPAN: Final = re.compile(
     r"|(?:ไตรมาส(?:ที่)?|\bq) ?1 ?[-–] ?q?[23]\b)(?(open) ?\))",
     re.IGNORECASE,
 )
+_DATE_WORDS: Final = re.compile(rf"ตั้งแต่|ระหว่าง|ช่วง|วันที่|ถึง|{YEAR_PREFIX}|\b(?:from|to)\b", re.IGNORECASE)
 _AS_OF: Final = re.compile(r"\((?:(?:ข้อมูล ?)?ณ|as of) [^()]{1,40}\)$", re.IGNORECASE)
 
 
@@ -162,6 +163,12 @@ def cut_span(text: str) -> tuple[str, str]:
     if match is None or not match["first"] or _QUARTER.search(text):
         return text, ""
     return f"{text[: match.start()]} {text[match.end() :]}".strip(), match[0]
+
+
+def is_only_dates(text: str) -> bool:
+    """Return whether a text has a number or month, and no words except those that introduce or join dates."""
+    words = _DATE_WORDS.sub("", _MONTH.sub("0", text))
+    return any(map(str.isdecimal, words)) and not any(map(str.isalpha, words))
 
 
 def begins_with_period(text: str) -> bool:

@@ -480,7 +480,7 @@ class DataSheetReader:
             self._findings.append(unused_row(cells.at, cells.texts.values()))
             return
         row_period, is_year_total, row_mark = period_details
-        stars = (split_mark(text)[1] for text in labels.values() if text.endswith("*"))
+        stars = [split_mark(text)[1] for text in labels.values() if text[-1:] == "*"]
         row = self._parse_labels(labels, layout, area._replace(is_total=area.is_total or is_year_total))
         row = row._replace(is_total=role is RowRole.TOTAL) if role else row
         location = row.location
@@ -507,6 +507,7 @@ class DataSheetReader:
     ) -> Iterator[ValueRow]:
         """Yield the figures of a row, grouped by subject."""
         row_period, row_marks = period_and_marks
+        is_marked = any(row_marks) or self._statuses.has_shared_marks
         typed = (cells.texts[position] for position in layout.value_headings if position in cells.texts)
         typed_unit = None if row.unit or self._title.unit else shared_unit(typed)
         value_rows: dict[object, ValueRow] = {}
@@ -530,9 +531,10 @@ class DataSheetReader:
                 value, mark = self._read_value(cells, position, period, subject.unit)
                 if position in layout.comparison_columns and self._is_repeated((position, period, subject, value)):
                     continue
-                status = self._statuses.status_of(
-                    (mark, column.mark, *row_marks, *beside), period.year, cells.at, position
-                )
+                status = FINAL
+                if mark or column.mark or beside or is_marked:
+                    marks = (mark, column.mark, *row_marks, *beside)
+                    status = self._statuses.status_of(marks, period.year, cells.at, position)
                 text = cells.texts.get(position, "") if value is None else ""
                 figures.append(
                     ValueCell(cells.at, position, period, value, status != FINAL, status == ESTIMATE, row.source, text)

@@ -8,18 +8,29 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Final, NamedTuple
 
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.measures import ESTIMATE_MARK, FORECAST, NOT_FINAL, PROVISIONAL_MARK, split_mark
+from workflows.data.imports.reader.headings import ValueHeading
+from workflows.data.imports.reader.measures import (
+    ESTIMATE_MARK,
+    FORECAST,
+    NOT_FINAL,
+    PROVISIONAL_MARK,
+    is_only_status,
+    split_mark,
+    split_unit,
+)
 from workflows.imports.readers.figures import unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
+from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.years import split_years
 
 FINAL: Final = "final"
@@ -29,6 +40,7 @@ ALL_VALUES: Final = "all"
 """The mark that every value has."""
 _STATUSES: Final = ALLOWED_VALUES[Aspect.VALUE_STATUS]  # from the most to the least certain
 _STATUS_OF_LETTER: Final = {PROVISIONAL_MARK: PROVISIONAL, ESTIMATE_MARK: ESTIMATE}
+_LETTER_OF_STATUS: Final = {status: letter for letter, status in _STATUS_OF_LETTER.items()}
 _SIGN: Final = re.compile(r"(\*+|(?<![\d/])\d/(?!\d))")
 FINAL_WORDS: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
 """The words for final values in a column of statuses. In a note, most of them can mean something else."""
@@ -58,15 +70,39 @@ def _status_in(text: str) -> str:
 def mark_in_status_cell(text: str) -> str | None:
     """Return the mark that a cell in a column of statuses gives. An unknown text is a mark of its own."""
     if status := _status_in(text):
-        return {ESTIMATE: ESTIMATE_MARK, PROVISIONAL: PROVISIONAL_MARK}.get(status)
+        return _LETTER_OF_STATUS.get(status)
     if FINAL_WORDS.search(text) and not re.search("ไม่|รอ|not ", text, re.IGNORECASE):  # "not" or "awaiting"
         return None
     return split_mark(text)[1] or re.sub("[@=]", "", canonical(text))[:_MAX_MARK_LENGTH].strip()
 
 
-def _is_only_status(text: str) -> bool:
-    rest, mark = split_mark(text)
-    return not rest and mark in _STATUS_OF_LETTER
+def with_weighed_marks(
+    table: SheetTable, headings: Mapping[int, ValueHeading], interpreter: Interpreter
+) -> dict[int, ValueHeading]:
+    """Ask whether a word for a status belongs to the name in a heading, if no space or bracket separates them.
+
+    ชั่วคราว means "provisional", but ลูกจ้างชั่วคราว are temporary employees.
+    """
+    weighed = dict(headings)
+    for column in table.columns:
+        heading = headings.get(column.at)
+        if heading is None or heading.mark not in _STATUS_OF_LETTER:
+            continue
+        for text in (split_unit(canonical(level))[0] for level in column.levels):
+            name = split_mark(text)[0]
+            word = text[len(name) :]
+            if not (name and heading.measure.endswith(name) and re.fullmatch("[ก-๙]{2}", f"{name[-1]}{word[:1]}")):
+                continue
+            cell = table.heading_cell(column.at)
+            status = _status_in(word)
+            proposal = InterpretationChoice(
+                aspect=Aspect.VALUE_STATUS, subject=word, sheet=cell.sheet, value=status, options=_STATUSES
+            )
+            clues = [Clue(status, cell, text), Clue(FINAL, cell, text)]
+            status = interpreter.weigh(proposal, clues, "status_or_name", cause=word, text=word).value
+            measure = f"{heading.measure}{word}" if status == FINAL else heading.measure
+            weighed[column.at] = replace(heading, measure=measure, mark=_LETTER_OF_STATUS.get(status))
+    return weighed
 
 
 def _year_mark(year: int) -> str:
@@ -80,7 +116,7 @@ def _explanations(notes: Iterable[Remark]) -> dict[str, list[Clue]]:
         first, *marked = _SIGN.split(canonical(text))
         if (status := _status_in(first)) in (PROVISIONAL, ESTIMATE):
             years = split_years(re.split("ณ |ที่มา", first)[0])[0]
-            for mark in [ALL_VALUES] if _is_only_status(_NOTE_LABEL.sub("", first).strip()) else map(_year_mark, years):
+            for mark in [ALL_VALUES] if is_only_status(_NOTE_LABEL.sub("", first).strip()) else map(_year_mark, years):
                 clues[mark].append(Clue(status, source, text))
         for mark, explanation in zip(marked[::2], marked[1::2], strict=True):
             clues[mark].append(Clue(_status_in(explanation), source, text))
@@ -100,6 +136,8 @@ class ValueStatuses:
         self._title_clues: dict[str, list[Clue]] = {}
         self._title_stars: dict[str, str] = {}
         self._table_key = ""
+        self.has_shared_marks = False
+        """Whether a title or a note can give a status to values of the current table that have no mark."""
         self._used_notes: set[CellRef] = set()
         self._status_by_subject: dict[str, str] = {}
         self._status_by_marks: dict[object, str] = {}
@@ -117,7 +155,7 @@ class ValueStatuses:
         self._status_by_marks = {}
         for source, text in titles:
             line = canonical(text)
-            statuses = [_status_in(part) for part in (line, *_BRACKETED.findall(line)) if _is_only_status(part)]
+            statuses = [_status_in(part) for part in (line, *_BRACKETED.findall(line)) if is_only_status(part)]
             if year and FORECAST.search(line):
                 statuses = [ESTIMATE]
             years = [year] if year else split_years(line)[0][-1:]
@@ -126,6 +164,7 @@ class ValueStatuses:
             for match in _STARS.finditer(line):
                 starred = split_years(match["year"] or "")[0]
                 self._title_stars[_year_mark(starred[0]) if starred else ALL_VALUES] = match["stars"]
+        self.has_shared_marks = bool(self._sheet_clues or self._title_clues or self._title_stars)
 
     def status_of(self, marks: tuple[str | None, ...], year: int, at: RowLocation, column: int) -> str:
         """Return the status of a value. Of several marks, the least certain one decides."""
