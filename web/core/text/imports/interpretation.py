@@ -60,6 +60,9 @@ def choice_label(choice: InterpretationChoice) -> str:
         subject, _slash, stated = subject.partition("/") if re.match(r"\d+/", subject) else ("", "", subject)
         stated = stated.removeprefix(f"{NONE}/")  # The name of a measure without a unit follows.
         label = label if stated in ("", NONE) else f"{label} ({stated})"
+    if choice.aspect is Aspect.CONTEXT and "/" in subject:  # The field is followed by the first row of its section.
+        field, subject = subject.split("/", 1)
+        label = _column_label(field, "")
     if subject.isdecimal():
         return str(_("%(label)s (from row %(row)s)", label=label, row=subject))
     return f"{label} ({_column_label(subject, '')})" if subject else label

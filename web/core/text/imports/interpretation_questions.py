@@ -47,7 +47,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "Some budget codes (%(count)s), such as %(text)s, belong to another province or cluster. "
         "Should their rows be read?"
     ),
-    "two_progress_periods": _l("The title and the name of the sheet give different periods. Which one is right?"),
+    "two_progress_periods": _l("The file gives different periods. Which one is right?"),
     "other_budget_sheet": _l("The sheet “%(text)s” may be another version or year. Should its amounts be added?"),
     "other_budget_year": _l(
         "The file seems to be for fiscal year %(text)s, not %(other)s. "
@@ -194,7 +194,12 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     ),
     "several_money_columns": _l("Several columns have amounts for the same year: %(text)s. Which one is the budget?"),
     "struck_name": _l("Cell %(cell)s is struck out, but the rest of its row is not. How should such cells be read?"),
-    "two_budget_years": _l("The title and the name of the sheet give different years. Which fiscal year is right?"),
+    "title_describes_rows": _l(
+        "A title begins like the name of an office, but seems to describe the rows. "
+        "Which office is responsible for the projects below it?"
+    ),
+    "title_office": _l("Is “%(value)s” the office that is responsible for the projects below it?"),
+    "two_budget_years": _l("The file gives different years. Which fiscal year is right?"),
     "yearly_value": _l(
         "A plan stores one value per year, but “%(measure)s” has shorter periods. Which value should a year get?"
     ),

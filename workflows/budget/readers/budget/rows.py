@@ -20,16 +20,17 @@ from workflows.imports.readers.context import titles_of
 from workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
 from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.owners.names import column_of_provinces
 from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.tables import SheetColumn, SheetTable
-from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, read_amount, read_number
+from workflows.imports.readers.values.amounts import is_blank_cell, read_amount, read_number
 from workflows.imports.readers.values.years import split_years
 from workflows.imports.readers.vocabulary import budget_headings
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
-from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, DeclaredUnit, decide_scales
+from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
 
 BULLET: Final = re.compile(r"(\(?\d{1,3}(?:\.\d{1,3})*\)|\d{1,3}(?:\.\d{1,3})+\.?(?= )|\d{1,3}\.(?!\d)|[-•–]) ?(?=\S)")
 # Matches the Thai and English labels of total rows, in text that `folded` has normalised.
@@ -43,7 +44,7 @@ _SCHEDULE: Final = re.compile(r"ปิ(?:งบประมาณ)?(?:พศ)?\d
 _WHOLE_COST: Final = re.compile(r"(?:งบประมาณ|วงเงิน)(?:รวม)?ทังสิน|เงิน(?:นอก)?งบประมาณ$")
 # Matches the three digits that follow a thousands separator.
 _THOUSANDS: Final = re.compile(r"\d{3}(?:\.\d\d)?")
-_FISCAL_YEAR: Final = re.compile(r"(?:ปีงบ|ประจำปี|FY|[Ff]iscal year)\D{0,20}\d{2,4}")
+_FISCAL_YEAR: Final = re.compile(r"(?:ปีงบ|ประจำปี|FY|[Ff]iscal year)\D{0,20}\d{2,4}(?: ?(?:[-–—]|ถึง)\D{0,8}\d{2,4})?")
 
 
 class TableRows:
@@ -70,11 +71,11 @@ class TableRows:
         figures = [column.at for column in money]
         cells = self._rows.read_rows(table, [column.at for column in table.columns if column.field], figures)
         self._cells = [self.guesses.corrected(row, figures) for row in cells]
+        self._overruled_year: int | None = None  # The table's own year, if the user chose the title's instead.
         self.year = self._decide_year(money, target_year)
         self.money = self._decide_money(money)
         notes = [*titles_of(table), *((text, CellRef(table.sheet.name)) for text in self._rows.notes)]
-        declared = next((DeclaredUnit(scale, cell) for text, cell in notes if (scale := declared_scale(text))), None)
-        self._scales = decide_scales(self.money, self._cells, declared, table.key_suffix, self.guesses)
+        self._scales = decide_scales(self.money, self._cells, unit_clues(notes), table.key_suffix, self.guesses)
         self.scale = max(self._scales.values(), default=1)
         self.unit_column = self._find_unit_column()
 
@@ -204,12 +205,15 @@ class TableRows:
         return entry
 
     def _year_of(self, cells: RowCells) -> int | None:
-        return next(
-            (year for column in self._columns[YEAR] for year in split_years(cells.texts.get(column, ""))[0]), None
-        )
+        years = (year for column in self._columns[YEAR] for year in split_years(cells.texts.get(column, ""))[0])
+        year = next(years, None)
+        return self.year if year and year == self._overruled_year else year
 
     def _decide_year(self, money: Sequence[SheetColumn], target_year: int | None) -> int | None:
-        """Return the table's fiscal year: the year in its title, or else the year with the most amounts."""
+        """Return the table's fiscal year, and ask if its titles contradict each other or the years of its amounts.
+
+        A title selects among several years of amounts. Without one, the year with the most amounts is proposed.
+        """
         years = Counter(filter(None, map(self._year_of, self._cells)))
         column_years = {column.at: year for column in money if (year := _column_year(column))}
         if not years:
@@ -220,12 +224,13 @@ class TableRows:
                 if read_number(row.values.get(column))
             )
         title_years = {
-            year: cell
+            named[0]: Clue(str(named[0]), cell, text)
             for text, cell in titles_of(self.table)
             for phrase in _FISCAL_YEAR.findall(canonical(text))
-            for year in split_years(phrase)[0]
+            if len(named := split_years(phrase)[0]) == 1
         }
-        if not years or not (self._columns[YEAR] or len(column_years) == len(money)):
+        are_dated = bool(years) and bool(self._columns[YEAR] or len(column_years) == len(money))
+        if not are_dated:
             years.update(list(title_years))
         if not years:
             return target_year
@@ -233,27 +238,43 @@ class TableRows:
             years,
             key=lambda candidate: (candidate in title_years, years[candidate], candidate == target_year, -candidate),
         )
-        cell = title_years.get(year) or self.table.heading_cell([*self._columns[YEAR], *column_years, 0][0])
-        options = [str(candidate) for candidate in sorted(years)]
+        clue = title_years.get(year) or self._year_clue(year, money)
+        cell = clue.source
+        rivals = title_years if len(years) == 1 or not are_dated else title_years.keys() & years
+        options = [str(candidate) for candidate in sorted({*years, *rivals})]
         if target_year not in (None, year):
             facts = str(to_buddhist_year(year)), str(to_buddhist_year(target_year or 0))
-            proposed = str(target_year if target_year in years else year)
+            proposed = str(target_year if str(target_year) in options else year)
             answer = self.guesses.ask(
                 "other_budget_year", Aspect.PERIOD, proposed, cell, options=options, text=facts[0], other=facts[1]
             )
+        elif set(rivals) - {year}:
+            clues = [clue, *(title_years[rival] for rival in sorted(rivals))]
+            answer = self.guesses.weigh(Aspect.PERIOD, clues, "two_budget_years", options=options)
         elif (
             not target_year and year not in title_years and sum(2 * count > years[year] for count in years.values()) > 1
         ):
             answer = self.guesses.ask("several_budget_years", Aspect.PERIOD, str(year), cell, options=options)
         else:
             answer = self.guesses.decide(Aspect.PERIOD, str(year), cell, options=options)
+        if int(answer) not in years:
+            self._overruled_year = year
         return int(answer)
+
+    def _year_clue(self, year: int, money: Sequence[SheetColumn]) -> Clue:
+        """Return the first cell in a column of years, or else the heading, that gives a year to some amounts."""
+        for row in self._cells if self._columns[YEAR] else ():
+            for column in self._columns[YEAR]:
+                if year in split_years(text := row.texts.get(column, ""))[0]:
+                    return Clue(str(year), CellRef(row.at.sheet, row.at.row, column), text)
+        heading = next(column for column in money if _column_year(column) == year)
+        return Clue(str(year), self.guesses.heading_of(heading), heading.heading)
 
     def _decide_money(self, money: Sequence[SheetColumn]) -> list[SheetColumn]:
         """Return the money columns to read: a single column, or one for each expense category."""
         columns = (
             [column for column in money if column.is_chosen]
-            or [column for column in money if _column_year(column) == self.year]
+            or [column for column in money if _column_year(column) == (self._overruled_year or self.year)]
             or [column for column in money if _column_year(column) is None]
         )
         columns = [column for column in columns if self.guesses.sample(column.at)]

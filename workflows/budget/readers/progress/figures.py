@@ -37,13 +37,12 @@ from workflows.imports.readers.personal_numbers import find_personal_number
 from workflows.imports.readers.tables import SheetColumn, plain_heading
 from workflows.imports.readers.values.amounts import (
     MIN_PROJECT_SATANG,
-    declared_scale,
     is_blank_cell,
     read_amount,
     read_number,
 )
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
-from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, DeclaredUnit, decide_scales
+from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
 
 COMPLETE: Final = 100
 _TOTAL: Final = "(?<!ไม่)รวม|ทั้งสิ้น|ทั้งหมด|total"
@@ -91,9 +90,8 @@ class Figures:
             self.columns[ON_BEHALF] = []
         self._check_payments()
         titles = [*titles_of(table), *((text, CellRef(table.sheet.name)) for text in notes)]
-        declared = next((DeclaredUnit(scale, cell) for text, cell in titles if (scale := declared_scale(text))), None)
         money = [column for name in MONEY for column in self.columns[name]]
-        self.scales = decide_scales(money, rows, declared, table.key_suffix, guesses)
+        self.scales = decide_scales(money, rows, unit_clues(titles), table.key_suffix, guesses)
         self.includes_paid = not self.columns[ORDERS] and self._includes_paid(rows)
         self._check_orders()
         self._check_shares()

@@ -22,7 +22,9 @@ from workflows.core.fiscal_years import (
 from workflows.core.thai import canonical
 from workflows.core.typed_values.dates import PartialDate, month_number
 from workflows.imports.readers.context import Title, titles_of
+from workflows.imports.readers.figures import YEAR
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.tables import SheetColumn
 from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.years import read_year
@@ -102,7 +104,7 @@ class ReportingPeriod(NamedTuple):
 def table_period(
     guesses: TableGuesses, paid_columns: Sequence[SheetColumn], row_years: set[int], target_year: int | None
 ) -> ReportingPeriod:
-    """Return the period from the titles and the sheet's name.
+    """Return the period from the titles and the sheet's name, and ask if they contradict each other or the rows.
 
     `row_years` holds the years that the rows name.
     """
@@ -129,8 +131,9 @@ def table_period(
             text=str(to_buddhist_year(year)),
             other=str(to_buddhist_year(target_year)),
         )
-    elif source and not row_years and _periods_conflict(title_period, sheet_period):
-        answer = guesses.ask("two_progress_periods", Aspect.PERIOD, proposed, source)
+    elif rivals := _rival_clues(guesses, ReportingPeriod(year, day, dated_period.month), title_period, row_years):
+        support = Clue(proposed, *_support(guesses, source, year if row_years else None))
+        answer = guesses.weigh(Aspect.PERIOD, [support, *rivals], "two_progress_periods")
     else:
         answer = guesses.decide(Aspect.PERIOD, proposed, source or (table.heading_cell(0) if row_years else None))
     return (
@@ -138,6 +141,41 @@ def table_period(
         if answer == proposed
         else _parse_period(answer, dated_period.month)
     )
+
+
+def _rival_clues(
+    guesses: TableGuesses, proposed: ReportingPeriod, title_period: ReportingPeriod, row_years: set[int]
+) -> list[Clue]:
+    """Return the titles, and the sheet's name, that speak for another period than the proposed one.
+
+    If the rows name their years, only a year that none of them has is a contradiction.
+    """
+    clues = []
+    for text, cell in titles_of(guesses.table):
+        if cell.row:
+            period = ReportingPeriod(named_year(text[:300]), month=quarter_month(text[:300]))
+            differs = period.year not in (None, proposed.year) or period.month not in (None, title_period.month)
+        else:
+            period = _period_from_sheet_name(text)
+            differs = _periods_conflict(title_period, period)
+        if row_years:
+            differs = period.year is not None and period.year not in row_years
+        if differs:
+            month = period.month or (None if period.day else proposed.month)
+            clues.append(Clue(_period_text(_year_of(period) or proposed.year, month, period.day), cell, text))
+    return clues
+
+
+def _support(guesses: TableGuesses, source: CellRef | None, row_year: int | None) -> tuple[CellRef, str]:
+    """Return the cell and text from which the proposed period comes."""
+    table = guesses.table
+    if row_year:
+        column = [*table.columns_with_field(YEAR), *table.columns_with_field("month"), 0][0]
+        return table.heading_cell(column), str(to_buddhist_year(row_year))
+    texts = {guesses.heading_of(column): column.heading for column in table.columns}
+    texts |= {cell: text for text, cell in titles_of(table)}
+    cell = source or table.heading_cell(0)
+    return cell, texts.get(cell, "")
 
 
 def _period_from_titles(

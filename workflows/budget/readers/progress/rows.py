@@ -32,6 +32,7 @@ from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
 from workflows.core.typed_values.dates import PartialDate, month_number
 from workflows.imports.readers.budget_names import category_of
+from workflows.imports.readers.context import NO_CONTEXT
 from workflows.imports.readers.figures import (
     OF_DISTRICT,
     OF_PROVINCE,
@@ -44,6 +45,7 @@ from workflows.imports.readers.figures import (
 )
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.owners.names import column_of_budget_units, column_of_provinces, owner_headings
@@ -55,6 +57,7 @@ from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.office_headings import office_in_title
 from workflows.imports.readers.values.years import read_year
 from workflows.plans.content.project_reader.headings import parse_group_heading
+from workflows.plans.content.project_reader.offices import office_clues
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 _FIGURES: Final = (*headings.MONEY, headings.PROGRESS)
@@ -133,9 +136,8 @@ class TableRows:
         self._keep_figures_of_parents(entries)
         self._check_totals(entries)
         left_out = self._of_other_owners(entries, province)
-        sheet = self._guesses.table.sheet.name or ""
         # The office, issue and project name that rows inherit from the sheet's name and from the rows above.
-        inherited = {"unit": _heading_group(sheet).get("unit", "")}
+        inherited = {"unit": self._office_of_sheet()}
         lines = []
         for entry in entries:
             cells = entry.cells
@@ -155,6 +157,16 @@ class TableRows:
             self._interpreter.roles[cells.at] = entry.role or RowRole.DATA
         self._guesses.ask_about_cells({place.row for place in left_out})
         return self._cumulative(self._apply_section_periods(self._without_other_units(lines, province)))
+
+    def _office_of_sheet(self) -> str:
+        """Return the office that the sheet's name gives for rows without one, as a choice that the user can change."""
+        sheet = self._guesses.table.sheet.name
+        office = _heading_group(sheet or "").get("unit")
+        if not office or all(self._is_filled(cells, "unit") for cells in self._cells):
+            return ""
+        clues = office_clues([Clue(office, CellRef(sheet), sheet or "")])
+        office = self._guesses.weigh(Aspect.CONTEXT, clues, "title_describes_rows", subject="unit")
+        return "" if office == NO_CONTEXT else office
 
     def _of_other_owners(self, entries: Sequence[OutlineEntry], unit: str) -> set[RowLocation]:
         """Return the rows that are left out because of their province or budget unit."""

@@ -1,4 +1,4 @@
-"""Reads the year, office and district that a sheet's titles or name give for all its projects."""
+"""Reads the year and district that a sheet's titles or name give for all its projects."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from typing import Final
 
 from workflows.core.thai import canonical
 from workflows.imports.readers.values.areas import DISTRICT, AreaLookup
-from workflows.imports.readers.values.office_headings import is_office
 from workflows.imports.readers.values.years import split_years
 
 _REPORT_OR_REGULATION_DATE: Final = re.compile(
@@ -16,10 +15,6 @@ _REPORT_OR_REGULATION_DATE: Final = re.compile(
 _FISCAL: Final = re.compile(r"(?:ประจำปี|ปีงบ)[^\d]{0,20}\d{2,4}(?: ?(?:[-–—]|ถึง)[^\d]{0,8}\d{2,4})?")
 _MENTIONS_YEAR: Final = re.compile(r"ปี|พ\.? ?ศ|งบ|fy|year|^25\d\d$", re.IGNORECASE)
 _SHORT_YEAR: Final = re.compile(r"งบ(?:ประมาณ)? ?(?=[6-9]\d$)")
-_OFFICE_LABEL: Final = re.compile(r"(?:ชื่อ)?(?:หน่วย(?:ดำเนิน)?งาน|ส่วนราชการ)(?:ที่|รับผิดชอบ|ขอ|เสนอ|หลัก)*(?: ?: ?| )")
-# Words such as "district" and "committee", which begin a title that does not name the responsible office.
-_NO_OFFICE: Final = re.compile(r"อำเภอ|อ\.|จังหวัด|กลุ่ม(?!งาน)|ส่วน|หน่วย|งาน|คณะกรรมการ|กองทุน")
-_AFTER_OFFICE: Final = re.compile(r" (?:อำเภอ|อ\.|จังหวัด|จ\.|ประจำปี|ปีงบ|โทร).*")
 
 
 def year_in(title: str) -> int | None:
@@ -29,13 +24,6 @@ def year_in(title: str) -> int | None:
         return None
     candidates = (split_years(part)[0] for part in (" ".join(_FISCAL.findall(text)), text))
     return next((years[0] for years in candidates if len(years) == 1), None)
-
-
-def office_in(title: str) -> str | None:
-    """Return the office that a title consists of, or names after a label."""
-    if label := _OFFICE_LABEL.match(title):
-        return _AFTER_OFFICE.sub("", title[label.end() :]).strip(" .…") or None
-    return _AFTER_OFFICE.sub("", title) if is_office(title) and not _NO_OFFICE.match(title) else None
 
 
 def district_in(title: str, areas: AreaLookup) -> str | None:

@@ -13,6 +13,7 @@ from workflows.core.money import format_whole_baht
 from workflows.imports.readers.figures import PLACE
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef
+from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.interpretation.model import Check
 from workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
 from workflows.imports.readers.values.outliers import find_outliers
@@ -25,8 +26,8 @@ from workflows.plans.content.project_reader.records import ActivityLine, Project
 from workflows.plans.content.project_reader.row_kinds import ClassifiedRow
 from workflows.plans.content.project_reader.totals import RunningSums, Total
 
-TitleValue = tuple[str, CellRef]
-"""A value from a title or from the name of a sheet, with its source."""
+Clues = tuple[Clue, ...]
+"""The values that adjacent titles, or the name of a sheet, give for one field. The nearest title comes last."""
 
 
 @dataclass(slots=True)
@@ -37,7 +38,7 @@ class ProjectDraft:
     # the names of the group headings above the project, by level
     groups: Mapping[str, str]
     # the year, office and district that titles give
-    context: Mapping[str, TitleValue]
+    context: Mapping[str, Clues]
     texts: dict[str, str] = field(default_factory=dict)
     money: RowMoney = field(default_factory=RowMoney)
     district: str | None = None

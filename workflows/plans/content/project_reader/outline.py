@@ -13,18 +13,21 @@ from typing import Final
 from workflows.core.thai import canonical
 from workflows.imports.readers.figures import OF_DISTRICT, YEAR
 from workflows.imports.readers.interpretation.choices import CellRef
+from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_number
 from workflows.imports.readers.values.areas import AreaLookup
 from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.context import district_in, office_in, year_in
-from workflows.plans.content.project_reader.drafts import ProjectDraft, TitleValue
+from workflows.plans.content.project_reader.context import district_in, year_in
+from workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
+from workflows.plans.content.project_reader.offices import describes_rows, office_in
 from workflows.plans.content.project_reader.record_starts import CONTINUED
 from workflows.plans.content.project_reader.row_kinds import CARRIED_FORWARD, ClassifiedRow
-from workflows.plans.content.project_reader.scope import AREA, SHEET_YEAR
+from workflows.plans.content.project_reader.scope import AREA, SHEET_OFFICE, SHEET_YEAR
 from workflows.plans.content.project_reader.stated_totals import parse_stated_figures
 from workflows.plans.content.project_reader.totals import Span, Total
 
 _ALL: Final = "all"
+_MAX_CLUES: Final = 10
 # The levels of grouping, from the outermost to the innermost.
 _LEVELS: Final = (_ALL, OF_DISTRICT, headings.OFFICE, headings.ISSUE, "other", headings.PROGRAMME, headings.SET)
 _COUNT_LABEL: Final = re.compile(
@@ -45,23 +48,30 @@ class ProjectSheetOutline:
         self._group_starts = {"file": 0, _ALL: len(drafts)}  # the first project of each open group
         self._pending: list[tuple[str, Total, int]] = []  # totals above their rows: level, total, first project
         self._running_sums = {len(drafts): 0}  # the sum of the projects before each index
+        self._is_office_described = False
         self._seen_total_labels: set[str] = set()
-        self._context: dict[str, TitleValue] = {}
+        self._context: dict[str, Clues] = {}
+        self._stated_at: dict[str, int] = {}  # the number of projects above the last title of each field
         if sheet:
-            self._update_context(sheet, CellRef(sheet), SHEET_YEAR)
+            self._update_context(sheet, CellRef(sheet), SHEET_YEAR, SHEET_OFFICE)
             if (group := headings.parse_group_heading(sheet)) and group[0] == headings.ISSUE:
-                self._context[headings.ISSUE] = (group[1], CellRef(sheet))
+                self._context[headings.ISSUE] = (Clue(group[1], CellRef(sheet), sheet),)
 
-    def _update_context(self, text: str, source: CellRef, year_key: str = YEAR) -> None:
-        """Record the year, office and district that a title gives for the projects below it."""
-        detected = {year_key: year_in(text), headings.OFFICE: office_in(text), AREA: district_in(text, self._areas)}
-        current = {key: value for key, (value, _source) in self._context.items()}
-        changed = {
-            key: (str(value), source) for key, value in detected.items() if value and str(value) != current.get(key)
-        }
-        if changed:
-            self._context = self._context | changed
-            self._group_starts["title"] = len(self._drafts)
+    def _update_context(
+        self, text: str, source: CellRef, year_key: str = YEAR, office_key: str = headings.OFFICE
+    ) -> None:
+        """Record the year, office and district that a title gives for the projects below it.
+
+        A title replaces those above earlier projects. Titles without a project between them are all clues.
+        """
+        detected = {year_key: year_in(text), office_key: office_in(text), AREA: district_in(text, self._areas)}
+        count = len(self._drafts)
+        for key, value in detected.items():
+            clues = self._context.get(key, ())
+            if value and not (clues and clues[-1].value == str(value)):
+                adjacent = clues[-_MAX_CLUES:] if self._stated_at.get(key) == count else ()
+                self._context = self._context | {key: (*adjacent, Clue(str(value), source, text))}
+                self._stated_at[key] = self._group_starts["title"] = count
 
     def new_page(self) -> None:
         """Note that the header rows were repeated."""
@@ -80,10 +90,21 @@ class ProjectSheetOutline:
                 self._update_context(text, CellRef(position.sheet, position.row, column))
         for level, name in filter(None, (entry.group, *map(headings.parse_group_heading, texts.values()))):
             self._begin_group(level, _TRAILING_FIGURES.sub("", name.removesuffix(CONTINUED).strip()))
+            if level == headings.OFFICE:
+                self._note_office_heading(entry)
         total = self._read_total(entry)
         if total.money.has_amount or (total.statement and total.text not in self._seen_total_labels):
             self._seen_total_labels.add(total.text)
             self._add_pending_total(level, total)
+
+    def _note_office_heading(self, entry: ClassifiedRow) -> None:
+        """Treat the heading of an office like a title if it reads as a description, so that the user is asked."""
+        name = self._groups[headings.OFFICE]
+        column, text = max(entry.cells.texts.items(), key=lambda cell: name in cell[1])
+        self._is_office_described = describes_rows(text)
+        if self._is_office_described:
+            source = CellRef(entry.cells.at.sheet, entry.cells.at.row, column)
+            self._context = self._context | {headings.OFFICE: (Clue(name, source, text),)}
 
     def _add_pending_total(self, level: str, total: Total) -> None:
         """Record a total that precedes its rows, so that its range can be set when its group ends."""
@@ -160,7 +181,10 @@ class ProjectSheetOutline:
     def project(self, entry: ClassifiedRow, written_once: Sequence[str]) -> ProjectDraft:
         """Begin a project. `written_once` lists the group columns whose value also applies to the rows below."""
         self._groups |= {group: entry.texts[group] for group in written_once if group in entry.texts}
-        draft = ProjectDraft([entry], self._groups | entry.subtotal_groups, self._context)
+        groups = self._groups | entry.subtotal_groups
+        if self._is_office_described and headings.OFFICE not in (*written_once, *entry.subtotal_groups):
+            groups.pop(headings.OFFICE, None)
+        draft = ProjectDraft([entry], groups, self._context)
         previous = self._drafts[-1] if self._drafts else None
         texts = entry.texts
         previous_texts = previous.entries[0].texts if previous else {}

@@ -21,8 +21,9 @@ from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.values.amounts import declared_scale
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.budgets import RowMoney
-from workflows.plans.content.project_reader.context import office_in, year_in
+from workflows.plans.content.project_reader.context import year_in
 from workflows.plans.content.project_reader.layout import Layout
+from workflows.plans.content.project_reader.offices import office_in
 from workflows.plans.content.project_reader.stated_totals import parse_stated_figures
 
 CARRIED_FORWARD: Final = re.compile(r"(?:รวม|ยอด| )*ยก(?:ยอด)?(?:ไป|มา)(?:$|[ (]|จาก|หน้า)")

@@ -16,9 +16,10 @@ from typing import Final
 from workflows.core.money import SATANG_PER_BAHT, format_whole_baht
 from workflows.core.thai import tidy
 from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.figures import OF_PROVINCE, PLACE, ROW_NUMBER, RowCells, RowReader, unused_row
+from workflows.imports.readers.figures import OF_PROVINCE, PLACE, ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import horizontal_merges
@@ -28,7 +29,7 @@ from workflows.imports.readers.owners.selection import OwnedRow, OwnerSelection
 from workflows.imports.readers.pipeline.counts import check_running_numbers
 from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
 from workflows.imports.readers.tables import SheetTable, plain_heading
-from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, declared_scale, named_scale, read_money
+from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, named_scale, read_money
 from workflows.imports.readers.values.areas import AreaLookup
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.drafts import ProjectDraft
@@ -45,10 +46,10 @@ from workflows.plans.content.project_reader.row_kinds import (
     is_page_title,
     unit_declared_by,
 )
-from workflows.plans.content.project_reader.scope import assign_context, assign_years, title_year
+from workflows.plans.content.project_reader.scope import assign_context, assign_offices, assign_years, title_value
 from workflows.plans.content.project_reader.subtotals import mark_subtotals
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses, section_subjects
-from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, DeclaredUnit, decide_scales
+from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
 
 # a leading zero marks a code rather than an amount
 _CODE: Final = re.compile(r"0\d")
@@ -79,8 +80,8 @@ class ProjectSheetReader:
         self._findings = findings
         self._rows = RowReader(sheet, findings, interpreter)
         self._merged_spans = horizontal_merges(sheet)
-        scale = declared_scale(sheet.name or "")
-        self._currency_unit = DeclaredUnit(scale, CellRef(sheet.name)) if scale else None
+        self._sheet_unit = unit_clues([(sheet.name or "", CellRef(sheet.name))])
+        self._last_unit: Sequence[Clue] = ()
         self._owner_headings: dict[Layout, Mapping[int, OwnerName]] = {}
         self._title_texts: set[str] = set()
         self._titles: list[SheetRow] = []  # the title rows that are still to be read, from the bottom up
@@ -94,9 +95,12 @@ class ProjectSheetReader:
         self._classify_rows(parts)
         drafted = [(layout, self._build_drafts(entries, layout)) for layout, entries in parts]
         self._outline.close()
-        sections = section_subjects(
-            (title_year(draft), draft.at.row) for _layout, drafts in drafted for draft in drafts
-        )
+        sections = {
+            field: section_subjects(
+                (title_value(draft, field), draft.at.row) for _layout, drafts in drafted for draft in drafts
+            )
+            for field in (YEAR, headings.OFFICE)
+        }
         return [line for layout, drafts in drafted for line in self._complete(drafts, layout, sections)]
 
     def _find_titles(self, tables: Sequence[SheetTable]) -> None:
@@ -180,7 +184,7 @@ class ProjectSheetReader:
         row_groups = [
             (
                 (
-                    declared.scale if declared else None,
+                    frozenset(clue.value for clue in declared),
                     *(plain_heading(column.heading) for column in layout.money_columns),
                 ),
                 declared,
@@ -224,9 +228,10 @@ class ProjectSheetReader:
         return drafts
 
     def _complete(
-        self, drafts: Sequence[ProjectDraft], layout: Layout, sections: Mapping[Hashable, str]
+        self, drafts: Sequence[ProjectDraft], layout: Layout, sections: Mapping[str, Mapping[Hashable, str]]
     ) -> Iterator[ProjectLine]:
-        assign_years(drafts, layout, sections)
+        assign_years(drafts, layout, sections[YEAR])
+        assign_offices(drafts, layout, sections[headings.OFFICE], self._areas)
         assign_context(drafts, layout)
         foreign = self._of_other_owners(drafts, layout)
         layout.guesses.ask_about_cells({position.row for position in foreign})
@@ -264,28 +269,40 @@ class ProjectSheetReader:
 
     def _by_currency_unit(
         self, entries: Sequence[ClassifiedRow]
-    ) -> Iterator[tuple[DeclaredUnit | None, list[ClassifiedRow]]]:
-        """Yield the groups of rows that share a currency unit.
+    ) -> Iterator[tuple[Sequence[Clue], list[ClassifiedRow]]]:
+        """Yield the groups of rows that share a currency unit, each with the clues for it.
 
-        A unit in a title applies to the rows below it, and one in a note to the rows above.
+        A unit in a title applies to the rows below it, and one in a note to the rows above. The sheet's name is a clue
+        for the first group. A later table without any clue keeps the unit of the one before, unless its headings all
+        state their own.
         """
         body: list[ClassifiedRow] = []
+        clues, self._sheet_unit = self._sheet_unit, []
         for entry in entries:
             if entry.role is RowRole.DATA:
                 body.append(entry)
                 continue
-            declared = _declared_in(entry.cells)
-            if declared is None or (self._currency_unit and declared.scale == self._currency_unit.scale):
+            at = entry.cells.at
+            declared = unit_clues(
+                (text, CellRef(at.sheet, at.row, column)) for column, text in entry.cells.texts.items()
+            )
+            known = {clue.value for clue in clues}
+            if all(clue.value in known for clue in declared):
                 continue
-            is_title = entry.role is RowRole.HEADING and entry.cells.at.row < self._sheet.rows[-1].number
-            if body and is_title:
-                yield self._currency_unit, body
+            if body and entry.role is RowRole.HEADING and at.row < self._sheet.rows[-1].number:
+                yield self._with_last_unit(clues, entry.layout), body
                 body = []
-                self._currency_unit = declared
-            elif not body or self._currency_unit is None:  # A note does not replace the unit of the rows above it.
-                self._currency_unit = declared
+                clues = []
+            clues = [*clues, *declared]
         if body:
-            yield self._currency_unit, body
+            yield self._with_last_unit(clues, body[0].layout), body
+        else:
+            self._last_unit = clues or self._last_unit
+
+    def _with_last_unit(self, clues: Sequence[Clue], layout: Layout) -> Sequence[Clue]:
+        self._last_unit = clues or self._last_unit
+        are_stated = all(named_scale(column.heading) for column in layout.money_columns)
+        return clues if are_stated else self._last_unit
 
     def _collect(self, entries: Sequence[ClassifiedRow], layout: Layout) -> list[ProjectDraft]:
         """Give each row to its project, or to the outline."""
@@ -400,13 +417,6 @@ def _mark_owner_headings(entries: Sequence[ClassifiedRow], layout: Layout) -> Ma
         elif entry.is_wrapped:
             del found[row]
     return found
-
-
-def _declared_in(cells: RowCells) -> DeclaredUnit | None:
-    scales = ((declared_scale(text), column) for column, text in cells.texts.items())
-    return next(
-        (DeclaredUnit(scale, CellRef(cells.at.sheet, cells.at.row, column)) for scale, column in scales if scale), None
-    )
 
 
 def skip_summary(entries: Sequence[ClassifiedRow]) -> list[ReaderFinding]:

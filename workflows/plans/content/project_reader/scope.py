@@ -1,7 +1,7 @@
 """Completes the projects of a table with their year, office and area.
 
-A draft's `context` holds the values that titles and the sheet's name state. `guesses.decide` records a guess, and
-`guesses.ask` also makes it a question. Both return the user's choice instead, if there is one.
+A draft's `context` holds the clues in titles and the sheet's name. `guesses.weigh` makes a question of clues that
+conflict. Like `guesses.decide` and `guesses.ask`, it returns the user's choice instead, if there is one.
 """
 
 from __future__ import annotations
@@ -11,26 +11,31 @@ from collections.abc import Hashable, Mapping, Sequence
 
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.imports.readers.figures import YEAR
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
 from workflows.imports.readers.pipeline.validation import NONE
+from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
+from workflows.imports.readers.values.areas import AreaLookup
 from workflows.imports.readers.values.years import read_year_cell, split_years
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.context import year_in
-from workflows.plans.content.project_reader.drafts import ProjectDraft, TitleValue
+from workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
 from workflows.plans.content.project_reader.layout import Layout
+from workflows.plans.content.project_reader.offices import is_certain_name, office_clues
 
 # Keys of a draft's context.
 AREA = "area"
 SHEET_YEAR = "sheet year"
+SHEET_OFFICE = "sheet office"
 # The options for one amount that covers several years.
 UNDIVIDED = "undivided"
 EVENLY = "evenly"
 REPEATED = "repeated"
 
 
-def title_year(draft: ProjectDraft) -> str | None:
-    """Return the year of the nearest title above a project."""
-    return draft.context[YEAR][0] if YEAR in draft.context else None
+def title_value(draft: ProjectDraft, field: str) -> str | None:
+    """Return what the nearest title above a project gives for a field."""
+    return draft.context[field][-1].value if field in draft.context else None
 
 
 def assign_years(drafts: Sequence[ProjectDraft], layout: Layout, sections: Mapping[Hashable, str]) -> None:
@@ -43,20 +48,36 @@ def assign_years(drafts: Sequence[ProjectDraft], layout: Layout, sections: Mappi
     for draft in (draft for draft in undated if len(draft.years) == 1):
         draft.money.years[draft.years[0]] = draft.money.total
     _divide_among_years([draft for draft in undated if len(draft.years) > 1 and draft.money.total], layout)
-    by_title: defaultdict[TitleValue | None, list[ProjectDraft]] = defaultdict(list)
+    _check_year_column(drafts, layout)
+    by_title: defaultdict[Clues, list[ProjectDraft]] = defaultdict(list)
     scheduled = _year_in_headings(layout)
     for draft in (draft for draft in undated if not draft.years and (draft.money.total or not draft.money.years)):
-        stated = draft.context.get(YEAR) or draft.context.get(SHEET_YEAR) or scheduled
-        by_title[None if has_years and draft.money.years else stated].append(draft)
+        by_title[() if has_years and draft.money.years else (*_year_clues(draft), *scheduled)].append(draft)
     for stated, title_drafts in by_title.items():
-        section = sections[title_year(title_drafts[0])]
+        section = sections[title_value(title_drafts[0], YEAR)]
         if year := read_year_cell(_choose_year(stated, title_drafts, layout, section, has_years=has_years)[:4]):
             for draft in title_drafts:
                 draft.money.years[year] = draft.money.total
 
 
+def _year_clues(draft: ProjectDraft) -> Clues:
+    return *draft.context.get(SHEET_YEAR, ()), *reversed(draft.context.get(YEAR, ()))
+
+
+def _check_year_column(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
+    """Ask about the only money column if its year is none of those that the titles and the sheet's name give."""
+    if len(layout.money_columns) != 1 or (column := layout.money_columns[0]).is_chosen:
+        return
+    year = layout.year_by_money_column[column.at]
+    stated = {clue.value: clue for draft in drafts for clue in _year_clues(draft)}
+    if year and stated and str(year) not in stated:
+        clues = [Clue(str(year), layout.guesses.heading_of(column), column.heading), *stated.values()]
+        meanings = [Clue(f"{YEAR_FIELD_PREFIX}{clue.value}", clue.source, clue.text) for clue in clues]
+        layout.guesses.weigh(Aspect.COLUMN, meanings, subject=layout.guesses.table.subject(column.at))
+
+
 def _choose_year(
-    stated: TitleValue | None, drafts: Sequence[ProjectDraft], layout: Layout, section: str, *, has_years: bool
+    stated: Clues, drafts: Sequence[ProjectDraft], layout: Layout, section: str, *, has_years: bool
 ) -> str:
     """Return the year to use for projects without one, asking the user if it is in doubt.
 
@@ -65,13 +86,9 @@ def _choose_year(
     """
     guesses = layout.guesses
     first_with_money = next((draft for draft in drafts if draft.money.total), None)
-    if stated is not None:
-        sheet_year = drafts[0].context.get(SHEET_YEAR, stated)
-        if first_with_money and sheet_year[0] != stated[0]:
-            return guesses.ask(
-                "two_budget_years", Aspect.PERIOD, *sheet_year, subject=section, origin=ChoiceOrigin.FILE
-            )
-        return guesses.decide(Aspect.PERIOD, *stated, subject=section)
+    if stated:  # Without money, the year changes nothing that is worth a question.
+        clues = stated if first_with_money else stated[:1]
+        return guesses.weigh(Aspect.PERIOD, clues, "two_budget_years", subject=section)
     if first_with_money is None:
         return NONE
     source = _money_cell(first_with_money, layout)
@@ -80,7 +97,7 @@ def _choose_year(
     return guesses.ask("no_budget_year", Aspect.PERIOD, NONE, source, subject=section)
 
 
-def _year_in_headings(layout: Layout) -> TitleValue | None:
+def _year_in_headings(layout: Layout) -> Clues:
     """Return the fiscal year that the column headings name, with its cell.
 
     The months of an action plan run from October to September, so the later year is the fiscal year.
@@ -93,8 +110,9 @@ def _year_in_headings(layout: Layout) -> TitleValue | None:
     columns = layout.money.schedule or (captions if len(captions) == 1 and not has_year_columns else ())
     years = {year: column for column in columns for year in split_years(column.heading)[0]}
     if not years or max(years) - min(years) > 1:
-        return None
-    return str(max(years)), guesses.heading_of(years[max(years)])
+        return ()
+    column = years[max(years)]
+    return (Clue(str(max(years)), guesses.heading_of(column), column.heading),)
 
 
 def _divide_among_years(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
@@ -121,18 +139,50 @@ def _money_cell(draft: ProjectDraft, layout: Layout) -> CellRef:
 
 
 def assign_context(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
-    """Apply the office, issue and district that only a title or the sheet's name states."""
-    for field in (headings.OFFICE, headings.ISSUE, AREA):
-        by_title: defaultdict[TitleValue | None, list[ProjectDraft]] = defaultdict(list)
-        for draft in (draft for draft in drafts if field not in draft.texts and field not in layout.columns):
-            by_title[draft.context.get(field)].append(draft)
+    """Apply the issue and district that only a title or the sheet's name states."""
+    for field in (headings.ISSUE, AREA):
         aspect, subject = (Aspect.AREA, "") if field == AREA else (Aspect.CONTEXT, field)
-        for stated, title_drafts in by_title.items():
-            if stated is None and not layout.guesses.is_chosen_by_user(aspect, subject):
+        for stated, title_drafts in _by_clues(drafts, layout, field).items():
+            if not stated and not layout.guesses.is_chosen_by_user(aspect, subject):
                 continue
-            value = layout.guesses.decide(aspect, *(stated or (NONE, None)), subject=subject)
+            proposal, source = (stated[-1].value, stated[-1].source) if stated else (NONE, None)
+            value = layout.guesses.decide(aspect, proposal, source, subject=subject)
             for draft in title_drafts:
                 if field == AREA:
                     draft.district = value if value.isdecimal() else None
                 elif value != NONE:
                     draft.texts[field] = value
+
+
+def assign_offices(
+    drafts: Sequence[ProjectDraft], layout: Layout, sections: Mapping[Hashable, str], areas: AreaLookup
+) -> None:
+    """Apply the office that only titles or the sheet's name state, and ask unless it is certain.
+
+    `sections` maps each title's office to its part of the sheet. A choice for the whole sheet covers all parts. The
+    sheet's name cannot contradict the titles if they give several offices.
+    """
+    guesses = layout.guesses
+    is_chosen = guesses.is_chosen_by_user(Aspect.CONTEXT, headings.OFFICE)
+    for titles, title_drafts in _by_clues(drafts, layout, headings.OFFICE).items():
+        first = title_drafts[0]
+        section = sections[title_value(first, headings.OFFICE)]
+        subject = f"{headings.OFFICE}/{section}" if section and not is_chosen else headings.OFFICE
+        stated = titles if titles and section else (*first.context.get(SHEET_OFFICE, ()), *titles)
+        if not stated:
+            office = guesses.decide(Aspect.CONTEXT, NONE, None, subject=subject) if is_chosen else NONE
+        elif len(clues := office_clues(stated)) > 1 or is_certain_name(clues[0].text, areas):
+            reason = "title_describes_rows" if clues[0].value == NONE else CLUES_DIFFER
+            office = guesses.weigh(Aspect.CONTEXT, clues, reason, subject=subject)
+        else:
+            office = guesses.ask_text("title_office", clues[0].value, clues[0].source, subject=subject)
+        for draft in title_drafts if office != NONE else ():
+            draft.texts[headings.OFFICE] = office
+
+
+def _by_clues(drafts: Sequence[ProjectDraft], layout: Layout, field: str) -> Mapping[Clues, Sequence[ProjectDraft]]:
+    """Group the projects that lack a field by the titles that give it. A column for the field leaves none."""
+    groups: defaultdict[Clues, list[ProjectDraft]] = defaultdict(list)
+    for draft in (draft for draft in drafts if field not in draft.texts and field not in layout.columns):
+        groups[draft.context.get(field, ())].append(draft)
+    return groups

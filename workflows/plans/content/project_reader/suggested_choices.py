@@ -12,6 +12,7 @@ from itertools import islice
 from typing import Final
 
 from workflows.core.thai import tidy
+from workflows.imports.readers.context import NO_CONTEXT
 from workflows.imports.readers.figures import RowCells
 from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.choices import (
@@ -23,6 +24,7 @@ from workflows.imports.readers.interpretation.choices import (
     choice_key,
     get_chosen_value,
 )
+from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import InterpretationQuestion, RowRole
 from workflows.imports.readers.pipeline.layouts import refine_columns
@@ -197,6 +199,36 @@ class TableGuesses:
         )
         self._is_currency_unit_undecided |= aspect is Aspect.MONEY_UNIT and not self.is_chosen_by_user(aspect, subject)
         return _usable_value(self._interpreter.ask(proposal, reason, **facts), value)
+
+    def ask_text(self, reason: str, value: str, source: CellRef, *, subject: str) -> str:
+        """Ask whether a text applies to all rows. The user can also answer with none, or type another text."""
+        proposal = InterpretationChoice(
+            aspect=Aspect.CONTEXT,
+            value=value,
+            sheet=self._sheet,
+            subject=subject,
+            source=source,
+            options=(value, NO_CONTEXT),
+            origin=ChoiceOrigin.ASSUMED,
+        )
+        return self._interpreter.ask(proposal, reason).value
+
+    def weigh(
+        self,
+        aspect: Aspect,
+        clues: Sequence[Clue],
+        reason: str = CLUES_DIFFER,
+        *,
+        subject: str = "",
+        options: Collection[str] = (),
+    ) -> str:
+        """Propose the value of the first clue, ask if another contradicts it, and return the value to use."""
+        proposal = InterpretationChoice(
+            aspect=aspect, value=clues[0].value, sheet=self._sheet, subject=subject, options=tuple(options)
+        )
+        choice = self._interpreter.weigh(proposal, clues, reason)
+        self._is_currency_unit_undecided |= aspect is Aspect.MONEY_UNIT and choice.origin is ChoiceOrigin.ASSUMED
+        return _usable_value(choice, proposal.value) if options else choice.value
 
 
 def section_subjects(starts: Iterable[tuple[Hashable, int]]) -> dict[Hashable, str]:

@@ -4,26 +4,28 @@
 if there is one. A `section` or `subject` names the part of the sheet to which the choice applies.
 
 The unit comes from the cell, its heading, or a declaration in a title, note or sheet name. An amount that a text
-merely mentions is no declaration. Implausible amounts, such as a median below 1,000 baht, are a question.
+merely mentions is no declaration. Conflicting units are a question, and so are implausible amounts, such as a median
+below 1,000 baht.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from itertools import islice
 from statistics import median_high
-from typing import Final, NamedTuple
+from typing import Final
 
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.numbers import format_trimmed
 from workflows.imports.readers.figures import RowCells
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
+from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import CheckKind, InterpretationOutcome
 from workflows.imports.readers.sheets import column_to_letters
 from workflows.imports.readers.tables import SheetColumn
-from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, named_scale, read_number
+from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, declared_scale, named_scale, read_number
 from workflows.imports.readers.values.scales import MONEY_UNITS, in_unit
 from workflows.plans.content.project_reader.suggested_choices import SAMPLE_SIZE, TableGuesses
 from workflows.plans.content.project_reader.totals import Total
@@ -34,34 +36,37 @@ _UNUSUAL_BAHT: Final = 200_000_000  # for the median project
 _MIN_UNDECLARED_BAHT: Final = 10_000  # Smaller figures are as likely to be thousands.
 
 
-class DeclaredUnit(NamedTuple):
-    """A currency unit that the file states."""
-
-    scale: int  #: The unit in baht, such as 1,000 for thousands.
-    source: CellRef
+def unit_clues(texts: Iterable[tuple[str, CellRef]]) -> list[Clue]:
+    """Return the units of money that some titles, notes or names of sheets declare."""
+    return [Clue(_unit_name(scale), source, text) for text, source in texts if (scale := declared_scale(text))]
 
 
 def decide_scales(
     columns: Sequence[SheetColumn],
     rows: Sequence[RowCells],
-    declared: DeclaredUnit | None,
+    declared: Sequence[Clue],
     section: str,
     guesses: TableGuesses,
 ) -> dict[int, int]:
-    """Return each column's unit in baht. A heading takes precedence over a title or note."""
-    heading_units = {
-        column.at: DeclaredUnit(scale, guesses.heading_of(column))
+    """Return each column's unit in baht. `declared` holds the clues from titles, notes and the sheet's name.
+
+    A heading can make an exception from the declared unit. If all headings do, they contradict the declaration.
+    """
+    headed = {
+        column.at: Clue(_unit_name(scale), guesses.heading_of(column), column.heading)
         for column in columns
         if (scale := _heading_scale(column))
     }
-    common = next(iter(heading_units.values()), None)
-    common = declared if declared and len(heading_units) < len(columns) else common
-    differing = {index: unit for index, unit in heading_units.items() if common and unit.scale != common.scale}
+    if declared and (len(headed) < len(columns) or declared[0].value in {clue.value for clue in headed.values()}):
+        common = [*(clue for clue in headed.values() if clue.value == declared[0].value), *declared]
+    else:
+        common = [*islice(headed.values(), 1), *declared]
+    differing = {index: clue for index, clue in headed.items() if clue.value != common[0].value}
     shared = [column.at for column in columns if column.at not in differing]
     scales = dict.fromkeys(shared, _decide_scale(shared, rows, common, section, guesses)) if shared else {}
     return scales | {
-        index: _decide_scale([index], rows, unit, column_to_letters(index) + section, guesses)
-        for index, unit in differing.items()
+        index: _decide_scale([index], rows, [clue], column_to_letters(index) + section, guesses)
+        for index, clue in differing.items()
     }
 
 
@@ -78,26 +83,32 @@ def confirm_units(totals: Sequence[Total], interpreter: Interpreter) -> None:
             interpreter.decide(replace(choice, origin=ChoiceOrigin.CHECKED, source=proofs[choice.sheet]))
 
 
+def _unit_name(scale: int) -> str:
+    return next((name for name, baht in MONEY_UNITS.items() if baht == scale), str(scale))
+
+
 def _heading_scale(column: SheetColumn) -> int | None:
     return next(filter(None, map(named_scale, [*reversed(column.levels), column.heading])), None)
 
 
 def _decide_scale(
-    columns: Sequence[int], rows: Sequence[RowCells], declared: DeclaredUnit | None, subject: str, guesses: TableGuesses
+    columns: Sequence[int], rows: Sequence[RowCells], declared: Sequence[Clue], subject: str, guesses: TableGuesses
 ) -> int:
-    """Return the unit of some columns in baht, asking the user if it makes the median amount implausible.
+    """Return the unit of some columns in baht, asking if its clues conflict or the median amount is implausible.
 
     Amounts that state their own unit are not used as evidence.
     """
-    scale, source = declared or (1, None)
+    options = {**MONEY_UNITS, **{clue.value: int(clue.value) for clue in declared if clue.value not in MONEY_UNITS}}
+    if len({clue.value for clue in declared}) > 1:
+        return options[guesses.weigh(Aspect.MONEY_UNIT, declared, subject=subject, options=options)]
+    name, source = (declared[0].value, declared[0].source) if declared else ("baht", None)
+    scale = options[name]
     cells = [
         (CellRef(row.at.sheet, row.at.row, column), row.values[column])
         for column in columns
         for row in islice((candidate for candidate in rows if column in candidate.values), SAMPLE_SIZE)
     ]
     numbers = [(number, cell) for cell, value in cells if (number := read_number(in_unit(value, scale))) and number > 0]
-    options = MONEY_UNITS if scale in MONEY_UNITS.values() else {**MONEY_UNITS, str(scale): scale}
-    name = next(name for name, baht in options.items() if baht == scale)
     if not numbers:
         source = source or next((cell for cell, _value in cells), None)
         return options[guesses.decide(Aspect.MONEY_UNIT, name, source, subject=subject, options=options)]

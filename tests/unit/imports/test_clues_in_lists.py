@@ -1,0 +1,116 @@
+"""The office, year and unit of money of a list are asked for if its clues conflict, and only then."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.imports.list_files import workbook
+from workflows.budget.readers.budget.reader import read_budget
+from workflows.budget.readers.progress.reader import read_progress
+from workflows.plans.content.project_reader import read_projects
+
+ROWS = (("โครงการซ่อมฝาย", 120_000), ("โครงการขุดสระ", 85_000))
+HEAD = ("ชื่อโครงการ", "งบประมาณ 2571 (บาท)")
+FIGURE = {read_projects: "งบประมาณ", read_budget: "งบประมาณ", read_progress: "เบิกจ่าย"}
+YEAR = ("ประจำปีงบประมาณ พ.ศ. 2571",)
+
+
+def read(reader, *rows, sheet="Sheet1", answer=None):
+    """Read a sheet. With `answer`, read it again with that answer to its only question."""
+    content = workbook(*rows, sheet=sheet)
+    reading = reader(content, province="TH-52")
+    if answer is None:
+        return reading
+    (question,) = reading.interpretation.questions
+    assert answer in question.choice.options
+    reading = reader(content, province="TH-52", choices={question.choice.key: answer})
+    assert not reading.interpretation.questions
+    return reading
+
+
+def asked(reading):
+    return [question.reason for question in reading.interpretation.questions]
+
+
+def years(reading):
+    line = reading.lines[0]
+    return [*line.money] if hasattr(line, "money") else [getattr(line, "fiscal_year", None) or line.year]
+
+
+@pytest.mark.parametrize(
+    "title",
+    ["สำนักงานที่ดินจังหวัดลำปาง", "แขวงทางหลวงลำปางที่ 1", "สำนักงานการท่องเที่ยวและกีฬาจังหวัดลำปาง", "โรงพยาบาลลำปาง", "กองช่าง"],
+)
+def test_the_name_of_an_office_is_used_without_a_question(title) -> None:
+    reading = read(read_projects, (title,), HEAD, *ROWS)
+
+    assert (reading.lines[0].unit, asked(reading)) == (title, [])
+
+
+@pytest.mark.parametrize("title", ["สมาคมที่ผ่านการคัดเลือก", "โรงเรียนในสังกัด", "เทศบาลทุกแห่ง", "มูลนิธิซึ่งรับเงินอุดหนุน"])
+def test_a_description_of_the_rows_is_not_their_office(title) -> None:
+    reading = read(read_projects, (title,), HEAD, *ROWS)
+
+    assert (reading.lines[0].unit, asked(reading)) == (None, ["title_describes_rows"])
+    assert read(read_projects, (title,), HEAD, *ROWS, answer=title).lines[0].unit == title
+
+
+def test_a_title_that_may_be_a_common_noun_is_confirmed() -> None:
+    assert read(read_projects, ("โรงเรียนขนาดเล็ก",), HEAD, *ROWS, answer="none").lines[0].unit is None
+
+
+def test_an_answer_about_one_block_leaves_the_others_their_offices() -> None:
+    rows = [("กองช่าง",), ("ที่", *HEAD), (1, *ROWS[0]), (), ("สมาคมที่ผ่านการคัดเลือก",), ("ที่", *HEAD), (1, *ROWS[1])]
+
+    assert [line.unit for line in read(read_projects, *rows, answer="none").lines] == ["กองช่าง", None]
+
+
+def test_only_offices_of_the_same_kind_contradict_each_other() -> None:
+    assert not asked(read(read_projects, ("เทศบาลตำบลห้วยใส",), HEAD, *ROWS, sheet="กองคลัง"))
+    assert read(read_projects, ("กองช่าง",), HEAD, *ROWS, sheet="กองคลัง", answer="กองคลัง").lines[0].unit == "กองคลัง"
+
+
+@pytest.mark.parametrize("reader", FIGURE)
+@pytest.mark.parametrize("place", ["heading", "title", "note"])
+def test_two_units_of_money_are_one_question_that_quotes_both(reader, place) -> None:
+    rows = [
+        YEAR,
+        ("หน่วย : พันบาท",),
+        *[("หน่วย : บาท",)] * (place == "title"),
+        ("ชื่อโครงการ", FIGURE[reader] + " (บาท)" * (place == "heading")),
+        *ROWS,
+        *[("หมายเหตุ หน่วย : บาท",)] * (place == "note"),
+    ]
+
+    (question,) = read(reader, *rows).interpretation.questions
+
+    assert "A2 “หน่วย : พันบาท”" in question.facts["clues"]
+    line = read(reader, *rows, answer="baht").lines[0]
+    assert next(getattr(line, name) for name in ("satang", "amount", "paid") if hasattr(line, name)) == 12_000_000
+
+
+@pytest.mark.parametrize("reader", FIGURE)
+@pytest.mark.parametrize("answer", [2027, 2028])
+def test_two_titles_with_different_years_are_a_question(reader, answer) -> None:
+    rows = [YEAR, ("ปีงบประมาณ 2570",), ("ชื่อโครงการ", f"{FIGURE[reader]} (บาท)"), *ROWS]
+
+    assert years(read(reader, *rows, answer=str(answer))) == [answer]
+
+
+@pytest.mark.parametrize(("reader", "answer"), [(read_projects, "year:2027"), (read_budget, "2027")])
+def test_a_title_can_overrule_the_year_of_the_only_money_column(reader, answer) -> None:
+    assert years(read(reader, ("ปีงบประมาณ 2570",), HEAD, *ROWS, answer=answer)) == [2027]
+
+
+@pytest.mark.parametrize("reader", [read_budget, read_progress])
+def test_a_title_can_overrule_the_year_of_all_rows(reader) -> None:
+    rows = [YEAR, ("ชื่อโครงการ", f"{FIGURE[reader]} (บาท)", "ปีงบประมาณ"), *((*row, 2570) for row in ROWS)]
+
+    assert years(read(reader, *rows, answer="2028")) == [2028]
+
+
+@pytest.mark.parametrize("reader", FIGURE)
+def test_the_period_of_a_plan_does_not_contradict_its_year(reader) -> None:
+    reading = read(reader, ("แผนพัฒนา ปีงบประมาณ 2569-2573",), YEAR, ("ชื่อโครงการ", f"{FIGURE[reader]} (บาท)"), *ROWS)
+
+    assert (years(reading), asked(reading)) == ([2028], [])

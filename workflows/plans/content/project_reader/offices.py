@@ -1,0 +1,69 @@
+"""Recognises the office that a title, a heading or a sheet's name gives for projects, and collects its clues.
+
+A text that begins like an office's name may only describe the rows, as "organisations that received grants" does.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import Final
+
+from workflows.imports.readers.interpretation.clues import Clue
+from workflows.imports.readers.pipeline.validation import NONE
+from workflows.imports.readers.values.areas import AreaLookup, thai_area_name
+from workflows.imports.readers.values.office_headings import is_office
+from workflows.organization.structure.abbreviations import expand_abbreviations
+
+_OFFICE_LABEL: Final = re.compile(r"(?:ชื่อ)?(?:หน่วย(?:ดำเนิน)?งาน|ส่วนราชการ)(?:ที่|รับผิดชอบ|ขอ|เสนอ|หลัก)*(?: ?: ?| )")
+# Words such as "district" and "committee", which begin a title that does not name the responsible office.
+_NO_OFFICE: Final = re.compile(r"อำเภอ|อ\.|จังหวัด|กลุ่ม(?!งาน)|ส่วน|หน่วย|งาน|คณะกรรมการ|กองทุน")
+_AFTER_OFFICE: Final = re.compile(r" (?:อำเภอ|อ\.|จังหวัด|จ\.|ประจำปี|ปีงบ|โทร).*")
+# A relative clause or a word such as "all". ที่ is no pronoun in an ordinal number or in a noun such as ที่ดิน (land).
+_DESCRIPTION: Final = re.compile(
+    r"(?<!พื้น)(?<!สถาน)(?<!หน้า)(?<!ท้อง)(?<!แผน)(?<!เคลื่อน)ที่(?!ดิน|ทำการ|ว่าการ|ปรึกษา|ยว| ?\d|$)"
+    r"|ซึ่ง|ทั้งหมด|ทุก(?!ข์)|ต่าง ?ๆ|ในสังกัด|(?:จำแนก|แยก)ตาม"
+)
+# The kinds of office that a title does not use as common nouns, unlike "school" or "association".
+_KIND_OF_OFFICE: Final = re.compile(
+    r"สำนักงาน|สำนัก|ที่ทำการ|ที่ว่าการ|กอง|กรม|กระทรวง|เทศบาล|องค์การบริหาร|แขวง|ฝ่าย|กลุ่มงาน|ตำรวจ|การไฟฟ้า|การประปา"
+)
+_PLACE: Final = re.compile(r"(?:จังหวัด|อำเภอ|ตำบล|บ้าน|วัด|[จอต]\.)[ก-๙]")
+
+
+def office_in(title: str) -> str | None:
+    """Return the office that a title consists of, or names after a label."""
+    if label := _OFFICE_LABEL.match(title):
+        return _AFTER_OFFICE.sub("", title[label.end() :]).strip(" .…") or None
+    return _AFTER_OFFICE.sub("", title) if is_office(title) and not _NO_OFFICE.match(title) else None
+
+
+def describes_rows(title: str) -> bool:
+    """Return whether a text without the label "office" reads as a description rather than a name."""
+    return not _OFFICE_LABEL.match(title) and _DESCRIPTION.search(_AFTER_OFFICE.sub("", title)) is not None
+
+
+def is_certain_name(title: str, areas: AreaLookup) -> bool:
+    """Return whether a label, the kind of office or a place shows that a text names one office."""
+    text = expand_abbreviations(title)
+    if _OFFICE_LABEL.match(title) or _KIND_OF_OFFICE.match(text) or _PLACE.search(text):
+        return True
+    return any(thai_area_name(code).removeprefix("จ.") in text for code in areas.province_codes)
+
+
+def office_clues(stated: Sequence[Clue]) -> list[Clue]:
+    """Return the clues for the office of some projects, beginning with the proposal. `stated` ends with the nearest.
+
+    A description speaks for no office, and is ignored beside a real name. Offices of different kinds do not conflict,
+    because one can be a part of the other. Neither do a name and its short form.
+    """
+    names = [clue for clue in reversed(stated) if not describes_rows(clue.text)]
+    if not names:
+        return [Clue(NONE, stated[-1].source, stated[-1].text), stated[-1]]
+    return [names[0], *(clue for clue in names[1:] if _are_rivals(names[0].value, clue.value))]
+
+
+def _are_rivals(first: str, second: str) -> bool:
+    names = ["".join(expand_abbreviations(name).split()).rstrip("ฯ") for name in (first, second)]
+    kinds = {kind[0] if (kind := _KIND_OF_OFFICE.match(name)) else None for name in names}
+    return len(kinds) == 1 and None not in kinds and names[0] not in names[1] and names[1] not in names[0]
