@@ -114,3 +114,22 @@ def test_the_period_of_a_plan_does_not_contradict_its_year(reader) -> None:
     reading = read(reader, ("แผนพัฒนา ปีงบประมาณ 2569-2573",), YEAR, ("ชื่อโครงการ", f"{FIGURE[reader]} (บาท)"), *ROWS)
 
     assert (years(reading), asked(reading)) == ([2028], [])
+
+
+@pytest.mark.parametrize(
+    ("reader", "headings", "field"),
+    [
+        (read_projects, ("แผนงาน", *HEAD), "programme"),
+        (read_budget, ("โครงการ", "รายการ", HEAD[1]), "project"),
+        (read_progress, ("ชื่อโครงการ", "กิจกรรม", "เบิกจ่าย (บาท)"), "name"),
+    ],
+)
+def test_a_name_from_the_row_above_is_a_choice(reader, headings, field) -> None:
+    content = workbook(YEAR, headings, ("ชลประทาน", "ซ่อมฝาย", 120_000), (None, "ขุดสระ", 85_000))
+
+    reading = reader(content, province="TH-52")
+
+    (choice,) = (choice for choice in reading.interpretation.choices if choice.aspect == "empty_cells")
+    assert (choice.source.address, getattr(reading.lines[1], field), asked(reading)) == ("A4", "ชลประทาน", [])
+    corrected = reader(content, province="TH-52", choices={choice.key: "empty"})
+    assert getattr(corrected.lines[1], field) != "ชลประทาน"

@@ -1,5 +1,7 @@
 """A known list, written in any layout, is read as that list, or the reader asks and the answer gives the list."""
 
+from dataclasses import replace
+
 import pytest
 
 from tests.support.imports import list_layouts as known
@@ -128,6 +130,26 @@ def test_a_contradiction_gives_the_right_statistics_or_one_question(planted, ans
             figure.period.year for line in found.lines for figure in line.figures.values() if figure.is_estimate
         }
         assert estimates == ({known.YEARS[-1]} if "mark" in planted else set()), layout
+
+
+@pytest.mark.parametrize("kind", ["projects", "budget", "progress"])
+def test_a_sheet_name_with_another_unit_gives_the_right_list_or_a_question(kind):
+    write, read, fields, expected = KINDS[kind]
+    for seed in (None, *range(100 if IN_FULL else 12)):
+        layout = known.Layout(seed)
+        opened = open_file(write(layout))
+        if layout.get("unit stated in") == "nowhere" or len(opened.sheets) > 1:
+            continue
+        unit = layout.get("unit", "baht")
+        name = "หน่วย บาท" if unit == "million" else "หน่วย ล้านบาท"
+        opened = replace(opened, sheets=[replace(opened.sheets[0], name=name)])
+
+        found = read(opened, province="TH-52")
+
+        if questions := found.interpretation.questions:
+            assert name in questions[0].facts["clues"], layout
+            found = read(opened, province="TH-52", choices={"money_unit": unit})
+        assert [fields(line) for line in found.lines] == expected, layout
 
 
 @pytest.mark.parametrize(

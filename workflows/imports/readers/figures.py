@@ -19,7 +19,7 @@ from workflows.imports.readers.cells.ditto import Dittos, has_dittos, is_ditto
 from workflows.imports.readers.errors import no_table
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
-from workflows.imports.readers.interpretation.choices import CellRef
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import filled_down
@@ -27,6 +27,7 @@ from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
 from workflows.imports.readers.personal_numbers import find_personal_number, without_number
 from workflows.imports.readers.pipeline.driver import RecordT
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
+from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 from workflows.imports.readers.sheets import (
     FORMULA_ERRORS,
     OpenedFile,
@@ -327,6 +328,7 @@ class RowReader:
         self._dittos = Dittos() if has_dittos(sheet) else None
         self._table: SheetTable | None = None
         self._repeating_columns: dict[int, bool] = {}
+        self._repeats_above: dict[int, bool] = {}
         self.notes: list[str] = []
         self.note_cells: list[CellRef] = []
         """The first cell of each of the `notes`."""
@@ -438,6 +440,21 @@ class RowReader:
             repeats = any(any(cell) and cell == below for cell, below in pairwise(cells))
             self._repeating_columns[column] = is_regular and repeats
         return not (table.is_literal or self._repeating_columns[column])
+
+    def repeats_above(self, at: RowLocation, column: int) -> bool:
+        """Return whether a column's empty cells repeat the text above them, and show the first one as a choice."""
+        if column not in self._repeats_above:
+            proposal = InterpretationChoice(
+                aspect=Aspect.EMPTY_CELLS,
+                subject=column_to_letters(column),
+                sheet=at.sheet,
+                value="above",
+                origin=ChoiceOrigin.ASSUMED,
+                source=CellRef(at.sheet, at.row, column),
+                options=ALLOWED_VALUES[Aspect.EMPTY_CELLS],
+            )
+            self._repeats_above[column] = self._interpreter.decide(proposal).value == proposal.value
+        return self._repeats_above[column]
 
     def is_merged(self, cells: RowCells, column: int) -> bool:
         """Return whether a cell is merged with the cell above it."""

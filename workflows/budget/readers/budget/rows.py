@@ -74,7 +74,7 @@ class TableRows:
         self._overruled_year: int | None = None  # The table's own year, if the user chose the title's instead.
         self.year = self._decide_year(money, target_year)
         self.money = self._decide_money(money)
-        notes = [*titles_of(table), *((text, CellRef(table.sheet.name)) for text in self._rows.notes)]
+        notes = [*titles_of(table), *zip(self._rows.notes, self._rows.note_cells, strict=True)]
         self._scales = decide_scales(self.money, self._cells, unit_clues(notes), table.key_suffix, self.guesses)
         self.scale = max(self._scales.values(), default=1)
         self.unit_column = self._find_unit_column()
@@ -102,7 +102,8 @@ class TableRows:
         entries: list[OutlineEntry] = []
         whole_costs: list[OutlineEntry] = []
         unit = project = ""
-        fills_project = all(map(self._rows.may_fill_down, self._columns[budget_headings.PROJECT]))
+        project_columns = self._columns[budget_headings.PROJECT]
+        fills_project = all(map(self._rows.may_fill_down, project_columns))
         for cells in self._cells if self.money else ():
             entry = self._read_entry(cells)
             name = "" if entry.role or cells.is_record else folded(entry.text[:60])
@@ -116,7 +117,9 @@ class TableRows:
                     entries[-1].amounts = entry.amounts
             else:
                 if entry.role is not RowRole.TOTAL:  # A sheet often names the unit and project only once.
-                    project = entry.project or (project if fills_project and entry.unit in ("", unit) else "")
+                    is_carried = bool(project) and fills_project and not entry.project and entry.unit in ("", unit)
+                    if not (is_carried and self._rows.repeats_above(cells.at, project_columns[-1])):
+                        project = entry.project
                     unit = entry.unit or unit
                 entry.unit = entry.unit or unit
                 entry.project = project

@@ -29,10 +29,10 @@ from workflows.budget.readers.progress.headings import (
 from workflows.budget.readers.progress.periods import in_time_order
 from workflows.budget.readers.progress.records import sum_known_amounts
 from workflows.core.money import SATANG_PER_BAHT
-from workflows.imports.readers.context import titles_of
+from workflows.imports.readers.context import Title, titles_of
 from workflows.imports.readers.figures import RowCells
 from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from workflows.imports.readers.interpretation.choices import Aspect
 from workflows.imports.readers.personal_numbers import find_personal_number
 from workflows.imports.readers.tables import SheetColumn, plain_heading
 from workflows.imports.readers.values.amounts import (
@@ -72,7 +72,7 @@ class Figures:
     """Decides which columns count, their unit, and whether commitments include payments."""
 
     def __init__(
-        self, guesses: TableGuesses, rows: Sequence[RowCells], notes: Sequence[str], findings: list[ReaderFinding]
+        self, guesses: TableGuesses, rows: Sequence[RowCells], notes: Sequence[Title], findings: list[ReaderFinding]
     ) -> None:
         self._guesses = guesses
         self._findings = findings
@@ -89,9 +89,8 @@ class Figures:
         if has_own_part or any(re.search(_TOTAL, column.heading) for column in self.columns[PAID]):
             self.columns[ON_BEHALF] = []
         self._check_payments()
-        titles = [*titles_of(table), *((text, CellRef(table.sheet.name)) for text in notes)]
         money = [column for name in MONEY for column in self.columns[name]]
-        self.scales = decide_scales(money, rows, unit_clues(titles), table.key_suffix, guesses)
+        self.scales = decide_scales(money, rows, unit_clues([*titles_of(table), *notes]), table.key_suffix, guesses)
         self.includes_paid = not self.columns[ORDERS] and self._includes_paid(rows)
         self._check_orders()
         self._check_shares()

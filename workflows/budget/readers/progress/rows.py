@@ -9,7 +9,7 @@ from __future__ import annotations
 import datetime as dt
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import pairwise
 from typing import Final
@@ -32,7 +32,7 @@ from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
 from workflows.core.typed_values.dates import PartialDate, month_number
 from workflows.imports.readers.budget_names import category_of
-from workflows.imports.readers.context import NO_CONTEXT
+from workflows.imports.readers.context import NO_CONTEXT, Title
 from workflows.imports.readers.figures import (
     OF_DISTRICT,
     OF_PROVINCE,
@@ -116,7 +116,8 @@ class TableRows:
             cells = [split_rows.with_satang(row, satang_columns) for row in cells]
         self._obstacle_columns = {column.at for column in table.columns if headings.OBSTACLES.search(column.heading)}
         self._cells = [self._guesses.corrected(row, self._numeric_columns) for row in self._join_split_rows(cells)]
-        self._figures = Figures(self._guesses, self._cells, self._rows.notes, findings)
+        notes = list(map(Title, self._rows.notes, self._rows.note_cells))
+        self._figures = Figures(self._guesses, self._cells, notes, findings)
         self._month_first = month_first_columns(
             table, [*self._columns["expected_end"], *self._columns["month"]], interpreter
         )
@@ -417,7 +418,7 @@ class TableRows:
         if not self._text(cells, "name") and not self._text(cells, "activity"):
             name = ""
         elif project is entry and self._columns["name"] and self._text(cells, "activity"):
-            name = self._text(cells, "name") or inherited.get("name") or name
+            name = self._text(cells, "name") or self._name_from_above(cells, inherited) or name
             activity = entry.text
         inherited["name"] = name
         row_marks = self._optional_values_by_row[cells.at.row]
@@ -462,6 +463,10 @@ class TableRows:
             result="Y2" if is_standby else row_marks["result"] or project_marks["result"],
             dashes=figures.dashes(cells),
         )
+
+    def _name_from_above(self, cells: RowCells, inherited: Mapping[str, str]) -> str:
+        name = inherited.get("name", "")
+        return name if name and self._rows.repeats_above(cells.at, self._columns["name"][0]) else ""
 
     def _notes(self, cells: RowCells) -> tuple[str, str, str | None] | None:
         """Return all of a row's notes, its remarks and its obstacles, unless it has none of them."""

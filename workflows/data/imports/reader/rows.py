@@ -68,11 +68,10 @@ from workflows.data.imports.reader.series import (
 from workflows.data.imports.reader.statuses import ESTIMATE, FINAL, Remark, ValueStatuses, mark_in_status_cell
 from workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
+from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.non_data_rows import TOTAL, is_note
-from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 from workflows.imports.readers.sheets import Sheet, column_to_letters
 from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.amounts import is_blank_cell, read_number
@@ -92,10 +91,8 @@ _CONJUNCTIONS: Final = ("และ", "หรือ", "and ", "or ")
 class LabelTracker:
     """Remembers the last label of each column."""
 
-    def __init__(self, rows: RowReader, interpreter: Interpreter) -> None:
+    def __init__(self, rows: RowReader) -> None:
         self._rows = rows
-        self._interpreter = interpreter
-        self._repeats: dict[int, bool] = {}
         self._last: dict[int, str] = {}
 
     def begin_group(self, position: int, text: str, layout: Layout) -> None:
@@ -128,7 +125,7 @@ class LabelTracker:
                     continues = True
                 is_required = field in (MEASURE, YEAR) and not (has_typed_label and position in layout.sublabel_columns)
                 text = self._last.get(position) if continues or is_required else None
-                text = text if text and self._repeats_label(cells.at, position) else None
+                text = text if text and self._rows.repeats_above(cells.at, position) else None
             if field in (MEASURE, DIMENSION) or position in layout.area_columns:
                 # "ไม่ระบุ" (unspecified) is a label.
                 text = text or (cells.texts[position] if cells.texts.get(position, "").startswith("ไม่") else None)
@@ -142,21 +139,6 @@ class LabelTracker:
             if text:
                 labels[position] = text
         return labels
-
-    def _repeats_label(self, at: RowLocation, position: int) -> bool:
-        """Return whether a column's empty cells repeat the label above them, and show that as a choice."""
-        if position not in self._repeats:
-            proposal = InterpretationChoice(
-                aspect=Aspect.EMPTY_CELLS,
-                subject=column_to_letters(position),
-                sheet=at.sheet,
-                value="above",
-                origin=ChoiceOrigin.ASSUMED,
-                source=CellRef(at.sheet, at.row, position),
-                options=ALLOWED_VALUES[Aspect.EMPTY_CELLS],
-            )
-            self._repeats[position] = self._interpreter.decide(proposal).value == proposal.value
-        return self._repeats[position]
 
 
 def join_wrapped_labels(rows: Sequence[RowCells], layout: Layout, interpreter: Interpreter) -> list[RowCells]:
@@ -217,7 +199,7 @@ class DataSheetReader:
         self._roles = file.interpreter.roles
         self._rows = RowReader(sheet, findings, file.interpreter)
         self._sheet_title = self._title = self._group_title = read_titles([sheet.name or ""])
-        self._labels = LabelTracker(self._rows, file.interpreter)
+        self._labels = LabelTracker(self._rows)
         self._parent_measure = ""  # the last measure, which rows such as ชาย (male) break down
         self._outer_label = ""  # the last label that is not nested
         self._year = 0  # the year of the last row, which applies to the months below it
@@ -339,7 +321,7 @@ class DataSheetReader:
         if not continues:
             inherited = self._sheet_title
             self._group_title = Title()
-            self._labels = LabelTracker(self._rows, self._file.interpreter)
+            self._labels = LabelTracker(self._rows)
             self._parent_measure = ""
         elif self._group_title.measure == inherited.measure or any(title.period):
             self._group_title = Title()

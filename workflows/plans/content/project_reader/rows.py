@@ -389,11 +389,17 @@ class ProjectSheetReader:
         """Return whether a group column names each group only once, beside its first project."""
         if column is None or not self._rows.may_fill_down(column):
             return False
-        starts = (entry.cells for entry in entries if entry.starts_project)
-        texts = [cells.texts.get(column) for cells in starts if not self._rows.is_merged(cells, column)]
-        return texts.count(None) >= _MIN_BLANK_SHARE * len(texts) and not any(
+        starts = [
+            entry.cells for entry in entries if entry.starts_project and not self._rows.is_merged(entry.cells, column)
+        ]
+        texts = [cells.texts.get(column) for cells in starts]
+        if texts.count(None) < _MIN_BLANK_SHARE * len(texts) or any(
             text and text == next_text for text, next_text in pairwise(texts)
-        )
+        ):
+            return False
+        empty = (cells for above, cells in pairwise(starts) if column in above.texts and column not in cells.texts)
+        first_empty = next(empty, None)
+        return first_empty is None or self._rows.repeats_above(first_empty.at, column)
 
 
 def _mark_owner_headings(entries: Sequence[ClassifiedRow], layout: Layout) -> Mapping[int, OwnerName]:
