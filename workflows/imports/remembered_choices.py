@@ -15,7 +15,7 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 from sqlalchemy import delete, select
@@ -114,7 +114,7 @@ def forget_choices(
     """Delete the choices that an office would be given for a file."""
     layouts = header_layouts(opened, interpretation)
     headers = _find_remembered_headers(_load_remembered(session, office, kind), opened)
-    keys = _layout_keys(layouts) | _title_keys(interpretation)
+    keys = _layout_keys(layouts).union(*map(_recalled_title_keys, interpretation.choices))
     same_layout = RememberedChoice.layout.in_(keys | {row.layout for _first, row in headers.values()})
     same_heading = RememberedChoice.heading.in_(
         {key for layout in layouts.values() for key in layout.headings.values()}
@@ -222,7 +222,13 @@ def _layout_keys(layouts: _Layouts) -> set[str]:
 
 def _title_key(choice: InterpretationChoice) -> str:
     """Return a key based on a table's title, because tables on different subjects share their headings."""
-    return hashlib.sha256(f"{choice.aspect}|{canonical(choice.basis)}".encode()).hexdigest()
+    basis = "|".join([choice.basis, *choice.conflict])
+    return hashlib.sha256(f"{choice.aspect}|{canonical(basis)}".encode()).hexdigest()
+
+
+def _recalled_title_keys(choice: InterpretationChoice) -> tuple[str, ...]:
+    """Return the key of an answer to the same conflict, followed by that of any correction of the same title."""
+    return (_title_key(choice), _title_key(replace(choice, conflict=()))) if choice.basis else ()
 
 
 def _title_keys(interpretation: Interpretation) -> set[str]:
@@ -234,7 +240,8 @@ def _title_corrections(
 ) -> list[tuple[InterpretationChoice, RememberedChoice]]:
     """Return the corrections that were made to tables with the same titles."""
     known = {row.layout: row for row in rows}
-    return [(choice, known[key]) for choice in current.choices if choice.basis and (key := _title_key(choice)) in known]
+    matches = ((choice, [key for key in _recalled_title_keys(choice) if key in known]) for choice in current.choices)
+    return [(choice, known[keys[0]]) for choice, keys in matches if keys]
 
 
 def _sure_corrections(rows: Sequence[RememberedChoice], current: Interpretation) -> dict[str, RememberedChoice]:

@@ -1,8 +1,13 @@
 """The year, unit, name and status of a statistical value come from the file only if none of its cells disagrees."""
 
+from dataclasses import replace
+
 import pytest
 
 from tests.support.data.statistics import codes, read_statistics
+from workflows.data.subscriptions.saved_choices import carries_over
+from workflows.imports.models import RememberedChoice
+from workflows.imports.remembered_choices import _sure_corrections, _title_key
 
 ROWS = "จังหวัด|ผลผลิต (ตัน);ลำปาง|11;น่าน|12"
 YEARS = "ผลผลิตข้าว (ตัน);จังหวัด|2566|2567{};ลำปาง|11|12;น่าน|13|14"
@@ -26,6 +31,7 @@ CONFLICTS = {
     "a year in a note": (f"ข้าว ปี 2567;{ROWS};หมายเหตุ: ข้อมูลปี 2565", "period", "A1 A5", "2022"),
     "a year in the heading": ("ข้าว ปี 2567;จังหวัด|2566;ลำปาง|11;น่าน|12", "period", "B2 A1", "2024"),
     "a year in the rows": ("ข้าว ปี 2567;ปี|จังหวัด|ผลผลิต;2566|ลำปาง|11;2566|น่าน|12", "period", "A2 A1", "2024"),
+    "a range in the title": ("ข้าว ปี 2565-2566;จังหวัด|2567;ลำปาง|11;น่าน|12", "period", "B2 A1", "2023"),
     "a unit in the title": (f"ข้าว ปี 2567;หน่วย: พันตัน;{ROWS}", "unit", "B3 A2", "พันตัน"),
     "a unit in the row": ("ปี 2567;รายการ|หน่วย|มูลค่า (บาท);ข้าว|ล้านบาท|11", "unit", "C2 B3", "ล้านบาท"),
     "a word that may be a unit": (
@@ -34,7 +40,7 @@ CONFLICTS = {
         "B3 C3",
         "ครอบครัว",
     ),
-    "two lines with a name": ("ครู;สำเนาจากระบบกลาง;จังหวัด|2566|2567;ลำปาง|1|2", "subject", "A1 A2", "ครู"),
+    "two lines with a name": ("ครู;สำเนาจากระบบกลาง;จังหวัด|2566|2567;ลำปาง|1|2", "subject", "A1 A2", "name:ครู", "ครู"),
     "the name of the sheet": (f"#อ้อย;ข้าว ปี 2567;{ROWS}", "subject", "A1", "ข้าว", "ผลผลิต (ข้าว)"),
     "a word that may be a status": ("ปี 2567;จังหวัด|ลูกจ้างชั่วคราว;ลำปาง|1", "value_status", "B2", "final"),
     "a star with two notes": (f"{YEARS.format('*')};* ข้อมูลจริง;* ค่าพยากรณ์", "value_status", "A5 A6", "final"),
@@ -69,6 +75,7 @@ AGREEMENTS = {
     "a starred area": ("ข้าว ปี 2567;จังหวัด|ผลผลิต;ลำปาง*|1;น่าน|2;* ข้อมูลเบื้องต้น", "value_status", "provisional"),
     "a starred title": (f"ข้าว ปี 2567*;{ROWS};* ข้อมูลเบื้องต้น", "value_status", "provisional"),
     "a status in the title": (f"ข้าว ปี 2567 (ข้อมูลเบื้องต้น);{ROWS}", "value_status", "provisional"),
+    "a forecast in the title": (f"ข้าว ปี 2567 ค่าพยากรณ์;{ROWS}", "value_status", "estimate"),
     "a note on a year": (f"{YEARS.format('')};หมายเหตุ: ปี 2567 เป็นค่าพยากรณ์", "value_status", "estimate"),
     "a note on all values": (f"{YEARS.format('')};หมายเหตุ: ข้อมูลเบื้องต้น", "value_status", "provisional"),
 }
@@ -87,6 +94,7 @@ REPORTED = {
     "a star without a note": (YEARS.format("*"), "mark_unused", "*"),
     "a star with another meaning": (f"{YEARS.format('*')};* ครึ่งปี", "mark_unused", "* ครึ่งปี"),
     "a note without its star": (f"{YEARS.format('')};* ค่าพยากรณ์", "note_unused", "* ค่าพยากรณ์"),
+    "a note on another year": (f"ข้าว ปี 2567;{ROWS};หมายเหตุ: ใช้ปี 2565 แทน", "note_unused", "หมายเหตุ: ใช้ปี 2565 แทน"),
     "a comment above full names": ("ส่งออกจากระบบ;ตัวชี้วัด|2566|2567;ครู|1|2;แพทย์|3|4", "title_in_names", "ส่งออกจากระบบ"),
     "a block's heading": (
         "ปี 2567;จังหวัด|ครู|นักเรียน;ในเมือง (คน);ลำปาง|1|2;ชนบท (คน);น่าน|3|4",
@@ -138,3 +146,74 @@ def test_a_label_that_is_carried_down_is_a_choice():
 
     assert (choice.value, choice.origin, choice.source.address) == ("above", "assumed", "A3")
     assert [line.name for line in read_statistics(table, choices={choice.key: "empty"}).lines] == ["ครู", None]
+
+
+def estimates(found):
+    return [figure.is_estimate for figure in found.lines[0].figures_by_date()]
+
+
+@pytest.mark.parametrize(
+    "note",
+    [
+        "ปี 2565-2566 เป็นข้อมูลจริง ปี 2567 เป็นค่าพยากรณ์",
+        "ปี 2567 เป็นค่าพยากรณ์ โดยใช้ข้อมูลปี 2565 และ 2566",
+        "ค่าพยากรณ์ปี 2567 ใช้ข้อมูลปี 2565 และปี 2566",
+    ],
+)
+def test_a_note_with_several_years_is_a_question_for_each_list_of_them(note):
+    found = read_statistics(f"ข้าว (ตัน);จังหวัด|2565|2566|2567;ลำปาง|1|2|3;หมายเหตุ: {note}")
+
+    assert [question.facts["text"] for question in found.interpretation.questions] == ["2565, 2566", "2567"]
+    assert estimates(found) == [False, False, True]
+
+
+@pytest.mark.parametrize(
+    ("table", "proposed", "answer"),
+    [
+        ("#ข้อมูลพยากรณ์อากาศ;ปี 2567;จังหวัด|ปริมาณฝน;ลำปาง|1", [False], "estimate"),
+        ("การคาดประมาณประชากร พ.ศ. 2568-2570;จังหวัด|2568|2569|2570;ลำปาง|1|2|3", [True] * 3, "final"),
+    ],
+)
+def test_a_forecast_within_a_phrase_is_one_question(table, proposed, answer):
+    found = read_statistics(table)
+
+    (question,) = found.interpretation.questions
+    assert estimates(found) == proposed
+    assert estimates(read_statistics(table, choices={question.choice.key: answer})) == [not one for one in proposed]
+
+
+def test_conflicts_between_different_parts_of_tables_are_separate_questions():
+    table = f"#ข้าว;ข้าว ปี 2567;จังหวัด|2566;ลำปาง|1;#อ้อย;อ้อย ปี 2566;{ROWS};หมายเหตุ: ข้อมูลปี 2567"
+
+    found = read_statistics(table, choices={"period@ข้าว": "2024"})
+
+    assert [question.choice.sheet for question in found.interpretation.questions] == ["อ้อย"]
+    assert [line.figures_by_date()[0].period.text for line in found.lines] == ["2024", "2023", "2023"]
+
+
+def test_a_subject_completes_the_name_even_if_it_is_a_line_of_the_title():
+    table = "ผู้ป่วยนอก;สังกัดกระทรวงสาธารณสุข;จังหวัด|2566|2567;ลำปาง|1|2"
+
+    found = read_statistics(table, choices={"subject": "ผู้ป่วยนอก"})
+
+    assert found.lines[0].name == "สังกัดกระทรวงสาธารณสุข (ผู้ป่วยนอก)"
+
+
+def test_a_unit_is_remembered_by_its_title_and_its_conflict():
+    disputed = read_statistics(f"ข้าว ปี 2567;หน่วย: พันตัน;{ROWS}").interpretation
+    agreed = read_statistics(f"ข้าว ปี 2568;{ROWS}").interpretation
+    choice = disputed.questions[0].choice
+    answer = RememberedChoice(layout=_title_key(choice), value="พันตัน")
+    correction = RememberedChoice(layout=_title_key(replace(choice, conflict=())), value="กก.")
+
+    assert _sure_corrections([correction, answer], disputed) == {choice.key: answer}
+    assert _sure_corrections([correction], disputed) == _sure_corrections([correction], agreed) != {}
+    assert not _sure_corrections([answer], agreed)
+
+
+def test_a_subscription_keeps_the_answer_about_a_word_but_not_about_a_mark():
+    found = read_statistics("ปี 2567;จังหวัด|ลูกจ้างชั่วคราว;ลำปาง|1")
+
+    assert (facts(found)["subject"], facts(found)["value_status"]) == ("ลูกจ้างชั่วคราว", "final")
+    assert carries_over(found.interpretation.questions[0].choice.key, "final")
+    assert not any(carries_over(f"value_status:{mark}", "final") for mark in ("*", "p", "2567", "all"))

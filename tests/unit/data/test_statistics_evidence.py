@@ -191,12 +191,13 @@ def test_indicators_with_full_names_need_no_subject():
     ],
 )
 def test_the_date_of_an_edition_is_not_the_period(titles, period, other):
-    found = read_statistics(f"{titles};{COUNTS}")
+    status = {"value_status": "estimate"} if titles.startswith("ผลพยากรณ์") else {}  # A forecast is a question too.
+    found = read_statistics(f"{titles};{COUNTS}", choices=status)
 
     assert [one.text for one in found.lines[0].figures] == [period]
     assert [one.choice.options for one in found.interpretation.questions] == ([(period, other)] if other else [])
     if other:
-        answered = read_statistics(f"{titles};{COUNTS}", choices={"period": other})
+        answered = read_statistics(f"{titles};{COUNTS}", choices={"period": other, **status})
         assert ([one.text for one in answered.lines[0].figures], codes(answered)) == ([other], [])
 
 

@@ -27,7 +27,7 @@ def test_a_conflict_is_one_question_that_quotes_its_cells():
     interpreter = Interpreter()
     assert {weigh(interpreter, sheet, "2024", "2025").origin for sheet in "ab"} == {ChoiceOrigin.ASSUMED}
     [question] = questions(interpreter)
-    assert question.facts["clues"] == "A1 “ปี 2024”; A2 “ปี 2025”"
+    assert question.facts["clues"] == "a: A1 “ปี 2024”; A2 “ปี 2025”; b: A1 “ปี 2024”; A2 “ปี 2025”"
     assert question.choice.options == ("2024", "2025")
 
 

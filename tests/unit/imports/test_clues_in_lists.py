@@ -55,8 +55,25 @@ def test_a_description_of_the_rows_is_not_their_office(title) -> None:
     assert read(read_projects, (title,), HEAD, *ROWS, answer=title).lines[0].unit == title
 
 
-def test_a_title_that_may_be_a_common_noun_is_confirmed() -> None:
-    assert read(read_projects, ("โรงเรียนขนาดเล็ก",), HEAD, *ROWS, answer="none").lines[0].unit is None
+@pytest.mark.parametrize(
+    "title",
+    [
+        "โรงเรียนขนาดเล็ก",
+        "องค์กรปกครองส่วนท้องถิ่นในจังหวัดลำปาง",
+        "โรงเรียนขยายโอกาสในจังหวัดลำปาง",
+        "สมาคมผู้รับเงินอุดหนุน จังหวัดลำปาง",
+        "เทศบาลในจังหวัดลำปาง",
+    ],
+)
+def test_a_title_that_may_be_a_common_noun_is_confirmed(title) -> None:
+    assert read(read_projects, (title,), HEAD, *ROWS, answer="none").lines[0].unit is None
+
+
+@pytest.mark.parametrize("above", ["สำนักงานปลัดกระทรวงสาธารณสุข", "แผนพัฒนาจังหวัดลำปาง ฉบับทบทวน พ.ศ. 2569"])
+def test_a_national_office_or_the_year_of_a_revision_contradicts_nothing(above) -> None:
+    reading = read(read_projects, (above,), ("สำนักงานสาธารณสุขจังหวัดลำปาง",), HEAD, *ROWS)
+
+    assert (reading.lines[0].unit, years(reading), asked(reading)) == ("สำนักงานสาธารณสุขจังหวัดลำปาง", [2028], [])
 
 
 def test_an_answer_about_one_block_leaves_the_others_their_offices() -> None:
@@ -133,3 +150,9 @@ def test_a_name_from_the_row_above_is_a_choice(reader, headings, field) -> None:
     assert (choice.source.address, getattr(reading.lines[1], field), asked(reading)) == ("A4", "ชลประทาน", [])
     corrected = reader(content, province="TH-52", choices={choice.key: "empty"})
     assert getattr(corrected.lines[1], field) != "ชลประทาน"
+
+
+def test_a_progress_sheet_reports_an_office_in_its_title_that_no_row_gets() -> None:
+    reading = read(read_progress, YEAR, ("สำนักงานเกษตรจังหวัดลำปาง",), ("ชื่อโครงการ", "เบิกจ่าย (บาท)"), *ROWS)
+
+    assert ("row_unused", "สำนักงานเกษตรจังหวัดลำปาง") in [(one.code, one.text) for one in reading.findings]

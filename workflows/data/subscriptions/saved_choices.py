@@ -10,6 +10,7 @@ import json
 from dataclasses import asdict, dataclass, field, replace
 from typing import Final
 
+from workflows.data.imports.reader.measures import is_only_status
 from workflows.data.subscriptions.queries import TableStatus
 from workflows.imports.layouts import header_layouts
 from workflows.imports.models import ImportState
@@ -26,7 +27,6 @@ _VERSION_SPECIFIC_CHOICES: Final = frozenset(
         Aspect.MISMATCH,
         Aspect.STORED_FIGURES,
         Aspect.PERIOD,
-        Aspect.VALUE_STATUS,
     }
 )
 """The choices that are not carried over.
@@ -57,6 +57,17 @@ class Answers:
         return json.dumps(asdict(self), ensure_ascii=False)
 
 
+def carries_over(key: str, value: str) -> bool:
+    """Return whether a choice applies to the next version of a table.
+
+    The status of a mark or a year can change, but a word in a heading stays either a status or part of a name.
+    """
+    aspect, subject, _sheet = split_key(key)
+    if aspect is Aspect.VALUE_STATUS:
+        return is_only_status(subject)
+    return aspect not in _VERSION_SPECIFIC_CHOICES and not value.startswith(YEAR_FIELD_PREFIX)
+
+
 def answers_of(status: TableStatus) -> Answers:
     """Return the stored answers, updated from the table's import. Undoing the import discards them."""
     answers = Answers(**json.loads(status.table.answers))
@@ -65,11 +76,7 @@ def answers_of(status: TableStatus) -> Answers:
         return answers
     if stored.state == ImportState.UNDONE:
         return replace(answers, choices={}, options={})
-    choices = {
-        key: value
-        for key, value in choices_of(stored).items()
-        if split_key(key)[0] not in _VERSION_SPECIFIC_CHOICES and not value.startswith(YEAR_FIELD_PREFIX)
-    }
+    choices = {key: value for key, value in choices_of(stored).items() if carries_over(key, value)}
     entered = options_of(stored)
     defaults = {"source": "", "measure": "", "unit": answers.published_unit}
     options = {name: entered[name] for name, default in defaults.items() if entered.get(name, default) != default}

@@ -23,7 +23,12 @@ from web.core.text.imports.interpretation_labels import (
 from web.core.text.imports.interpretation_questions import NUMBERING_QUESTIONS, QUESTIONS
 from web.core.text.imports.spreadsheets import any_area_name, import_field_label
 from web.core.text.years import format_years_in, reader_year, year_label
-from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
+from workflows.imports.readers.interpretation.choices import (
+    WHOLE_NAME_PREFIX,
+    Aspect,
+    ChoiceOrigin,
+    InterpretationChoice,
+)
 from workflows.imports.readers.interpretation.model import CheckKind, InterpretationQuestion
 from workflows.imports.readers.pipeline.validation import NONE
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
@@ -87,6 +92,8 @@ def value_label(aspect: Aspect, value: str, kind: str) -> str:
         return f"{reader_year(int(value[:4]))}{value[4:]}"
     if aspect is Aspect.MONEY_UNIT and value.isdecimal():
         return str(_("%(amount)s baht", amount=f"{int(value):,}"))
+    if aspect is Aspect.SUBJECT:
+        return value.removeprefix(WHOLE_NAME_PREFIX)
     return any_area_name(value) if aspect is Aspect.AREA else value
 
 
@@ -100,7 +107,7 @@ def question_text(question: InterpretationQuestion, kind: str) -> str:
         "value": value_label(choice.aspect, choice.value, kind),
         **question.facts,
     }
-    if question.reason in {"other_budget_year", "other_progress_year", "period_doubtful"}:
+    if question.reason in {"other_budget_year", "other_progress_year", "period_doubtful", "status_of_years"}:
         placeholders |= {name: format_years_in(str(fact)) for name, fact in question.facts.items()}
     if placeholders.get("check") == CheckKind.RUNNING_NUMBERS and question.reason in NUMBERING_QUESTIONS:
         return str(NUMBERING_QUESTIONS[question.reason]) % placeholders

@@ -155,6 +155,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "series. Footnotes should not be imported. What does the column contain?"
     ),
     "period_doubtful": _l("The file mentions both %(text)s and %(other)s. Which period are the values for?"),
+    "status_of_years": _l("The file does not say clearly which values are final. What is the status for %(text)s?"),
     "status_or_name": _l(
         "Does “%(text)s” in %(cell)s give the status of the values? Choose “Final values” if it is part of the name."
     ),

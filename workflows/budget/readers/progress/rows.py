@@ -57,7 +57,7 @@ from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.office_headings import office_in_title
 from workflows.imports.readers.values.years import read_year
 from workflows.plans.content.project_reader.headings import parse_group_heading
-from workflows.plans.content.project_reader.offices import office_clues
+from workflows.plans.content.project_reader.offices import office_clues, office_in
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 _FIGURES: Final = (*headings.MONEY, headings.PROGRESS)
@@ -157,7 +157,17 @@ class TableRows:
                     entry.role = RowRole.REJECTED
             self._interpreter.roles[cells.at] = entry.role or RowRole.DATA
         self._guesses.ask_about_cells({place.row for place in left_out})
+        if not all(line.unit for line in lines):
+            self._report_offices_in_titles()
         return self._cumulative(self._apply_section_periods(self._without_other_units(lines, province)))
+
+    def _report_offices_in_titles(self) -> None:
+        """Report each title that names an office. Rows do not inherit it, because it may only have compiled them."""
+        self._findings += (
+            unused_row(RowLocation(cell.sheet, cell.row or 1), [text])
+            for cell, text in self._guesses.table.titles
+            if office_in(text)
+        )
 
     def _office_of_sheet(self) -> str:
         """Return the office that the sheet's name gives for rows without one, as a choice that the user can change."""

@@ -79,6 +79,7 @@ _RESIDENTS: Final = re.compile(
 )
 _NOTE_ON_PERIOD: Final = re.compile(r"(?:หมายเหตุ|note|เป็น|ข้อมูล|ตัวเลข|ของ|data|for|[\s:.])+", re.IGNORECASE)
 """The other words of a note that only says which period the values are for."""
+_PLAN: Final = re.compile(r"แผน|ยุทธศาสตร์|\bplan|strateg", re.IGNORECASE)
 _MAX_PROVINCE_RESIDENTS: Final = 3e6
 _PROVINCE_LIMITS: Final = {"บาท": 2e11, "baht": 2e11, "ครัวเรือน": 2e6, "คน": 4e7, "persons": 4e7, "ไร่": 1.3e7}
 """For each unit of measurement, a value so large that few provinces reach it."""
@@ -278,6 +279,8 @@ class SheetContext:
         """The name of this sheet, or of the sheet that it continues, without areas and periods."""
         self.notes: Sequence[Remark] = ()
         """The notes that belong to the current table."""
+        self.period_cells: set[CellRef] = set()
+        """The cells that a choice between periods has weighed."""
         self.choice_keys: list[str] = []
         """The keys of the choices that were made for the current table."""
 
@@ -451,9 +454,16 @@ class SheetContext:
     def year_correction(self, table: SheetTable, title: Title, layout: Layout) -> int:
         """Ask if the cells of a table state only one year and its title another. Return the years to add to them.
 
-        Above several years, a title's year is often that of the publication, so it contradicts nothing.
+        Above several years, a title's year is often that of the publication, so it contradicts nothing. A range of
+        years contradicts the cells if it includes none of their years, unless it is the period of a plan.
         """
-        if not title.period.year:
+        titled = self._first_page or table
+        ranges = {
+            text: named
+            for text in titled.title_texts
+            if len(named := split_years(text)[0]) > 1 and not (is_note([text]) or _PLAN.search(text))
+        }
+        if not title.period.year and (self._file.for_plan or not ranges):
             return 0
         periods = {position: [heading.period] for position, heading in layout.value_headings.items()} | {
             position: [parsed[0] for parsed in by_text.values()]
@@ -463,16 +473,21 @@ class SheetContext:
         years = {period.year for period in dated}
         reported = {period.reporting_year(is_fiscal=layout.is_fiscal) for period in dated}
         stated = {title.period.year, title.period.reporting_year(is_fiscal=layout.is_fiscal)}
+        stated = stated if title.period.year else {year for named in ranges.values() for year in named}
         is_partly_dated = not layout.has_dated_rows and not all(
             one.period.year for one in layout.value_headings.values()
         )
-        if len(years) != 1 or is_partly_dated or stated & (years | reported):
+        if not years or (title.period.year and len(years) > 1) or is_partly_dated or stated & (years | reported):
             return 0
-        year = years.pop()
-        position = next(iter(dated.values()))
+        year = max(years)
+        position = next(position for period, position in dated.items() if period.year == year)
         texts = [layout.column_names[position], *list(layout.periods_by_column.get(position, ()))[:1]]
-        in_cells = Clue(str(year), table.heading_cell(position), " ".join(texts))
-        in_title = replace(self._period_clues(table, title)[0], value=str(title.period.year))
+        in_cells = Clue(str(year), table.heading_cell(position), " ".join(texts), "cells")
+        if title.period.year:
+            in_title = replace(self._period_clues(table, title)[0], value=str(title.period.year))
+        else:
+            line = max(ranges, key=lambda text: max(ranges[text]))
+            in_title = Clue(str(max(stated)), title_cell(titled, line), line, "range")
         answer = self._ask_which_period(table, [in_cells, in_title])
         return answer.year - year if answer else 0
 
@@ -490,7 +505,7 @@ class SheetContext:
             default=self._sheet.name or "",
         )
         clues = [
-            Clue(period.text, title_cell(titled, text), text)
+            Clue(period.text, title_cell(titled, text), text, "title")
             for period, text, _first_year in (PeriodClue(stated, line), *title.rivals)
             if period.year
         ]
@@ -498,12 +513,13 @@ class SheetContext:
             period, rest = split_period(text)
             is_other = period.year and not PeriodClue(period, text).allows(stated, is_fiscal=True)
             if is_other and _NOTE_ON_PERIOD.fullmatch(rest):
-                clues.append(Clue(period.text, source, text))
+                clues.append(Clue(period.text, source, text, "note"))
         return clues
 
     def _ask_which_period(self, table: SheetTable, clues: Sequence[Clue]) -> ParsedPeriod | None:
         """Ask which of several periods is meant, and propose the first. Return None if the answer names no year."""
         proposal = self._propose_choice(Aspect.PERIOD, clues[0].value, table, clues[0].source)
+        self.period_cells.update(clue.source for clue in clues)
         text, other, *_ = dict.fromkeys(f"{to_buddhist_year(int(clue.value[:4]))}{clue.value[4:]}" for clue in clues)
         answer = self._file.interpreter.weigh(proposal, clues, "period_doubtful", text=text, other=other)
         period = split_period(answer.value)[0]

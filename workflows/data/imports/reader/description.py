@@ -36,7 +36,13 @@ from workflows.data.imports.reader.subjects import (
 from workflows.data.imports.reader.unit_clues import MAX_NAME_LENGTH_IN_KEY, rival_units, units_in
 from workflows.imports.readers.figures import unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
+from workflows.imports.readers.interpretation.choices import (
+    WHOLE_NAME_PREFIX,
+    Aspect,
+    CellRef,
+    ChoiceOrigin,
+    InterpretationChoice,
+)
 from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.non_data_rows import is_note
 from workflows.imports.readers.pipeline.validation import NONE
@@ -93,7 +99,7 @@ class TableDescription:
         if not subject and not labels and not name:
             return rows  # Heading rows give several names.
         if name and not subject and not (labels and is_quantity(name)):
-            chosen = self._decide_subject(name, self._name_cell(name), rows).value
+            chosen = self._decide_subject(name, self._name_cell(name), rows).value.removeprefix(WHOLE_NAME_PREFIX)
             return rows if chosen in (name, NONE) else _rename_measures(rows, {name: chosen})
         if name and not labels and (lines_as_names := self._rival_names(name)):
             return self._with_chosen_name(rows, name, subject, lines_as_names)
@@ -116,13 +122,14 @@ class TableDescription:
             labels_to_extend = series_names
         if choice.value == NONE or choice.key in self._file.omitted_subject_keys:
             return rows
-        renamed = {label: name_with_subject(label, choice.value) for label in labels_to_extend}
+        subject = choice.value.removeprefix(WHOLE_NAME_PREFIX)
+        renamed = {label: name_with_subject(label, subject) for label in labels_to_extend}
         title_measure = self._title.measure or ""  # The title names a column that is headed just จำนวน (count).
         if (
             title_measure
             and title_measure not in series_names
             and any(row.subject.name == title_measure for row in rows)
-            and (added := words_not_in(choice.value, [title_measure]))
+            and (added := words_not_in(subject, [title_measure]))
         ):
             renamed[title_measure] = name_with_subject(title_measure, added)
         return _rename_measures(rows, renamed)
@@ -143,15 +150,22 @@ class TableDescription:
         return clues if len({clue.value for clue in clues}) > 1 else []
 
     def _with_chosen_name(self, rows: list[ValueRow], name: str, subject: str, lines: Sequence[Clue]) -> list[ValueRow]:
-        """Ask which line of the title names the measure. Any other answer is a subject that completes `name`."""
-        joined = name_with_subject(name, subject)
-        choice = self._decide_subject(joined, lines[0].source, rows, lines)
+        """Ask which line of the title names the measure. An answer without the prefix completes `name` instead."""
+        choice = self._decide(
+            Aspect.SUBJECT,
+            self._table_key,
+            f"{WHOLE_NAME_PREFIX}{name_with_subject(name, subject)}",
+            lines[0].source,
+            self._basis(self._title.lines, subject),
+            rows=rows,
+            clues=[replace(line, value=f"{WHOLE_NAME_PREFIX}{line.value}") for line in lines],
+        )
         if choice.origin is not ChoiceOrigin.USER and subject:
             self.subject_key = choice.key
         if choice.value == NONE or choice.key in self._file.omitted_subject_keys:
             return rows
-        is_whole = choice.value in (joined, *(line.value for line in lines))
-        return _rename_measures(rows, {name: choice.value if is_whole else name_with_subject(name, choice.value)})
+        chosen = choice.value.removeprefix(WHOLE_NAME_PREFIX)
+        return _rename_measures(rows, {name: name_with_subject(name, chosen) if chosen == choice.value else chosen})
 
     def _decide_addition(
         self, subject: str, series_names: set[str], labels: Collection[str], rows: Sequence[ValueRow]
@@ -253,7 +267,11 @@ class TableDescription:
         titles = [(cell, text) for cell, text in self._table.titles if not is_note([text])]
         declarations = [note for note in notes if _NOTE_LABEL.fullmatch(split_unit(canonical(note.text))[0])]
         lines = [*titles, *declarations, *([(CellRef(sheet), sheet or "")] if self._is_alone else [])]
-        clues = [clue for source, text in lines for clue in units_in(text, source)]
+        clues = [
+            replace(clue, kind="note" if is_note([text]) else "title")
+            for source, text in lines
+            for clue in units_in(text, source)
+        ]
         column = next(iter(self._layout.columns_of(UNIT, MEASURE)[::-1]), None)
         overruled = {
             row.subject.row_unit: row.at.row for row in reversed(rows) if row.subject.row_unit != row.subject.unit

@@ -243,17 +243,19 @@ class DataSheetReader:
         self._file.titles += titles
         areas = None
         pages: list[_Page] = []
+        years: set[int] = set()
         for (table, layout, rows), own_notes in zip(parsed_tables, table_notes[1:], strict=True):
             self._context.notes = own_notes if pages else [*table_notes[0], *own_notes]
             areas = self._begin_table(table, layout, areas)
             self._findings += layout.findings
             self._record_development_issues(rows, layout)
             value_rows = list(self._read_table(table, rows, areas, titles))
+            years.update([self._title.period.year], (one.period.year for row in value_rows for one in row.figures))
             pages.append(_Page(table, layout, self._title, value_rows, self._context.choice_keys, self._context.notes))
         groups = [list(group) for _title, group in groupby(pages, lambda page: (page.title.lines, page.title.unit))]
         for group in groups:
             yield from self._apply_description(group, is_alone=len(groups) == 1 and self._file.has_one_sheet)
-        self._findings += self._statuses.unused_notes()
+        self._findings += self._statuses.unused_notes(years, self._context.period_cells)
 
     def _read_table(
         self, table: SheetTable, rows: Sequence[RowCells], areas: RowAreas, titles: Collection[str]

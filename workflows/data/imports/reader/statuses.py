@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
 from workflows.core.fiscal_years import to_buddhist_year
@@ -24,14 +24,15 @@ from workflows.data.imports.reader.measures import (
     split_mark,
     split_unit,
 )
+from workflows.data.imports.reader.periods import split_period
 from workflows.imports.readers.figures import unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
-from workflows.imports.readers.interpretation.clues import Clue
+from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.years import split_years
+from workflows.imports.readers.values.years import YEAR_PREFIX, split_years
 
 FINAL: Final = "final"
 PROVISIONAL: Final = "provisional"
@@ -49,6 +50,21 @@ _NOTE_LABEL: Final = re.compile(r"^(?:หมายเหตุ|notes?|remarks?)[
 _MAX_MARK_LENGTH: Final = 40
 _STARS: Final = re.compile(r"(?P<year>\d{4})?\)? ?(?P<stars>\*+)")
 _BRACKETED: Final = re.compile(r"\([^()]*\)")
+_YEAR_LIST: Final = re.compile(
+    rf"(?<!\d)((?:25|20)\d\d(?:(?:[-–—,/ ]|และ|ถึง|and|{YEAR_PREFIX}){{1,8}}(?:25|20)?\d\d(?!\d))*)", re.IGNORECASE
+)
+_STATUS_WORD: Final = re.compile(f"{FORECAST.pattern}|{NOT_FINAL.pattern}|{_FINAL_IN_NOTE.pattern}", re.IGNORECASE)
+_CITATION: Final = re.compile(
+    r"ณ |ที่มา|แหล่งข้อมูล|ปีฐาน|ปีอ้างอิง|วันที่|พระราช|พ\.ร\.บ|ระเบียบ|\b(?:sources?|as of|base year)\b", re.IGNORECASE
+)
+"""Begins the part of a note whose years date a source, a law, a base or the table itself."""
+
+
+@dataclass(frozen=True, slots=True)
+class _DoubtfulClue(Clue):
+    """A note or title that may not mean the status that it seems to give. Its years share one question."""
+
+    years: tuple[int, ...] = ()
 
 
 class Remark(NamedTuple):
@@ -96,9 +112,9 @@ def with_weighed_marks(
             cell = table.heading_cell(column.at)
             status = _status_in(word)
             proposal = InterpretationChoice(
-                aspect=Aspect.VALUE_STATUS, subject=word, sheet=cell.sheet, value=status, options=_STATUSES
+                aspect=Aspect.VALUE_STATUS, subject=word, sheet=cell.sheet, value=FINAL, options=_STATUSES
             )
-            clues = [Clue(status, cell, text), Clue(FINAL, cell, text)]
+            clues = [Clue(FINAL, cell, text), Clue(status, cell, text)]
             status = interpreter.weigh(proposal, clues, "status_or_name", cause=word, text=word).value
             measure = f"{heading.measure}{word}" if status == FINAL else heading.measure
             weighed[column.at] = replace(heading, measure=measure, mark=_LETTER_OF_STATUS.get(status))
@@ -109,15 +125,61 @@ def _year_mark(year: int) -> str:
     return str(to_buddhist_year(year))
 
 
+def _doubts(status: str, remark: Remark, years: Sequence[int]) -> dict[str, Clue]:
+    """Return a doubtful clue for each of some years, by mark."""
+    clue = _DoubtfulClue(status, remark.source, remark.text, years=tuple(years))
+    return dict.fromkeys(map(_year_mark, years), clue)
+
+
+def _clues_in_note(note: Remark, words: str, status: str) -> dict[str, Clue]:
+    """Return what the `words` of a note that mentions a status say about years or all values, by mark.
+
+    If the note names several years, each list of years gets the first status that follows it, and is in doubt. The
+    status precedes each list instead if the note begins with one.
+    """
+    if is_only_status(_NOTE_LABEL.sub("", words).strip()):
+        return {ALL_VALUES: Clue(status, *note)}
+    words = re.split("ณ |ที่มา", words)[0]
+    years = split_years(words)[0]
+    if len(years) <= 1 and not _FINAL_IN_NOTE.search(words):
+        return {_year_mark(year): Clue(status, *note) for year in years}
+    parts = _YEAR_LIST.split(words)
+    clauses = parts[:-1:2] if _status_in(parts[0]) else parts[2::2]
+    clues = _doubts(status, note, years)
+    for listed, clause in zip(parts[1::2], clauses, strict=True):
+        word = _STATUS_WORD.search(clause)
+        clues |= _doubts(_status_in(word[0]) if word else FINAL, note, split_years(listed)[0])
+    return clues
+
+
+def _clues_in_title(title: Remark, year: int) -> dict[str, Clue]:
+    """Return what a line of a title or a sheet's name says about years or all values, by mark.
+
+    A status that stands alone describes the table's `year`, or the last year of a range, whose other years are in
+    doubt. A word for a forecast within a phrase is always in doubt, because it can be the topic, as in "weather
+    forecast". It is proposed only if its line also names the years.
+    """
+    line = canonical(title.text)
+    named = split_years(line)[0]
+    years = [year] if year else named
+    forecasts = [word for word in split_period(line)[1].split() if not word.isascii() and FORECAST.search(word)]
+    if alone := next(filter(is_only_status, (line, *_BRACKETED.findall(line), *forecasts)), ""):
+        status = _status_in(alone)
+        certain = {_year_mark(years[-1]) if years else ALL_VALUES: Clue(status, *title)}
+        return _doubts(ESTIMATE if status == ESTIMATE else FINAL, title, years[:-1]) | certain
+    if not FORECAST.search(line):
+        return {}
+    return _doubts(ESTIMATE if named else FINAL, title, years) or {ALL_VALUES: _DoubtfulClue(FINAL, *title)}
+
+
 def _explanations(notes: Iterable[Remark]) -> dict[str, list[Clue]]:
     """Return what the notes say about each mark. A clue without a value explains something other than a status."""
     clues: defaultdict[str, list[Clue]] = defaultdict(list)
     for source, text in notes:
         first, *marked = _SIGN.split(canonical(text))
         if (status := _status_in(first)) in (PROVISIONAL, ESTIMATE):
-            years = split_years(re.split("ณ |ที่มา", first)[0])[0]
-            for mark in [ALL_VALUES] if is_only_status(_NOTE_LABEL.sub("", first).strip()) else map(_year_mark, years):
-                clues[mark].append(Clue(status, source, text))
+            for mark, clue in _clues_in_note(Remark(source, text), first, status).items():
+                clues[mark].append(clue)
         for mark, explanation in zip(marked[::2], marked[1::2], strict=True):
             clues[mark].append(Clue(_status_in(explanation), source, text))
     return clues
@@ -145,8 +207,7 @@ class ValueStatuses:
     def begin_table(self, key: str, titles: Iterable[Remark], notes: Iterable[Remark], year: int) -> None:
         """Start a table. Its own notes explain a mark that means different things on the sheet.
 
-        A title that speaks of a forecast, or has a status in brackets or on a line of its own, describes the values of
-        its `year`. A star in a title belongs to the year before it, or else to all values.
+        `year` is that of its title. A star in a title belongs to the year before it, or else to all values.
         """
         self._table_key = key
         self._table_clues = _explanations(notes)
@@ -154,14 +215,9 @@ class ValueStatuses:
         self._title_stars = {}
         self._status_by_marks = {}
         for source, text in titles:
-            line = canonical(text)
-            statuses = [_status_in(part) for part in (line, *_BRACKETED.findall(line)) if is_only_status(part)]
-            if year and FORECAST.search(line):
-                statuses = [ESTIMATE]
-            years = [year] if year else split_years(line)[0][-1:]
-            for status in statuses[:1]:
-                self._title_clues[_year_mark(years[0]) if years else ALL_VALUES].append(Clue(status, source, text))
-            for match in _STARS.finditer(line):
+            for mark, clue in _clues_in_title(Remark(source, text), year).items():
+                self._title_clues[mark].append(clue)
+            for match in _STARS.finditer(canonical(text)):
                 starred = split_years(match["year"] or "")[0]
                 self._title_stars[_year_mark(starred[0]) if starred else ALL_VALUES] = match["stars"]
         self.has_shared_marks = bool(self._sheet_clues or self._title_clues or self._title_stars)
@@ -199,15 +255,36 @@ class ValueStatuses:
             source=None if clues else cell,
             options=_STATUSES,
         )
-        choice = self._interpreter.weigh(proposal, clues, cause=(mark, *sorted({clue.value for clue in clues})))
+        choice = self._weigh(proposal, mark, clues)
         if not clues and choice.origin is not ChoiceOrigin.USER:
             text = notes[0].text if notes else mark
             self._findings.append(unused_row(RowLocation(cell.sheet, cell.row or 1), [text], Code.MARK_UNUSED))
         self._status_by_subject[subject] = choice.value
         return choice.value
 
-    def unused_notes(self) -> Iterator[ReaderFinding]:
-        """Report each note that calls something provisional or an estimate, but was applied to no value."""
+    def _weigh(self, proposal: InterpretationChoice, mark: str, clues: Sequence[Clue]) -> InterpretationChoice:
+        """Decide a status. Doubtful clues make a question unless a certain clue gives the proposed status."""
+        certain = [clue for clue in clues if not isinstance(clue, _DoubtfulClue)]
+        doubts = [clue for clue in clues if isinstance(clue, _DoubtfulClue)]
+        if not doubts or any(clue.value == proposal.value for clue in certain):
+            return self._interpreter.weigh(proposal, certain, cause=(mark, *sorted({clue.value for clue in certain})))
+        doubt = next(clue for clue in doubts if clue.value == proposal.value)
+        rival = replace(doubt, value=ESTIMATE if doubt.value == FINAL else FINAL)
+        return self._interpreter.weigh(
+            proposal,
+            [*clues, rival],
+            "status_of_years" if doubt.years else CLUES_DIFFER,
+            cause=(doubt.text, doubt.years),
+            text=", ".join(map(_year_mark, doubt.years)),
+        )
+
+    def unused_notes(self, years: Collection[int], weighed: Collection[CellRef]) -> Iterator[ReaderFinding]:
+        """Report each unused note that mentions a status other than final, or a year that no value has.
+
+        `years` are those of the values. The notes in `weighed` were used to decide the period.
+        """
         for source, text in self._notes:
-            if source not in self._used_notes and _status_in(text) in (PROVISIONAL, ESTIMATE):
+            named = () if source in weighed else split_years(_CITATION.split(canonical(text))[0])[0]
+            has_other_year = any(year not in years for year in named)
+            if source not in self._used_notes and (has_other_year or _status_in(text) in (PROVISIONAL, ESTIMATE)):
                 yield unused_row(RowLocation(source.sheet, source.row or 1), [text], Code.NOTE_UNUSED)

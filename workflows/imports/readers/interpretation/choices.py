@@ -17,6 +17,8 @@ Choices = Mapping[str, str]
 """The values that a user has chosen, by key. Forms, command-line options and storage all use this format."""
 CONTINUED_ROW: Final = "continued"
 """The choice for a data row that belongs to the record above it."""
+WHOLE_NAME_PREFIX: Final = "name:"
+"""Begins a table's subject that replaces the name in its title. Any other subject completes that name."""
 
 
 class Aspect(StrEnum):
@@ -41,7 +43,7 @@ class Aspect(StrEnum):
     DECIMAL_MARK = "decimal_mark"  # point or comma
     AREA = "area"  # TH, TH-52 or another area code
     PERIOD = "period"  # 2028 or 2022-12
-    SUBJECT = "subject"  # What a table of statistics is about, as text, or none
+    SUBJECT = "subject"  # What a table of statistics is about, as text, or none, or name:TEXT
     UNIT = "unit"  # Subject: the unit that a table of statistics states, none, or none/MEASURE. The right unit
     VALUE_STATUS = "value_status"  # Subject: a mark such as *, a Buddhist year or all. final, provisional or estimate
     EMPTY_CELLS = "empty_cells"  # Subject: the letters of a column of labels. above (they repeat that label) or empty
@@ -101,6 +103,8 @@ class InterpretationChoice:
 
     A correction is remembered for later tables with the same text.
     """
+    conflict: tuple[str, ...] = ()
+    """The values of the clues that disagree. They extend the basis, so an answer applies only to the same conflict."""
 
     @property
     def key(self) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from typing import Final
 
@@ -23,6 +23,8 @@ class Clue:
     source: CellRef
     text: str
     """What the file says there."""
+    kind: str = ""
+    """The part of the table, such as `title` or `note`. Conflicts between different parts have different causes."""
 
 
 def quote_clues(clues: Iterable[Clue]) -> str:
@@ -34,6 +36,12 @@ def quote_clues(clues: Iterable[Clue]) -> str:
         f"{clue.source.address} “{_shortened(clue.text)}”".strip() for clue in first_by_value.values()
     )
     return "; ".join([*quotes][:_MAX_QUOTED_CLUES])
+
+
+def join_quotes(quotes: Collection[tuple[str | None, str]]) -> str:
+    """Join the quotes of all tables that share a question. Each comes with its sheet, which is named if they differ."""
+    has_several_sheets = len({sheet for sheet, _quote in quotes}) > 1
+    return "; ".join(f"{sheet}: {quote}" if sheet and has_several_sheets else quote for sheet, quote in quotes)
 
 
 def _shortened(text: str) -> str:

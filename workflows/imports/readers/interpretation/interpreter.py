@@ -19,7 +19,7 @@ from workflows.imports.readers.interpretation.choices import (
     InterpretationChoice,
     get_chosen_value,
 )
-from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue, quote_clues
+from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue, join_quotes, quote_clues
 from workflows.imports.readers.interpretation.model import (
     Check,
     FoundTable,
@@ -50,6 +50,7 @@ class Interpreter:
         self._choices: dict[str, InterpretationChoice] = {}
         self._questions: dict[str, InterpretationQuestion] = {}
         self._first_choice_by_cause: dict[Hashable, InterpretationChoice] = {}
+        self._quotes: dict[str, dict[tuple[str | None, str], None]] = {}  # by question, each with its sheet
 
     def decide(self, proposal: InterpretationChoice) -> InterpretationChoice:
         """Record a proposal and return it, with the user's value if there is one."""
@@ -81,24 +82,26 @@ class Interpreter:
         Without clues, the proposal is assumed. If a clue speaks for another value, the user is asked, and the fact
         `clues` quotes the conflicting cells. The values of the clues are the options, unless the proposal has its own.
 
-        Conflicts with the same `cause` share the question and the answer of the first. By default, the cause is the
-        aspect together with the conflicting values.
+        Conflicts with the same `cause` share the question and the answer of the first, and the question quotes them
+        all. By default, the cause is the aspect together with the conflicting values and the kinds of their clues.
         """
         values = tuple(dict.fromkeys([proposal.value, *(clue.value for clue in clues)]))
         source = proposal.source or next((clue.source for clue in clues if clue.value == proposal.value), None)
         if len(values) == 1:
             origin = ChoiceOrigin.FILE if clues else ChoiceOrigin.ASSUMED
             return self.decide(replace(proposal, origin=origin, source=source))
-        # Without a basis, the answer is not remembered for the next file, whose clues may agree.
         proposal = replace(
             proposal,
             origin=ChoiceOrigin.ASSUMED,
             source=source or clues[0].source,
             options=proposal.options or values,
-            basis="",
+            conflict=values,
         )
-        cause = (proposal.aspect, values if cause is None else cause)
-        if first := self._first_choice_by_cause.get(cause):
+        kinds = frozenset((clue.value, clue.kind, clue.source.row is None) for clue in clues)
+        cause = (proposal.aspect, (values, kinds) if cause is None else cause)
+        first = self._first_choice_by_cause.get(cause)
+        self._quotes.setdefault((first or proposal).key, {})[proposal.sheet, quote_clues(clues)] = None
+        if first:
             is_answered = first.origin is ChoiceOrigin.USER
             return self.decide(replace(proposal, value=first.value, origin=first.origin) if is_answered else proposal)
         choice = self._first_choice_by_cause[cause] = self.ask(proposal, reason, clues=quote_clues(clues), **facts)
@@ -130,6 +133,11 @@ class Interpreter:
             choices=list(self._choices.values()),
             roles=self.roles,
             checks=self.checks,
-            questions=list(self._questions.values()),
+            questions=[
+                replace(question, facts={**question.facts, "clues": join_quotes(self._quotes[key])})
+                if key in self._quotes and "clues" in question.facts
+                else question
+                for key, question in self._questions.items()
+            ],
             outcome=outcome,
         )

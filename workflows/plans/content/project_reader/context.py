@@ -14,6 +14,7 @@ _REPORT_OR_REGULATION_DATE: Final = re.compile(
 )
 _FISCAL: Final = re.compile(r"(?:ประจำปี|ปีงบ)[^\d]{0,20}\d{2,4}(?: ?(?:[-–—]|ถึง)[^\d]{0,8}\d{2,4})?")
 _MENTIONS_YEAR: Final = re.compile(r"ปี|พ\.? ?ศ|งบ|fy|year|^25\d\d$", re.IGNORECASE)
+_BUDGET_YEAR: Final = re.compile(r"(?:งบ(?:ประมาณ)?|\bfy|fiscal year)[ .ปีพศ]{0,10}\d\d", re.IGNORECASE)
 _SHORT_YEAR: Final = re.compile(r"งบ(?:ประมาณ)? ?(?=[6-9]\d$)")
 
 
@@ -24,6 +25,11 @@ def year_in(title: str) -> int | None:
         return None
     candidates = (split_years(part)[0] for part in (" ".join(_FISCAL.findall(text)), text))
     return next((years[0] for years in candidates if len(years) == 1), None)
+
+
+def names_fiscal_year(title: str) -> bool:
+    """Return whether a title calls its year a fiscal year. Any other year may date the plan or its revision."""
+    return any(pattern.search(canonical(title)) for pattern in (_FISCAL, _BUDGET_YEAR))
 
 
 def district_in(title: str, areas: AreaLookup) -> str | None:

@@ -29,6 +29,9 @@ _KIND_OF_OFFICE: Final = re.compile(
     r"สำนักงาน|สำนัก|ที่ทำการ|ที่ว่าการ|กอง|กรม|กระทรวง|เทศบาล|องค์การบริหาร|แขวง|ฝ่าย|กลุ่มงาน|ตำรวจ|การไฟฟ้า|การประปา"
 )
 _PLACE: Final = re.compile(r"(?:จังหวัด|อำเภอ|ตำบล|บ้าน|วัด|[จอต]\.)[ก-๙]")
+# "In" before a kind of area. ภายใน (internal) is part of the names of some offices.
+_IN_AREA: Final = re.compile(r"(?<!ภาย)ใน ?(?:เขต|พื้นที่|จังหวัด|อำเภอ|ตำบล|[จอต]\.)")
+_NATIONAL: Final = re.compile(r"กระทรวง|แห่งชาติ|นายกรัฐมนตรี|^กรม|^สำนักงาน(?:ปลัด|คณะกรรมการ)")
 
 
 def office_in(title: str) -> str | None:
@@ -44,9 +47,17 @@ def describes_rows(title: str) -> bool:
 
 
 def is_certain_name(title: str, areas: AreaLookup) -> bool:
-    """Return whether a label, the kind of office or a place shows that a text names one office."""
-    text = expand_abbreviations(title)
-    if _OFFICE_LABEL.match(title) or _KIND_OF_OFFICE.match(text) or _PLACE.search(text):
+    """Return whether a label, the kind of office or a place shows that a text names one office.
+
+    A place counts only as part of the name. After ใน (in) or a space, it may say where several offices are.
+    """
+    if _OFFICE_LABEL.match(title):
+        return True
+    text = expand_abbreviations(_AFTER_OFFICE.sub("", title))
+    if _IN_AREA.search(text):
+        return False
+    text = re.sub("(?<=ใน).*", "", text)
+    if _KIND_OF_OFFICE.match(text) or _PLACE.search(text):
         return True
     return any(thai_area_name(code).removeprefix("จ.") in text for code in areas.province_codes)
 
@@ -55,15 +66,24 @@ def office_clues(stated: Sequence[Clue]) -> list[Clue]:
     """Return the clues for the office of some projects, beginning with the proposal. `stated` ends with the nearest.
 
     A description speaks for no office, and is ignored beside a real name. Offices of different kinds do not conflict,
-    because one can be a part of the other. Neither do a name and its short form.
+    because one can be a part of the other. Neither do a name and its short form, or a national and a local office, of
+    which the local one is proposed.
     """
     names = [clue for clue in reversed(stated) if not describes_rows(clue.text)]
+    names.sort(key=lambda clue: _is_national(clue.value))
     if not names:
         return [Clue(NONE, stated[-1].source, stated[-1].text), stated[-1]]
     return [names[0], *(clue for clue in names[1:] if _are_rivals(names[0].value, clue.value))]
 
 
+def _is_national(name: str) -> bool:
+    text = expand_abbreviations(name)
+    return _NATIONAL.search(text) is not None and not _PLACE.search(text)
+
+
 def _are_rivals(first: str, second: str) -> bool:
+    if _is_national(first) != _is_national(second):
+        return False
     names = ["".join(expand_abbreviations(name).split()).rstrip("ฯ") for name in (first, second)]
     kinds = {kind[0] if (kind := _KIND_OF_OFFICE.match(name)) else None for name in names}
     return len(kinds) == 1 and None not in kinds and names[0] not in names[1] and names[1] not in names[0]

@@ -18,7 +18,7 @@ from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 from workflows.imports.readers.values.areas import AreaLookup
 from workflows.imports.readers.values.years import read_year_cell, split_years
 from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.context import year_in
+from workflows.plans.content.project_reader.context import names_fiscal_year, year_in
 from workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.offices import is_certain_name, office_clues
@@ -65,11 +65,12 @@ def _year_clues(draft: ProjectDraft) -> Clues:
 
 
 def _check_year_column(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
-    """Ask about the only money column if its year is none of those that the titles and the sheet's name give."""
+    """Ask about the only money column if the titles or the sheet's name give other fiscal years, but not its own."""
     if len(layout.money_columns) != 1 or (column := layout.money_columns[0]).is_chosen:
         return
     year = layout.year_by_money_column[column.at]
-    stated = {clue.value: clue for draft in drafts for clue in _year_clues(draft)}
+    named = dict.fromkeys(clue for draft in drafts for clue in _year_clues(draft))
+    stated = {clue.value: clue for clue in named if clue.value == str(year) or names_fiscal_year(clue.text)}
     if year and stated and str(year) not in stated:
         clues = [Clue(str(year), layout.guesses.heading_of(column), column.heading), *stated.values()]
         meanings = [Clue(f"{YEAR_FIELD_PREFIX}{clue.value}", clue.source, clue.text) for clue in clues]
