@@ -36,10 +36,25 @@ class SheetSummary:
         self.differences = [check for check in checks if not check.agrees]
         self.other_differences = [check for check in self.differences if check not in stated]
         is_covered = bool(stated if self._outcome.baht is None else self._money_checks)
+        is_covered = is_covered and not self._outcome.unreadable_amounts
         self.is_confirmed = is_covered and not self.differences and not interpretation.questions
 
     @property
     def sentence(self) -> str:
+        """The comparison of stated and read figures, and the number of amounts that the total omits."""
+        count = self._outcome.unreadable_amounts
+        if not count or self._is_unit_open:
+            return self._comparison
+        omitted = ngettext(
+            "%(count)s amount is unreadable and is missing from the total that we read.",
+            "%(count)s amounts are unreadable and are missing from the total that we read.",
+            count,
+            count=number(count),
+        )
+        return f"{self._comparison} {omitted}"
+
+    @property
+    def _comparison(self) -> str:
         """The sentence that compares stated and read figures. It cites only figures that the file states."""
         if not self._outcome.count:
             return str(_("We read no rows to import. Check below how the file is read."))

@@ -70,3 +70,31 @@ def test_a_row_of_rates_among_counts_is_not_reported() -> None:
 )
 def test_amounts_in_baht(cell, satang) -> None:
     assert read_amount(cell, 1) == satang
+
+
+def read_baht(read, figure):
+    rows = zip(NAMES, ("48,500", "1,250,000", "236.000", "92,300"), strict=True)
+    return read(csv_text((HEADINGS[read][0], figure), *rows).encode(), province="TH-52")
+
+
+def test_a_statistic_in_baht_keeps_three_decimals_with_a_warning() -> None:
+    found = read_baht(read_indicators, "ปี 2568 (บาท)")
+
+    assert found.lines[2].values == {2025: 236}
+    assert "odd_number" in [finding.code for finding in found.findings]
+
+
+@pytest.mark.parametrize("read", [read_projects, read_budget])
+def test_a_total_counts_the_amounts_that_it_omits(read) -> None:
+    outcome = read_baht(read, HEADINGS[read][1].format("บาท")).interpretation.outcome
+
+    assert (outcome.baht, outcome.unreadable_amounts) == (1_390_800, 1)
+
+
+def test_an_earlier_month_does_not_replace_an_unreadable_payment() -> None:
+    heads = ("ชื่อโครงการ", "งบประมาณ (บาท)", "เบิกจ่าย ต.ค. 2570", "เบิกจ่าย พ.ย. 2570")
+    rows = [(NAMES[0], "500,000", "10,000", "236.000"), (NAMES[1], "150.000", "20,000", "48,500")]
+
+    found = read_progress(csv_text(heads, *rows).encode(), province="TH-52")
+
+    assert (found.lines[0].paid, found.interpretation.outcome.unreadable_amounts) == (None, 1)

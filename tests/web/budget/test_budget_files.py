@@ -9,13 +9,20 @@ from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.budget_files import ACT, BILL, FARMING, SERVICES
 from tests.support.budget.budget_pages import submit, upload
 from tests.support.budget.ledger import MILLION, funded_year
+from tests.support.imports.list_files import workbook
 from tests.support.pages.page_text import fetch_texts
 from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.funds import Move, move_funds, reserve_funds
+from workflows.budget.ledger.imports import BudgetReader, apply_statement
 from workflows.budget.ledger.lines import Portion
 from workflows.budget.ledger.shares import confirm_shares
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
+from workflows.core.calendar import day_of
+from workflows.imports.models import ImportKind
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.reading import read_table
+from workflows.imports.store import add_import
 
 MATCHING, BUNDLE = "/budget/1/matching", "/budget/1/lines/2"
 
@@ -65,6 +72,18 @@ def test_confirmed_shares_follow_the_lines_from_bill_to_act(office):
     refused = planner.post(f"{act}/undo", {})
     assert (refused.status_code, position(office).total.act) == (409, 12_500_000_25)
     assert not html.fromstring(refused.text).xpath("//main//form")
+
+
+def test_an_unreadable_amount_keeps_the_line_of_the_statement_that_it_replaces(office):
+    rows = [BILL[0], (FARMING, "งบดำเนินงาน", SERVICES, "48,500")]
+    for amount in ("236,000", "236.000"):
+        file = open_file(workbook(*rows, (FARMING, "งบดำเนินงาน", "วัสดุสำนักงาน", amount)))
+        with office.engine.unit_of_work() as uow:
+            parsed = read_table(uow.session, BudgetReader(office.unit, 2570, "bill"), file, {"cell:D3": amount})
+            stored = add_import(uow, ImportKind.BUDGET, "1", "bill.xlsx", parsed)
+            apply_statement(uow, stored, day_of(uow.now))
+
+        assert position(office).total.bill == 284_500_00
 
 
 def test_a_pool_is_matched_and_corrected_with_one_save(office):

@@ -82,6 +82,7 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
         "%(field)s: the cell is not imported, because “%(other)s” does not identify one strategy. Write numbers or "
         "names, such as 2, 5."
     ),
+    Doubt.INCOMPLETE: _l("%(field)s: an amount in the file is unreadable, so the plan keeps “%(old)s”."),
     Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not imported."),
     Doubt.NO_PROJECT: _l(
         "“%(new)s” does not identify one project. Check the name, or copy a row of that project's activities."

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
@@ -52,6 +52,7 @@ class BudgetFile:
 
     lines: Sequence[BudgetLine]
     findings: Sequence[ReaderFinding]
+    unreadable_lines: Sequence[BudgetLine] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,7 +75,7 @@ class BudgetReader(TableReader):
     @override
     def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         reading = read_budget(opened, province=self._unit, fiscal_year=self._year, choices=choices)
-        content = dump(BudgetFile(reading.lines, reading.findings))
+        content = dump(BudgetFile(reading.lines, reading.findings, reading.unreadable_lines))
         return ParsedFile(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
 
     @override
@@ -126,9 +127,40 @@ def related_statements(session: Session, year_id: int, stage: StatementKind) -> 
 
 
 def paired_lines(session: Session, stored: StoredImport, statements: Sequence[LedgerStatement]) -> list[NewLine]:
-    """Return the file's lines with the keys through which they inherit confirmed shares."""
+    """Return the file's lines with the keys through which they inherit confirmed shares.
+
+    A row with an unreadable amount keeps its lines from the current statement of the same stage.
+    """
+    file = load_budget_file(stored)
     earlier = ([assigned.line for assigned in load_statement_lines(session, statement)] for statement in statements)
-    return assign_pairing_keys([_new_line(line) for line in load_budget_file(stored).lines], earlier)
+    lines = assign_pairing_keys([_new_line(line) for line in file.lines], earlier)
+    if file.unreadable_lines and statements and statements[0].kind == stage_of(stored):
+        lines += _kept_lines(session, statements[0], file.unreadable_lines, {line.key for line in lines})
+    return lines
+
+
+def _kept_lines(
+    session: Session, statement: LedgerStatement, unreadable: Sequence[BudgetLine], used_keys: Collection[str]
+) -> list[NewLine]:
+    """Return copies of a statement's unused lines that have the code or the text of an unreadable row."""
+    unused = [assigned.line for assigned in load_statement_lines(session, statement)]
+    unused = [line for line in unused if line.key not in used_keys]
+    keys = {line.key for line in assign_pairing_keys([_new_line(line) for line in unreadable], [unused])}
+    names = {(line.project, line.text) for line in unreadable}  # A row has a line for each of its money columns.
+    return [
+        NewLine(
+            line.text,
+            line.amount,
+            umbrella=line.umbrella,
+            category=line.category,
+            code=line.code,
+            item_count=line.item_count,
+            expense=Expense(line.expense) if line.expense else None,
+            key=line.key,
+        )
+        for line in unused
+        if line.key in keys or (line.umbrella, line.text) in names
+    ]
 
 
 def apply_statement(

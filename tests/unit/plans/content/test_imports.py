@@ -312,3 +312,19 @@ def test_a_question_names_an_indicator_by_its_column() -> None:
 
     asked = read_list(file, FRAME).interpretation.questions
     assert [one.facts["measure"] for one in asked if one.reason == "yearly_value"] == ["MALE"]
+
+
+@pytest.mark.parametrize("amounts", [("236.000",), ("รอสำรวจ",), (None, "200,000", "36.000"), ("200.000", "36,000")])
+def test_an_unreadable_amount_keeps_the_stored_budget(amounts) -> None:
+    def listed(first, *parts):
+        rows = [(None, f"กิจกรรมที่ {number} ขุดดิน", amount) for number, amount in enumerate(parts, 1)]
+        heads = ("ที่", "ชื่อโครงการ", "งบประมาณ (บาท)")
+        return workbook(("บัญชีโครงการ ปีงบประมาณ 2571",), heads, (1, "ทำถนน", "48,500"), (2, "ขุดสระ", first), *rows)
+
+    stored = lay(Content(FRAME, []), listed("236,000")).after
+
+    found = lay(stored, listed(*amounts))
+
+    assert [money.satang for one in found.after.every(Activity) for money in one.body.money] == [48_500_00, 236_000_00]
+    assert not found.items
+    assert proposal_lines(found)[1][1] == {"money.2028": "incomplete"}

@@ -88,3 +88,23 @@ def test_a_year_that_is_left_out_is_named_above_the_sheet(planner):
     page = preview(planner, ("ตัวชี้วัด", "จังหวัด", "ม.ค. 2566", "ก.พ. 2566"), ("ผู้เยี่ยมเยือน", "ลำปาง", 500, 600))
 
     assert "2023" in texts_at(answer_sheet_question(planner, page, "sum"), "//*[@data-read]/p/strong")[0]
+
+
+def test_the_total_says_how_many_amounts_it_omits(planner):
+    rows = [(1, "ฝาย", "48,500"), (2, "ถนน", "236.000"), (3, "สระ", "150.000"), (4, "ตลาด", "310,000")]
+
+    shown = sentence(preview(planner, ("ที่", *HEADS), *rows))
+
+    assert shown.startswith("We read 4 projects and 358,500 baht.")
+    assert shown.endswith("2 amounts are unreadable and are missing from the total that we read.")
+
+
+def test_the_preview_says_that_a_budget_is_kept(planner):
+    def listed(amount):
+        return preview(
+            planner, ("ปีงบประมาณ 2571",), ("ชื่อโครงการ", "งบประมาณ (บาท)"), ("ฝาย", "48,500"), ("ถนน", amount)
+        )
+
+    take(planner, listed("236,000").request.path)
+
+    assert "an amount in the file is unreadable, so the plan keeps “236,000" in listed("236.000").text

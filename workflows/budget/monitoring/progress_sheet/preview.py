@@ -280,8 +280,15 @@ class SheetPreview:
 
     @cached_property
     def differing_budgets(self) -> dict[RowTarget, int]:
-        """The budgets that the sheet states differently from the ledger, with or without their recalled money."""
-        stated = {target: sum_known_amounts(*map(received_budget, lines)) for target, lines in self.by_target().items()}
+        """The budgets that the sheet states differently from the ledger, with or without their recalled money.
+
+        The sheet states no budget for a target if the budget in one of its rows is unreadable.
+        """
+        stated = {
+            target: sum_known_amounts(*map(received_budget, lines))
+            for target, lines in self.by_target().items()
+            if not any(line.has_unreadable_budget for line in lines)
+        }
         return {
             target: budget
             for target, budget in stated.items()

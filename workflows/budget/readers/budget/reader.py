@@ -83,6 +83,7 @@ class _BudgetReader:
         self._unit = unit
         self._year = year
         self._lines: list[BudgetLine] = []
+        self._unreadable_lines: list[BudgetLine] = []
         self._findings: list[ReaderFinding] = []
         self._other_years: list[str] = []
         self._satang = 0
@@ -108,7 +109,10 @@ class _BudgetReader:
         lines = [line for line in self._lines if line.at.sheet not in skipped]
         baht = to_baht(sum(line.amount for line in lines))
         interpreter.checks = [replace(check, is_partial=check.read != baht) for check in interpreter.checks]
-        return Reading(lines, list(dict.fromkeys(without_sheets(self._findings, skipped))), baht)
+        findings = list(dict.fromkeys(without_sheets(self._findings, skipped)))
+        omitted = sum(finding.code is Code.UNREADABLE and finding.field == "total" for finding in findings)
+        unreadable = [line for line in self._unreadable_lines if line.at.sheet not in skipped]
+        return Reading(lines, findings, baht, unreadable_amounts=omitted, unreadable_lines=unreadable)
 
     def _ask_about_sheets(self) -> set[str]:
         """Ask about sheets that may be a summary, another version or another year.
@@ -176,6 +180,7 @@ class _BudgetReader:
         if entry.year not in (None, rows.year):
             self._other_years.append(str(place.row))
         elif rows.report_unreadable(entry):
+            self._unreadable_lines += _lines_of(rows, entry)
             return False
         elif entry.amounts and entry.text:
             self._lines += _lines_of(rows, entry)

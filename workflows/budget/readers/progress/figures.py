@@ -97,13 +97,33 @@ class Figures:
         self._progress_multiplier = self._percent_factor(rows)
 
     def amount(self, cells: RowCells, name: str) -> int | None:
-        """Return a row's amount for the field `name`, in satang."""
+        """Return a row's amount for the field `name`, in satang.
+
+        The amount is unknown if a cell that it needs is unreadable, because a part of a sum or an earlier month would
+        lower the stored figure.
+        """
         if name == PAID and not self.columns[PAID] and self.columns[ORDERS] and self._states_paid_plus_orders():
             used = self.amount(cells, COMMITTED)
+            if self.is_unreadable(cells, ORDERS):
+                return None
             orders = self.amount(cells, ORDERS) or 0
             return used - orders if used is not None and used >= orders else None
-        amounts = [amount for column in self.columns[name] if (amount := self._read_amount(cells, column)) is not None]
-        return sum_known_amounts(*(amounts if name in self._summed_fields else amounts[-1:]))
+        amounts = self._needed_amounts(cells, name)
+        return None if None in amounts else sum_known_amounts(*amounts)
+
+    def is_unreadable(self, cells: RowCells, name: str) -> bool:
+        """Return whether a cell that the field `name` needs is unreadable."""
+        return None in self._needed_amounts(cells, name)
+
+    def _needed_amounts(self, cells: RowCells, name: str) -> list[int | None]:
+        """Return the amounts of the filled cells that give a field. An unreadable cell gives None."""
+        amounts = [
+            amount
+            for column in self.columns[name]
+            if (amount := self._read_amount(cells, column)) is not None
+            or not is_blank_cell(cells.values.get(column.at))
+        ]
+        return amounts if name in self._summed_fields else amounts[-1:]
 
     def dashes(self, cells: RowCells) -> tuple[str, ...]:
         """Return the spending amounts that a row writes as a dash, even in a column that has only dashes."""

@@ -65,7 +65,9 @@ def read_progress(
         findings += [unused_row(place, [name]) for place, name in summaries.items()]
         lines = [line for line in lines if line.at not in summaries]
         findings = [*dict.fromkeys(without_sheets(findings, skipped)), *_find_anomalies(lines)]
-        return Reading(lines, findings, to_baht(sum(line.allotted or 0 for line in latest_lines(lines))))
+        latest = latest_lines(lines)
+        baht = to_baht(sum(line.allotted or 0 for line in latest))
+        return Reading(lines, findings, baht, unreadable_amounts=sum(line.has_unreadable_budget for line in latest))
 
     reading = interpret(content, choices, read)
     return replace(reading, findings=[*reading.findings, *_find_other_province(reading.lines, province)])

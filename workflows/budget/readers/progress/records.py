@@ -21,6 +21,7 @@ class ProgressLine:
     activity: str = ""
     code: str = ""
     mark: str = ""  # Distinguishes projects with equal names in the prefilled sheet.
+    has_unreadable_budget: bool = False
     # The name of the responsible office.
     unit: str = ""
     # The development issue, which is a theme of the plan.

@@ -447,6 +447,7 @@ class TableRows:
         year = row_year or self._year
         progress = figures.progress(cells)
         return ProgressLine(
+            has_unreadable_budget=money[headings.ALLOTTED] is None and figures.is_unreadable(cells, headings.ALLOTTED),
             at=cells.at,
             name=name,
             activity=activity,

@@ -57,6 +57,8 @@ class InterpretationOutcome:
 
     count: int
     baht: Decimal | None = None
+    unreadable_amounts: int = 0
+    """The number of amounts that `baht` omits."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

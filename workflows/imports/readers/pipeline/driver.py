@@ -175,6 +175,10 @@ class Reading(Generic[RecordT]):
     # The total amount of the records, if they have money.
     baht: Decimal | None = None
     interpretation: Interpretation = field(default_factory=Interpretation)
+    # The number of amounts that `baht` omits.
+    unreadable_amounts: int = 0
+    # The records that are not in `lines` because their amount is unreadable.
+    unreadable_lines: Sequence[RecordT] = ()
 
 
 def interpret(
@@ -288,7 +292,7 @@ def _read_once(
         raise
     findings = [*unread, *reading.findings]
     findings += account_for_rows(prepared, interpreter, [line.at for line in reading.lines], findings)
-    result = interpreter.result(InterpretationOutcome(len(reading.lines), reading.baht))
+    result = interpreter.result(InterpretationOutcome(len(reading.lines), reading.baht, reading.unreadable_amounts))
     findings += possible_totals(prepared, interpreter, result, (line.at for line in reading.lines))
     result = confirm_flat_tables(result, findings)
     findings += list(unused_columns(prepared, result, findings))

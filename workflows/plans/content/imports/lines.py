@@ -74,6 +74,7 @@ class Doubt(StrEnum):
     NO_POINT = "no_point"  # not a latitude and longitude
     NO_STRATEGY = "no_strategy"  # a part of the cell is not the number or name of a national strategy
     DIVIDED = "divided"  # the plan has this money in several parts, and the list does not say which changes
+    INCOMPLETE = "incomplete"  # the cell lacks an unreadable amount, so the plan keeps the money that it has
     CONFLICT = "conflict"  # the cell has also changed in the plan since the workbook was exported
     GONE = "gone"  # the object does not exist in the plan
     EDITED = "edited"  # somebody edited the value in the plan after it was imported
@@ -94,6 +95,7 @@ SKIPPING_DOUBTS: Final = DOUBTS_NEEDING_NO_FIX | {
     Doubt.NO_POINT,
     Doubt.NO_STRATEGY,
     Doubt.DIVIDED,
+    Doubt.INCOMPLETE,
     Doubt.CONFLICT,
     Doubt.GONE,
     Doubt.NAMELESS,
@@ -119,6 +121,7 @@ class ListRow:
     stamp: str = ""
     written: Mapping[str, str] = field(default_factory=dict)  # the amounts and figures before parsing
     same_as: str | None = None  # the existing project that the user matched it to; empty if they rejected all
+    incomplete: Collection[str] = ()  # the yearly cells that lack an amount because it is unreadable
 
     def text(self, name: str) -> str:
         """Return a cell as text, or an empty string if the row lacks it."""

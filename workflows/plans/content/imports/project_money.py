@@ -45,7 +45,8 @@ def with_money(
 ) -> tuple[Project, Activity]:
     """Return a project and its only activity after applying a row's budget cells.
 
-    Money that the plan divides among several activities or amounts is left unchanged and marked as doubtful.
+    Money that the plan divides among several activities or amounts is left unchanged and marked as doubtful. So is
+    money whose cell lacks an unreadable amount.
     """
     activity = activities[0].body if len(activities) == 1 else Activity(name=project.name)
     is_divided = len(activities) > 1
@@ -55,6 +56,9 @@ def with_money(
     for year, value in row.cells_by_year(MONEY).items():
         cell_name = f"{MONEY}.{year}"
         year_requests = [request for request in requests if request.year == year]
+        if year_requests and cell_name in row.incomplete:
+            outcome.doubts[cell_name] = (Doubt.INCOMPLETE, "")
+            continue
         project = replace(
             project, typed=outcome.keep_typed(project.typed, cell_name, _flag_invalid_amount(value, cell_name, outcome))
         )
@@ -96,6 +100,8 @@ def _with_total(row: ListRow, project: Project, requests: Sequence[Money], outco
     if TOTAL not in row.cells:
         return project
     total = row.cells[TOTAL]
+    if any(doubt is Doubt.INCOMPLETE for doubt, _detail in outcome.doubts.values()):
+        return project
     typed = outcome.keep_typed(project.typed, TOTAL, _flag_invalid_amount(total, TOTAL, outcome))
     if not isinstance(total, int) or TOTAL in outcome.doubts:
         return replace(project, typed=typed)

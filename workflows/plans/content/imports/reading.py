@@ -41,6 +41,7 @@ from workflows.plans.content.imports.lines import (
 from workflows.plans.content.imports.workbook import is_exported_workbook, read_workbook
 from workflows.plans.content.objects.tree import PlanFrame
 from workflows.plans.content.project_reader import read_projects
+from workflows.plans.content.project_reader.records import ProjectLine
 from workflows.plans.states import is_action_key
 
 _TEXT_FIELDS = ("set", "name", "issue", "programme", "indicator", "unit", "place", "source")
@@ -173,6 +174,7 @@ def _read_project_list(
         cells |= line.more
         cells |= {f"{MONEY}.{year}": amount for year, amount in line.money.items()} | {TOTAL: line.total}
         cells |= unreadable_cells.pop(line.at, {})
+        is_total_read = not isinstance(cells[TOTAL], str)
         for name, text in continuation_cells[line.at]:
             cells[name] = _with_continuation_amount(cells.get(name), str(text))
         if is_action_key(frame.plan):
@@ -182,7 +184,8 @@ def _read_project_list(
             elif has_year and any(line.money.values()):
                 skipped_rows.append(line.at)
                 continue
-        lines.append(ListRow(kind=ListKind.PROJECTS, at=line.at, cells=cells, area=line.area))
+        incomplete = _incomplete_cells(line, cells, dict(continuation_cells[line.at]), is_total_read=is_total_read)
+        lines.append(ListRow(kind=ListKind.PROJECTS, at=line.at, cells=cells, area=line.area, incomplete=incomplete))
     imported_rows = {line.at for line in lines}
     findings = [finding for finding in project_list.findings if not _is_reported_at_cell(finding, imported_rows)]
     findings = [finding for finding in findings if finding.code is not Code.NO_YEAR or finding.at not in dated_rows]
@@ -191,6 +194,18 @@ def _read_project_list(
             findings, skipped_rows, name_sheets=len({line.at.sheet for line in project_list.lines}) > 1
         )
     return ParsedList(lines, findings, interpretation=project_list.interpretation)
+
+
+def _incomplete_cells(
+    line: ProjectLine, cells: Collection[str], unreadable_below: Collection[str], *, is_total_read: bool
+) -> list[str]:
+    """Return the yearly cells that lack an unreadable amount of a project's continuation rows, or its unreadable total.
+
+    An unreadable total is missing from the years if they hold only the totals that were read.
+    """
+    lacks_total = not is_total_read or TOTAL in unreadable_below
+    affects_years = lacks_total and sum(filter(None, line.money.values())) in (0, line.total)
+    return [name for name in cells if name.startswith(f"{MONEY}.") and (affects_years or name in unreadable_below)]
 
 
 def _with_other_years(

@@ -85,6 +85,16 @@ class ProjectDraft:
         project_total = Total(source=source, text=name, money=self.money, scale=head.scale, spans=[(0, len(amounts))])
         return RunningSums(amounts, is_partial=True).verify([project_total])
 
+    @property
+    def omitted_amounts(self) -> int:
+        """The number of unreadable amounts that the project's budget lacks. A row's years replace its total."""
+        count = 0
+        for money in (entry.money for entry in self.entries if entry.money.unreadable):
+            years = sum(name.startswith("money.") for name in money.unreadable)
+            if money.sum_of_years or money.total is None:
+                count += years or ("total" in money.unreadable and not money.sum_of_years)
+        return count
+
     def to_project_line(self, areas: AreaLookup, findings: list[ReaderFinding]) -> ProjectLine:
         """Return the finished project, and append its problems to `findings`."""
         position = self.at

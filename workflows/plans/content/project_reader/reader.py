@@ -211,7 +211,9 @@ def _read(opened: OpenedFile, interpreter: Interpreter, *, areas: AreaLookup) ->
         confirm_units(totals, interpreter)
     lines = [line for line in lines if line.at.sheet not in repeated]
     satang = sum(line.satang for line in lines)
-    return Reading(lines, [*dict.fromkeys(without_sheets(findings, repeated))], to_baht(satang))
+    omitted = sum(draft.omitted_amounts for draft in drafts if draft.at.sheet not in repeated)
+    findings = [*dict.fromkeys(without_sheets(findings, repeated))]
+    return Reading(lines, findings, to_baht(satang), unreadable_amounts=omitted)
 
 
 def _detect_tables(sheet: Sheet) -> list[SheetTable]:
