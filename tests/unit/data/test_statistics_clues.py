@@ -112,6 +112,30 @@ def test_what_is_not_used_or_may_not_belong_is_reported(table, code, text):
     assert not found.interpretation.questions
 
 
+@pytest.mark.parametrize(
+    ("mark", "note", "is_asked"),
+    [
+        ("*", "* ไม่ใช่ค่าประมาณการ เป็นข้อมูลจริง", True),
+        ("*", "* มิใช่ข้อมูลเบื้องต้น", True),
+        ("*", "* ไม่ใช่ข้อมูลจริง", True),
+        ("*", "* not an estimate", True),
+        ("*", "* ข้อมูลเบื้องต้น บางส่วนเป็นค่าพยากรณ์", True),
+        ("", "หมายเหตุ: ปี 2567 ไม่ใช่ค่าพยากรณ์", True),
+        ("*", "* ประมาณการเบื้องต้น", False),
+        ("*", "* ข้อมูลอย่างไม่เป็นทางการ", False),
+        ("*", "* ค่าพยากรณ์ ** ข้อมูลจริง", False),
+    ],
+)
+def test_a_note_that_negates_a_status_or_gives_two_is_a_question(mark, note, is_asked):
+    table = f"{YEARS.format(mark)};{note}"
+
+    questions = read_statistics(table).interpretation.questions
+
+    assert [(one.choice.aspect, one.choice.origin) for one in questions] == [("value_status", "assumed")] * is_asked
+    answered = read_statistics(table, choices={one.choice.key: "final" for one in questions})
+    assert (facts(answered)["value_status"] == "final") == is_asked
+
+
 def test_the_user_can_give_a_mark_its_status():
     found = read_statistics(YEARS.format("*"), choices={"value_status:*": "provisional"})
 

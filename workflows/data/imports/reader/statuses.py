@@ -46,6 +46,12 @@ _SIGN: Final = re.compile(r"(\*+|(?<![\d/])\d/(?!\d))")
 FINAL_WORDS: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
 """The words for final values in a column of statuses. In a note, most of them can mean something else."""
 _FINAL_IN_NOTE: Final = re.compile(r"(?:ข้อมูล|ตัวเลข|ค่า|ผล)จริง|ยืนยันแล้ว|\b(?:final|actual)\b", re.IGNORECASE)
+_ANY_STATUS: Final = f"{FORECAST.pattern}|{NOT_FINAL.pattern}|{_FINAL_IN_NOTE.pattern}"
+_STATUS_PHRASE: Final = re.compile(f"(?:(?:{_ANY_STATUS}) ?)+", re.IGNORECASE)
+_NEGATED_STATUS: Final = re.compile(
+    rf"(?:(?:ไม่|มิ)(?:ใช่|ได้|เป็น|ถือ)[ก-๙]{{0,16}} ?|\b(?:not|no longer|non)[ -](?:\w+ ){{0,2}})(?:{_ANY_STATUS})",
+    re.IGNORECASE,
+)
 _NOTE_LABEL: Final = re.compile(r"^(?:หมายเหตุ|notes?|remarks?)[ :]*(?:เป็น)?", re.IGNORECASE)
 _MAX_MARK_LENGTH: Final = 40
 _STARS: Final = re.compile(r"(?P<year>\d{4})?\)? ?(?P<stars>\*+)")
@@ -81,6 +87,19 @@ def _status_in(text: str) -> str:
     if NOT_FINAL.search(text):
         return PROVISIONAL
     return FINAL if _FINAL_IN_NOTE.search(text) else ""
+
+
+def _rival_clues(clue: Clue, mark: str) -> list[Clue]:
+    """Return the other readings of a text that negates a status or gives a mark two of them.
+
+    Adjacent words, as in "preliminary estimate", are one status.
+    """
+    first, *marked = _SIGN.split(canonical(clue.text))
+    words = dict(zip(marked[::2], marked[1::2], strict=True)).get(mark, first)
+    if _NEGATED_STATUS.search(words):
+        return [replace(clue, value=PROVISIONAL if clue.value == FINAL else FINAL)]
+    mentioned = {_status_in(phrase[0]) for phrase in _STATUS_PHRASE.finditer(words)}
+    return [replace(clue, value=status) for status in _STATUSES[: _STATUSES.index(clue.value)] if status in mentioned]
 
 
 def mark_in_status_cell(text: str) -> str | None:
@@ -245,6 +264,7 @@ class ValueStatuses:
         notes = own_notes or self._sheet_clues.get(mark, [])
         self._used_notes.update(clue.source for clue in notes)
         clues = [clue for clue in (*titles, *notes) if clue.value]
+        clues += [rival for clue in clues for rival in _rival_clues(clue, mark)]
         if mark in _STATUS_OF_LETTER:
             clues.append(Clue(_STATUS_OF_LETTER[mark], cell, mark))
         proposal = InterpretationChoice(
