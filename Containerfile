@@ -16,7 +16,7 @@ RUN --mount=type=secret,id=certificates \
       export PIP_CERT=/run/secrets/certificates NODE_EXTRA_CA_CERTS=/run/secrets/certificates; \
     fi \
  && make --directory /source install
-RUN SAANPHAEN_DATA_DIR=/tmp/demo saanphaen demo --prepare && chmod -R a+rX /opt/saanphaen
+RUN SAANPHAEN_DATA_DIR="$(mktemp -d)" saanphaen demo --prepare && chmod -R a+rX /opt/saanphaen
 
 FROM system
 COPY --from=build /opt/saanphaen /opt/saanphaen

@@ -138,10 +138,10 @@ def running_database(compose):
         server, ["sh", "-c", f"apt-get update && apt-get install --yes --no-install-recommends postgresql-{version}"]
     )
     script = f"""PATH=/usr/lib/postgresql/{version}/bin:$PATH
-        initdb -D /tmp/data -U {given["POSTGRES_USER"]} --pwfile {given["POSTGRES_PASSWORD_FILE"]} --auth-host scram-sha-256 \\
+        initdb -D /var/lib/postgresql/data -U {given["POSTGRES_USER"]} --pwfile {given["POSTGRES_PASSWORD_FILE"]} --auth-host scram-sha-256 \\
             {given["POSTGRES_INITDB_ARGS"]} &&
-        echo 'CREATE DATABASE {given["POSTGRES_USER"]}' | postgres --single -D /tmp/data postgres &&
-        exec postgres -D /tmp/data -k /tmp -p {compose.database_port}"""
+        echo 'CREATE DATABASE {given["POSTGRES_USER"]}' | postgres --single -D /var/lib/postgresql/data postgres &&
+        exec postgres -D /var/lib/postgresql/data -k /var/lib/postgresql -p {compose.database_port}"""
     password = f"--volume={volume(containers, 'password')}:/run/saanphaen:ro"
     return containers.running(server, ["sh", "-c", script], "--user", "postgres", password)
 

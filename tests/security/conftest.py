@@ -37,8 +37,8 @@ def _silent() -> Iterator[None]:
 
 def _build(empty: Path, folder: Path) -> None:
     """Leave the world in a folder: database, files, its moment, and what `PermissionSite` knows of it."""
-    shutil.copyfile(empty, folder / "walls.db")
-    with _silent(), closing(build_permission_site(folder / "walls.db", folder / "data")) as world:
+    shutil.copyfile(empty, folder / "permissions.db")
+    with _silent(), closing(build_permission_site(folder / "permissions.db", folder / "data")) as world:
         known = {one.name: getattr(world, one.name) for one in fields(world) if one.name not in {"product", "path"}}
         (folder / "known").write_bytes(pickle.dumps((world.product.clock.now().isoformat(), known)))
 
@@ -52,9 +52,13 @@ def permission_site_of_session(
     copy_cached_folder(shared_folder / "walls", partial(_build, sqlite_template), to=folder)
     moment, known = pickle.loads((folder / "known").read_bytes())
     product = Product(
-        f"sqlite:///{folder / 'walls.db'}", folder / "data", morning=moment, prepared=True, units_manage_staff=True
+        f"sqlite:///{folder / 'permissions.db'}",
+        folder / "data",
+        morning=moment,
+        prepared=True,
+        units_manage_staff=True,
     )
-    world = PermissionSite(product, folder / "walls.db", **known)
+    world = PermissionSite(product, folder / "permissions.db", **known)
     world.keep()
     yield world
     world.close()

@@ -74,7 +74,11 @@ def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) ->
         assert (found.verdict, found.body) == ("decided", "province_committee")
     history = story.engine.history(story.task("sign_submission", LAMPANG).instance_id, limit=1_000)
     (line,) = (one.details for one in history if one.kind == EDITION_DECIDED)
-    assert (sorted(one["sha256"] for one in line["printed"]), len(hashes), line["hash"]) == (hashes, 2, sealed)
+    assert (sorted(document["sha256"] for document in line["printed"]), len(hashes), line["hash"]) == (
+        hashes,
+        2,
+        sealed,
+    )
     assert lacks_forms(story) == {False}
     with pytest.raises(DBAPIError, match="append-only"), story.engine.unit_of_work() as uow:
         uow.session.execute(text("DELETE FROM paper_file"))
@@ -100,9 +104,9 @@ def test_word_and_excel_follow_the_decision_in_the_version_of_the_pdfs(story: St
         assert renderer.print_due() == claimed
 
     history = story.engine.history(story.task("sign_submission", LAMPANG).instance_id, limit=1_000)
-    (line,) = (one.details for one in history if one.kind == EDITION_PRINTED)
+    (line,) = (entry.details for entry in history if entry.kind == EDITION_PRINTED)
     hashes = {hashlib.sha256(f"{form} {DocumentStyle().version}".encode()).hexdigest() for form in Format}
-    assert ({one["sha256"] for one in line["printed"]}, line["hash"]) == (hashes, edition(story, 1).hash)
+    assert ({document["sha256"] for document in line["printed"]}, line["hash"]) == (hashes, edition(story, 1).hash)
 
 
 def test_papers_that_cannot_be_made_leave_ways_out(story: Story, monkeypatch) -> None:

@@ -131,8 +131,10 @@ def test_a_note_that_negates_a_status_or_gives_two_is_a_question(mark, note, is_
 
     questions = read_statistics(table).interpretation.questions
 
-    assert [(one.choice.aspect, one.choice.origin) for one in questions] == [("value_status", "assumed")] * is_asked
-    answered = read_statistics(table, choices={one.choice.key: "final" for one in questions})
+    assert [(question.choice.aspect, question.choice.origin) for question in questions] == [
+        ("value_status", "assumed")
+    ] * is_asked
+    answered = read_statistics(table, choices={question.choice.key: "final" for question in questions})
     assert (facts(answered)["value_status"] == "final") == is_asked
 
 
@@ -203,7 +205,9 @@ def test_a_forecast_within_a_phrase_is_one_question(table, proposed, answer):
 
     (question,) = found.interpretation.questions
     assert estimates(found) == proposed
-    assert estimates(read_statistics(table, choices={question.choice.key: answer})) == [not one for one in proposed]
+    assert estimates(read_statistics(table, choices={question.choice.key: answer})) == [
+        not is_estimate for is_estimate in proposed
+    ]
 
 
 def test_conflicts_between_different_parts_of_tables_are_separate_questions():

@@ -155,4 +155,4 @@ def test_a_name_from_the_row_above_is_a_choice(reader, headings, field) -> None:
 def test_a_progress_sheet_reports_an_office_in_its_title_that_no_row_gets() -> None:
     reading = read(read_progress, YEAR, ("สำนักงานเกษตรจังหวัดลำปาง",), ("ชื่อโครงการ", "เบิกจ่าย (บาท)"), *ROWS)
 
-    assert ("row_unused", "สำนักงานเกษตรจังหวัดลำปาง") in [(one.code, one.text) for one in reading.findings]
+    assert ("row_unused", "สำนักงานเกษตรจังหวัดลำปาง") in [(finding.code, finding.text) for finding in reading.findings]

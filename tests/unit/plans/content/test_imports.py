@@ -325,6 +325,9 @@ def test_an_unreadable_amount_keeps_the_stored_budget(amounts) -> None:
 
     found = lay(stored, listed(*amounts))
 
-    assert [money.satang for one in found.after.every(Activity) for money in one.body.money] == [48_500_00, 236_000_00]
+    assert [money.satang for activity in found.after.every(Activity) for money in activity.body.money] == [
+        48_500_00,
+        236_000_00,
+    ]
     assert not found.items
     assert proposal_lines(found)[1][1] == {"money.2028": "incomplete"}
