@@ -293,7 +293,7 @@ def _is_healthy(settings: Settings) -> bool:
 
     from web.simulation.demo.key_guard import KEY_NAME
 
-    connection = http.client.HTTPConnection(_local_host(settings), settings.port, timeout=1)
+    connection = http.client.HTTPConnection(settings.local_host, settings.port, timeout=1)
     try:
         connection.request("GET", "/healthz", headers={"Cookie": f"{KEY_NAME}={settings.demo_key}"})
         return connection.getresponse().status == http.client.OK
@@ -310,18 +310,14 @@ def _print_links(settings: Settings) -> None:
     from web.simulation.demo.key_guard import KEY_NAME
 
     key = f"/?{KEY_NAME}={settings.demo_key}" if settings.demo_key else ""
-    host = _local_host(settings)
+    host = settings.local_host
     host = f"[{host}]" if ":" in host else host
     print_line(f"Saanphaen is ready: http://{host}:{settings.port}{key} (Ctrl-C stops it)")
     if not key:
         return
     interfaces = psutil.net_if_addrs().values() if settings.host == _ALL_ADDRESSES else ()
-    addresses = [one.address for interface in interfaces for one in interface if one.family == socket.AF_INET]
+    addresses = [entry.address for interface in interfaces for entry in interface if entry.family == socket.AF_INET]
     sites = [f"http://{address}:{settings.port}" for address in addresses if not address.startswith("127.")]
     for site in [settings.site_url.rstrip("/")] if settings.site_url else sites:
         print_line(f"On another device: {site}{key}")
     print_line("Everybody who has the link can act as any demo user, including the administrators.")
-
-
-def _local_host(settings: Settings) -> str:
-    return {_ALL_ADDRESSES: "127.0.0.1", "::": "::1"}.get(settings.host, settings.host)

@@ -22,12 +22,11 @@ from web.core.text.certificates import describe_certificate_problem
 _CONNECT_TIMEOUT: Final = 5  # seconds
 _RECONNECT_SECONDS: Final = 15  # extra time for the web server to ping an unresponsive database and reconnect
 _MAX_RESPONSE_BYTES: Final = 10_000
-_LOOPBACK_FOR_WILDCARD: Final = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - nothing is bound here
 
 
 def website(settings: Settings) -> DoctorFinding:
     """Request the local web server's health endpoint, allowing time for it to detect a hanging database."""
-    host = _LOOPBACK_FOR_WILDCARD.get(settings.host, settings.host)
+    host = settings.local_host
     url_host = f"[{host}]" if ":" in host else host
     placeholders = {"address": f"http://{url_host}:{settings.port}"}
     connection = HTTPConnection(host, settings.port, timeout=_CONNECT_TIMEOUT)

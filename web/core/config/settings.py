@@ -354,6 +354,11 @@ class Settings:
         return replace(self, smtp_url=mailbox, mail_from="saanphaen@demo.example", site_url=self.printed_site_url)
 
     @property
+    def local_host(self) -> str:
+        """The address at which this machine reaches its own web server."""
+        return {"0.0.0.0": "127.0.0.1", "::": "::1"}.get(self.host, self.host)  # noqa: S104 - nothing is bound here
+
+    @property
     def demo_database_url(self) -> str:
         """The database that the demo uses unless another one is named."""
         return f"sqlite:///{self.data_dir / 'demo.db'}"
