@@ -17,12 +17,13 @@ from functools import cache
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.context import FileContext, SheetContext, TitleCorrection, title_cell
+from workflows.data.imports.reader.context import FileContext, TitleCorrection
 from workflows.data.imports.reader.headings import MEASURE, UNIT
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.measures import Title, read_titles, split_unit
 from workflows.data.imports.reader.periods import is_only_dates
 from workflows.data.imports.reader.series import ValueRow, ValueSubject
+from workflows.data.imports.reader.sheet_context import SheetContext, title_cell
 from workflows.data.imports.reader.statuses import Remark
 from workflows.data.imports.reader.subjects import (
     is_quantity,

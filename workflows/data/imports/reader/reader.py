@@ -21,6 +21,7 @@ from workflows.core.thai import tidy
 from workflows.data.imports.garbage_collection import collector_paused
 from workflows.data.imports.reader.checks import check_values, is_additive
 from workflows.data.imports.reader.context import FileContext
+from workflows.data.imports.reader.default_area import with_default_area
 from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import (
     CATEGORY_LABEL,
@@ -227,7 +228,7 @@ def read_indicators(
             return []
 
         rows, findings = read_figures(opened, interpreter, table_kind, read_sheet, kind="indicators")
-        lines = build_series(file.with_default_area(rows), findings)
+        lines = build_series(with_default_area(file, rows), findings)
         findings += _unused_block_headings(file, rows, lines)
         partly_read = {
             location.province for location in file.skipped_locations

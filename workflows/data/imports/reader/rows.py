@@ -17,7 +17,8 @@ from itertools import groupby
 from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.context import UNSTATED_AREA, FileContext, SheetContext
+from workflows.data.imports.reader.context import FileContext
+from workflows.data.imports.reader.default_area import UNSTATED_AREA
 from workflows.data.imports.reader.description import TableDescription
 from workflows.data.imports.reader.equal_headings import with_qualifiers
 from workflows.data.imports.reader.examples import TableFacts
@@ -65,7 +66,10 @@ from workflows.data.imports.reader.series import (
     ValueRow,
     ValueSubject,
 )
+from workflows.data.imports.reader.sheet_context import SheetContext
 from workflows.data.imports.reader.statuses import ESTIMATE, FINAL, Remark, ValueStatuses, mark_in_status_cell
+from workflows.data.imports.reader.table_areas import TableAreas
+from workflows.data.imports.reader.table_periods import TablePeriods
 from workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef
@@ -196,6 +200,8 @@ class DataSheetReader:
         self._file = file
         self._findings = findings
         self._context = SheetContext(sheet, file, is_only_table=is_only_table)
+        self._table_areas = TableAreas(self._context)
+        self._table_periods = TablePeriods(self._context)
         self._roles = file.interpreter.roles
         self._rows = RowReader(sheet, findings, file.interpreter)
         self._sheet_title = self._title = self._group_title = read_titles([sheet.name or ""])
@@ -255,7 +261,7 @@ class DataSheetReader:
         groups = [list(group) for _title, group in groupby(pages, lambda page: (page.title.lines, page.title.unit))]
         for group in groups:
             yield from self._apply_description(group, is_alone=len(groups) == 1 and self._file.has_one_sheet)
-        self._findings += self._statuses.unused_notes(years, self._context.period_cells)
+        self._findings += self._statuses.unused_notes(years, self._table_periods.period_cells)
 
     def _read_table(
         self, table: SheetTable, rows: Sequence[RowCells], areas: RowAreas, titles: Collection[str]
@@ -302,7 +308,7 @@ class DataSheetReader:
         self._findings += description.findings
         keys = dict.fromkeys([*description.choice_keys, *(key for page in pages for key in page.choice_keys)])
         if any(value_row.subject.location == UNSTATED_AREA for value_row in value_rows):
-            key, value_rows = self._context.with_chosen_area(table, value_rows)
+            key, value_rows = self._table_areas.with_chosen_area(table, value_rows)
             keys[key] = None
         rows = (min(table.header_rows, default=1), value_rows[-1].at.row)
         self._file.tables.append(TableFacts(self._sheet.name, *rows, list(keys), description.subject_key))
@@ -327,7 +333,7 @@ class DataSheetReader:
             self._parent_measure = ""
         elif self._group_title.measure == inherited.measure or any(title.period):
             self._group_title = Title()
-        title = self._context.with_sheet_period(
+        title = self._table_periods.with_sheet_period(
             title.with_fallback(inherited), self._sheet_title.period, is_fiscal=layout.is_fiscal
         )
         self._title = title
@@ -336,7 +342,7 @@ class DataSheetReader:
         self._subject_cache = {}
         self._seen_comparisons = set()
         self._context.begin_table(table, title)
-        self._year_correction = self._context.year_correction(table, title, layout)
+        self._year_correction = self._table_periods.year_correction(table, title, layout)
         if not continues or not previous_areas or is_dated:
             self._status_titles = [Remark(cell, text) for cell, text in table.titles if not is_note([text])]
             self._status_titles.append(Remark(CellRef(self._sheet.name), self._sheet.name or ""))
@@ -345,9 +351,9 @@ class DataSheetReader:
         )
         self._season = _season(title.period, layout)
         self._span = _span(title, layout)
-        stated = self._context.stated_area(table, layout, continues=continues)
+        stated = self._table_areas.stated_area(table, layout, continues=continues)
         self._file.last_table = (title, stated)
-        whole = self._context.covered_area(layout, stated)
+        whole = self._table_areas.covered_area(layout, stated)
         if previous_areas and continues and previous_areas.table_area == whole:
             previous_areas.layout = layout
             return previous_areas
@@ -544,7 +550,7 @@ class DataSheetReader:
             if period.year:
                 period = period._replace(year=period.year + self._year_correction)
             else:
-                self._default_period = self._default_period or self._context.period(table, self._title)
+                self._default_period = self._default_period or self._table_periods.period(table, self._title)
                 period = combine_periods(period, self._default_period, is_fiscal=layout.is_fiscal)
             span = "" if period.month or period.quarter else column.span or row_span or self._span
             key = (column.measure, column.qualifier, column.unit, column.location, column.is_total, span)
@@ -645,7 +651,7 @@ class DataSheetReader:
         key = (row.name_parts, row.unit, row.is_total, row.source, id(column), span, headings)
         if (subject := self._subject_cache.get(key)) is None:
             subject = self._subject_cache[key] = self._build_subject(row, column, layout, span)
-        return subject._replace(location=self._context.corrected_area(column.location or row.location))
+        return subject._replace(location=self._table_areas.corrected_area(column.location or row.location))
 
     def _build_subject(self, row: _RowLabels, column: ValueHeading, layout: Layout, span: str) -> ValueSubject:
         """Combine a row's labels, a column's heading and the titles above them into a subject."""
