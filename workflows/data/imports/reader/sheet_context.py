@@ -35,6 +35,9 @@ class SheetContext:
         self.previous_area: Location | None = None
         self.first_page: SheetTable | None = None
         self.title = Title()
+        self.sheet_title = read_titles([sheet.name or ""])
+        self.group_title = Title()
+        """What the last heading row says about the rows below it."""
         self.sheet_lines: tuple[str, ...] = ()
         """The name of this sheet, or of the sheet that it continues, without areas and periods."""
         self.notes: Sequence[Remark] = ()
