@@ -19,10 +19,7 @@ from engine.errors import DatabaseUnavailable, InvalidArgument, LimitExceeded
 from engine.events import Event
 from engine.execution.model_cache import ModelCache
 from engine.execution.transaction import Transaction
-from engine.migration.batches import MigrationBatches
-from engine.migration.service import Migrations
 from engine.ports import SYSTEM, Actor, Ports
-from engine.repair.service import Repairs
 from engine.services.ad_hoc_work import OptionalWork
 from engine.services.anchors import Anchors
 from engine.services.deployed_decisions import Decisions
@@ -51,6 +48,9 @@ from engine.store.prepared import prepare_reads
 if TYPE_CHECKING:
     from engine.drafts.proposals import Proposals
     from engine.drafts.service import Drafts
+    from engine.migration.batches import MigrationBatches
+    from engine.migration.service import Migrations
+    from engine.repair.service import Repairs
 
 S = TypeVar("S")
 _MAX_FOLLOW_UP_ROUNDS: Final = 100
@@ -115,6 +115,27 @@ class _Service(Generic[S]):
         return service
 
 
+# Most programs never use the following services, so their modules are imported on first use.
+
+
+def _migrations(tx: Transaction, _commands: Commands, _unit: UnitOfWork) -> Migrations:
+    from engine.migration.service import Migrations
+
+    return Migrations(tx)
+
+
+def _migration_batches(tx: Transaction, commands: Commands, unit: UnitOfWork) -> MigrationBatches:
+    from engine.migration.batches import MigrationBatches
+
+    return MigrationBatches(tx, commands, unit.migrations)
+
+
+def _repairs(tx: Transaction, _commands: Commands, unit: UnitOfWork) -> Repairs:
+    from engine.repair.service import Repairs
+
+    return Repairs(tx, unit.instances, unit.incidents)
+
+
 def _drafts(tx: Transaction, _commands: Commands, unit: UnitOfWork) -> Drafts:
     from engine.drafts.service import Drafts
 
@@ -139,8 +160,8 @@ class UnitOfWork:
     instances = _Service(lambda tx, commands, _: Instances(tx, commands))
     optional_work = _Service(lambda tx, commands, unit: OptionalWork(tx, commands, unit.instances))
     messages = _Service(lambda tx, commands, _: Messages(tx, commands))
-    migrations = _Service(lambda tx, *_: Migrations(tx))
-    migration_batches = _Service(lambda tx, commands, unit: MigrationBatches(tx, commands, unit.migrations))
+    migrations = _Service(_migrations)
+    migration_batches = _Service(_migration_batches)
     standings = _Service(lambda tx, *_: InstanceCounts(tx))
     deployments = _Service(lambda tx, *_: Deployments(tx))
     drafts = _Service(_drafts)
@@ -148,7 +169,7 @@ class UnitOfWork:
     jobs = _Service(lambda tx, *_: Jobs(tx))
     unserved_work = _Service(lambda tx, *_: UnclaimedJobs(tx))
     incidents = _Service(lambda tx, *_: Incidents(tx))
-    repairs = _Service(lambda tx, _, unit: Repairs(tx, unit.instances, unit.incidents))
+    repairs = _Service(_repairs)
     history = _Service(lambda tx, *_: History(tx))
     anchors = _Service(lambda tx, *_: Anchors(tx))
     erasure = _Service(lambda tx, *_: Erasure(tx))

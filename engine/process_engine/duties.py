@@ -9,7 +9,6 @@ from sqlalchemy.orm import Session
 
 from engine.errors import DatabaseUnavailable
 from engine.logs import EventLog
-from engine.migration.batches import oldest_pending_batch_time
 from engine.ports import AsksWhen, Duty
 from engine.unit_of_work import UnitOfWork
 
@@ -108,6 +107,8 @@ class BatchedMigrations:
 
     def earliest(self, session: Session) -> dt.datetime | None:
         """Return when the oldest unfinished batch was requested, or None if there is none."""
+        from engine.migration.batches import oldest_pending_batch_time
+
         return oldest_pending_batch_time(session)
 
     def run(self, uow: UnitOfWork) -> int:

@@ -60,3 +60,16 @@ def test_a_type_checker_sees_the_engine_and_the_hosts_module(tmp_path):
 
     assert re.findall(r'Revealed type is "(?:builtins\.)?(.+)"', output) == ["str", "int", "str"], output
     assert re.findall(r"(\d+): error: .*\[(.+)\]", output) == [("7", "arg-type")], output
+
+
+def test_an_embedding_program_loads_only_what_it_uses(tmp_path):
+    program = """
+import sys, saanphaen
+assert not {"sqlalchemy", "SpiffWorkflow"} & set(sys.modules)
+saanphaen.ProcessEngine.open().tasks()
+unwanted = "web workflows flask werkzeug jinja2 typst pyhanko pypdf pypdfium2 PIL openpyxl python_calamine docx"
+print([name for name in [*unwanted.split(), "saanphaen.engine.migration.service"] if name in sys.modules])
+"""
+    printed = subprocess.run([sys.executable, "-c", program], cwd=tmp_path, capture_output=True, text=True, check=True)
+
+    assert printed.stdout == "[]\n"
