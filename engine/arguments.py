@@ -35,6 +35,26 @@ def check_argument_type(name: str, value: object, allowed_types: tuple[type, ...
     raise InvalidArgument(f"Expected `{name}` as {expected}, but got {type(value).__name__}{advice}.", argument=name)
 
 
+def group_names(argument: str, groups: object) -> frozenset[str]:
+    """Return any collection of group names as a set. None stands for no groups.
+
+    Raises:
+        InvalidArgument: The value is no collection of strings. A single string would be read as its letters.
+    """
+    if isinstance(groups, frozenset):
+        return groups
+    if groups is None:
+        return frozenset()
+    if isinstance(groups, Iterable) and not isinstance(groups, str):
+        names = list(groups)
+        if all(isinstance(name, str) for name in names):
+            return frozenset(names)
+    raise InvalidArgument(
+        f'Expected `{argument}` as a collection of names, but got something else; write it as ["managers"].',
+        argument=argument,
+    )
+
+
 def checks_arguments(cls: C) -> C:
     """Decorate a class so that its public methods check their arguments against their annotations."""
     for name, method in list(vars(cls).items()):

@@ -32,6 +32,8 @@ class EngineConfig:
     """The settings of an engine. Pass them to `ProcessEngine.open`."""
 
     zone: dt.tzinfo = dt.UTC  #: The time zone for dates and for times without an offset.
+    strict_groups: bool = False
+    """Whether an actor without groups is refused a task that has candidates. `Ports.authority` replaces this check."""
     step_budget: int = 1_000  #: The number of automatic elements run per transaction. A job runs the rest.
     repeated_sends: int = 1_000
     """The number of messages that multi-instance send tasks publish per transaction. The worker sends the rest."""

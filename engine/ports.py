@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Protocol, runtime_checkable
+
+from engine.arguments import group_names
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -18,17 +20,23 @@ Variables = Mapping[str, object]
 """A mapping from process variable names to values."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, init=False)
 class Actor:
     """The person who performs an operation.
 
     `id` is any identifier that your application uses. `capacity` is the role recorded in the audit log. `groups` are
-    the person's candidate groups, in addition to those from the `IdentityProvider`.
+    the person's candidate groups, in addition to those from the `IdentityProvider`. Pass them as any collection of
+    names. An actor without groups is unrestricted, unless you set `EngineConfig.strict_groups` or `Ports.identity`.
     """
 
     id: str
     capacity: str = ""
     groups: frozenset[str] = frozenset()
+
+    def __init__(self, id: str, capacity: str = "", groups: Iterable[str] | None = frozenset()) -> None:  # noqa: A002
+        object.__setattr__(self, "id", id)
+        object.__setattr__(self, "capacity", capacity)
+        object.__setattr__(self, "groups", group_names("groups", groups))
 
 
 SYSTEM = Actor("system", "system")

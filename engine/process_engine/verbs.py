@@ -13,9 +13,8 @@ from engine.audit.anchor_series import AnchorSeries
 from engine.audit.anchors import SignedAnchor
 from engine.audit.keys import SigningKey
 from engine.audit.verification import Progress
-from engine.bpmn.rules import TOO_LARGE
-from engine.errors import DeploymentRejected, InvalidArgument
 from engine.ports import SYSTEM, Actor
+from engine.process_engine.files import read_files
 from engine.process_engine.migration_verbs import MigrationVerbs
 from engine.process_engine.repair_verbs import RepairVerbs
 from engine.services.task_lists import TaskFilter
@@ -34,7 +33,6 @@ from engine.views import (
 )
 
 _ANCHOR_PAGE_SIZE: Final = 20
-_SUFFIXES: Final = (".bpmn", ".form", ".dmn", ".json")
 
 
 @checks_arguments
@@ -53,12 +51,13 @@ class Verbs(MigrationVerbs, RepairVerbs):
     ) -> Deployment:
         """Validate and deploy BPMN, DMN and form files. Each changed process or decision gets a new version.
 
-        `files` is a file path, a folder path, a list of paths, or a mapping from file names to bytes.
+        `files` is a file path, a folder path, a list of paths, or a mapping from file names to bytes. To deploy XML
+        that you hold as text, pass `{"order.bpmn": text.encode()}`.
 
         Raises:
             DeploymentRejected: The files fail validation. The error's `problems` lists the reasons.
         """
-        contents = _read_files(files, self._database.config.max_file_bytes)
+        contents = read_files(files, self._database.config.max_file_bytes)
         return self._run_command(
             actor, lambda uow: uow.deployments.deploy(contents, note=note, version_tag=version_tag)
         )
@@ -388,25 +387,3 @@ class Verbs(MigrationVerbs, RepairVerbs):
 def as_actor(actor: Actor | str) -> Actor:
     """Return an `Actor`. A plain ID becomes an actor without a capacity or groups."""
     return actor if isinstance(actor, Actor) else Actor(actor)
-
-
-def _read_files(files: str | Path | Iterable[str | Path] | Mapping[str, bytes], limit: int) -> dict[str, bytes]:
-    if isinstance(files, Mapping):
-        if invalid_names := [name for name, content in files.items() if not isinstance(content, bytes)]:
-            raise InvalidArgument(f"Expected the bytes of each file, but {invalid_names[0]!r} is not bytes.")
-        return dict(files)
-    paths = [Path(files)] if isinstance(files, str | Path) else [Path(name) for name in files]
-    contents: dict[str, bytes] = {}
-    for path in paths:
-        file_paths = (
-            sorted(file_path for file_path in path.iterdir() if file_path.suffix in _SUFFIXES)
-            if path.is_dir()
-            else [path]
-        )
-        for file_path in file_paths:
-            if file_path.name in contents:
-                raise InvalidArgument(f"Expected one file of each name, but got {file_path.name!r} twice.")
-            if (size := file_path.stat().st_size) > limit:
-                raise DeploymentRejected([TOO_LARGE.problem(file=file_path.name, limit=limit, size=size)])
-            contents[file_path.name] = file_path.read_bytes()
-    return contents

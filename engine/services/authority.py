@@ -25,11 +25,13 @@ if TYPE_CHECKING:
 class DefaultPolicy:
     """The task policy for hosts without their own. It trusts the actor that the caller passes.
 
-    Candidates are checked only if the actor has groups or the host has an identity provider.
+    Unless `strict_groups` is set, candidates are checked only if the actor has groups or the host has an identity
+    provider.
     """
 
-    def __init__(self, identity: IdentityProvider | None) -> None:
+    def __init__(self, identity: IdentityProvider | None, *, strict_groups: bool = False) -> None:
         self._identity = identity
+        self._strict_groups = strict_groups
 
     def check_task(self, session: Session | None, action: str, task: Task, actor: Actor, at: dt.datetime) -> None:
         """Check whether the actor may perform an action on a task.
@@ -58,11 +60,11 @@ class DefaultPolicy:
             return
         if actor.id in task.candidate_users:
             return
-        if self._identity is None and not actor.groups:
+        if self._identity is None and not actor.groups and not self._strict_groups:
             return
         groups = actor.groups
         if self._identity is not None and session is not None:
-            groups |= self._identity.groups_of(session, actor, at)
+            groups = groups.union(self._identity.groups_of(session, actor, at))
         if groups.isdisjoint(task.candidate_groups):
             raise NotAuthorized(
                 f"Expected a candidate of the task to {action} it, but {actor.id!r} is not one.",
@@ -101,7 +103,8 @@ def check_task(
         check_target(tx, action, instance_id=task.instance_id, element_id=task.element_id, **facts)
         return
     session = tx.session if tx.ports.identity is not None else None
-    DefaultPolicy(tx.ports.identity).check_task(session, action, task, actor, tx.now)
+    policy = DefaultPolicy(tx.ports.identity, strict_groups=tx.config.strict_groups)
+    policy.check_task(session, action, task, actor, tx.now)
 
 
 def check_permission(tx: Transaction, action: str, instance: Instance | None = None, **facts: Any) -> None:

@@ -14,6 +14,7 @@ from typing import Any, Final
 
 from sqlalchemy import ColumnElement, Integer, Select, and_, bindparam, func, or_, select, union
 
+from engine.arguments import group_names
 from engine.errors import InvalidArgument, TaskNotFound
 from engine.execution.rows import task_view
 from engine.execution.stepper import visible_variables
@@ -220,7 +221,7 @@ class TaskLists:
         """Return the union of `actor.groups` and the groups that the identity provider reports for the actor."""
         identity = self._tx.ports.identity
         provider_groups = identity.groups_of(self._tx.session, actor, self._tx.now) if identity else frozenset()
-        return actor.groups | provider_groups
+        return actor.groups.union(provider_groups)
 
     def _where(self, criteria: TaskFilter) -> Sequence[ColumnElement[bool]]:
         conditions = [*_by_state(criteria), *_by_instance(criteria)]
@@ -328,7 +329,7 @@ def _by_assignment_and_due_date(criteria: TaskFilter) -> list[ColumnElement[bool
 def _candidates(criteria: TaskFilter) -> list[str] | None:
     if criteria.candidate_groups is None and criteria.candidate_user is None:
         return None
-    names = [f"g:{group}" for group in sorted(set(criteria.candidate_groups or ()))]
+    names = [f"g:{group}" for group in sorted(group_names("candidate_groups", criteria.candidate_groups))]
     if criteria.candidate_user is not None:
         names.append(f"u:{criteria.candidate_user}")
     if len(names) > _MAX_CANDIDATES:

@@ -2,13 +2,24 @@
 
 from __future__ import annotations
 
+import io
 from typing import Any
 
 import pytest
 
-from engine import InvalidArgument
+from engine import Actor, EngineConfig, InvalidArgument, NotAuthorized, ProcessEngine
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
+
+MANAGERS = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="d" targetNamespace="urn:example"
+    xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"><process id="p" isExecutable="true">
+  <startEvent id="start"/><endEvent id="end"/>
+  <userTask id="approve"><extensionElements>
+    <zeebe:assignmentDefinition candidateGroups="managers"/>
+  </extensionElements></userTask>
+  <sequenceFlow id="in" sourceRef="start" targetRef="approve"/>
+  <sequenceFlow id="out" sourceRef="approve" targetRef="end"/>
+</process></definitions>"""
 
 
 def test_an_argument_of_a_wrong_kind_is_named(memory_driver: Driver) -> None:
@@ -42,3 +53,52 @@ def test_an_argument_of_a_wrong_kind_is_named(memory_driver: Driver) -> None:
 
     engine.complete(int(task.id))
     assert engine.fail_job(job.id, KeyError("x")).error == "'x'"
+
+
+def managers_task(**settings):
+    engine = ProcessEngine.open(config=EngineConfig(**settings))
+    engine.deploy({"p.bpmn": MANAGERS.encode()})
+    engine.start("p")
+    return engine, engine.tasks()[0]
+
+
+@pytest.mark.parametrize("collection", [list, tuple, set, iter, dict.fromkeys])
+def test_groups_may_be_any_collection(collection):
+    engine, task = managers_task()
+    with engine:
+        manager = Actor("mali", groups=collection(["clerks", "managers"]))
+
+        assert {manager} == {Actor("mali", groups=frozenset({"managers", "clerks"}))}
+        assert engine.tasks(actor=manager) == [task]
+        assert engine.complete(task.id, actor=manager).completed_by == "mali"
+
+
+@pytest.mark.parametrize("groups", ["managers", b"managers", [["managers"]], 7])
+def test_one_name_is_not_read_as_its_letters(groups):
+    with pytest.raises(InvalidArgument, match="`groups` as a collection of names"):
+        Actor("mali", groups=groups)
+    with ProcessEngine.open() as engine, pytest.raises(InvalidArgument, match="`candidate_groups`"):
+        engine.tasks(candidate_groups=groups)
+
+
+def test_strict_groups_refuse_an_actor_without_groups():
+    lenient, task = managers_task()
+    with lenient:
+        assert lenient.complete(task.id, actor=Actor("mali", groups=[])).completed_by == "mali"
+
+    strict, task = managers_task(strict_groups=True)
+    with strict:
+        for actor in ("mali", Actor("mali", groups=[]), Actor("mali", groups=["clerks"])):
+            with pytest.raises(NotAuthorized):
+                strict.complete(task.id, actor=actor)
+        assert strict.complete(task.id, actor=Actor("mali", groups=["managers"])).completed_by == "mali"
+
+
+@pytest.mark.parametrize(
+    "content", [MANAGERS, f"\ufeff\n{MANAGERS}", MANAGERS.encode(), [MANAGERS], io.BytesIO(b"<a/>"), '{"id": "form"}']
+)
+def test_content_in_place_of_a_path_says_what_to_call(content):
+    with ProcessEngine.open() as engine, pytest.raises(InvalidArgument) as refused:
+        engine.deploy(content)
+
+    assert refused.value.message.endswith('`deploy({"order.bpmn": text.encode()})`.')
