@@ -1,4 +1,8 @@
-"""Finds offices and people for the global search."""
+"""Finds offices and people for the global search.
+
+Users find their colleagues, and a province's staff also find the staff of its offices. Administrators and auditors find
+everybody.
+"""
 
 from __future__ import annotations
 

@@ -259,6 +259,7 @@ def _open_drafts(search: SearchRequest) -> list[Draft]:
 
 
 def _find_drafts(search: SearchRequest) -> Iterator[tuple[Rank, Draft]]:
+    """Find the newest open drafts by title and note, for users who may open drafts."""
     terms = _name_terms(search)
     translate = search.translate or str
     for draft in search.shared(_open_drafts):

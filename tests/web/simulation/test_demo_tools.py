@@ -60,13 +60,12 @@ def test_the_sample_import_asks_for_its_unit_of_money(app, parts):
     assert "3 projects and 12,500,000 baht" in question.text_content()
 
 
-def test_the_readme_the_manual_and_the_start_page_have_the_same_tour(visitor):
-    readme = (Path(__file__).parents[3] / "README.md").read_text("utf-8")
+def test_the_manual_and_the_start_page_have_the_same_tour(visitor):
     manual = (Path(__file__).parents[3] / "docs/simulation/demo.md").read_text("utf-8")
     titles = lxml.html.fromstring(visitor.get("/sign-in").text).xpath("//button[@data-tour-stop]/text()")
 
     assert [title for title in titles if title.strip() not in manual] == []
-    assert [title.strip() for title in titles[:3]] == re.findall(r"(?m)^\d+\. \*\*(.+?)\.\*\*", readme)
+    assert [title.strip() for title in titles[:3]] == re.findall(r"(?m)^### \d+\. (.+)$", manual)
 
 
 def test_the_start_page_uses_the_browsers_language_until_the_visitor_chooses(app, visitor):

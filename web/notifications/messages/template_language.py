@@ -5,6 +5,8 @@ line. The same body produces both the plain text email and the HTML email, in wh
 
 A process version can include its own templates as files beside its diagram, such as `overdue.th.txt`. Each holds the
 subject, an empty line and the body. They apply to messages about that version's instances.
+
+A morning digest that holds only one reminder of a task that is due today uses the template of that reminder.
 """
 
 from __future__ import annotations

@@ -101,7 +101,10 @@ ARRIVED_OVERDUE = TaskDeadline.__table__.c.started_at > TaskDeadline.__table__.c
 
 
 class DeadlineEvent(Base):
-    """One entry in a deadline's history. The table is append-only."""
+    """One entry in a deadline's history. The table is append-only.
+
+    The history outlasts suspensions, repairs and migrations.
+    """
 
     __tablename__ = "clock_event"
 

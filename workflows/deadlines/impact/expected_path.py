@@ -1,4 +1,7 @@
-"""Decides which flows of a diagram belong to the expected path, on which nothing is returned or rejected."""
+"""Decides which flows of a diagram belong to the expected path, on which nothing is returned or rejected.
+
+The expected path does not follow the flows that leave boundary events.
+"""
 
 from __future__ import annotations
 

@@ -70,6 +70,8 @@ def left_to_administrators(session: Session, unit: str, people: Collection[str],
 
     Future terms count, and so do those that ended recently. Otherwise a head could end a term, change the account and
     restore the term.
+
+    The protected positions are those of heads, deputy governors and committee secretaries.
     """
     since = now - RECENT_ACCESS_PERIOD
     found: set[str] = set()

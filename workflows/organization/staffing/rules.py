@@ -3,6 +3,10 @@
 The two-person rule names the actions, such as "appoint" and "dismiss", that need a second person's approval. A change
 that counts as no action needs none. To staff a position is to decide who holds it, and a term is an appointment or an
 acting order.
+
+Where units look after their own staff, a head's appointment in another office waits for approval even if at most one
+administrator can sign in. It does not wait if the installation is set to a single administrator, or if the rule
+`appoint` is turned off.
 """
 
 from __future__ import annotations

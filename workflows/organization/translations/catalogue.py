@@ -70,7 +70,11 @@ def _shipped(key: str, *, common_era: bool) -> str | None:
 
 @lru_cache(maxsize=4096)
 def _generated(key: str, *, common_era: bool) -> str | None:
-    """Translate a generated name, such as a plan's title. A pattern applies only if every name in it is known."""
+    """Translate a generated name, such as a plan's title. A pattern applies only if every name in it is known.
+
+    A pattern accepts only a province, cluster or region as its place, so a step's name that merely starts like a title
+    stays as it was typed.
+    """
     for pattern, english in _patterns():
         if match := pattern.fullmatch(key):
             parts = {

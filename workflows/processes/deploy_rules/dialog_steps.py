@@ -1,4 +1,8 @@
-"""Finds steps that the step dialog no longer writes, because they do not do what they seem to do."""
+"""Finds steps that the step dialog no longer writes, because they do not do what they seem to do.
+
+A version in force keeps such steps and their behaviour. The check of its next draft warns of them, and editing the step
+fixes each.
+"""
 
 from __future__ import annotations
 

@@ -46,6 +46,8 @@ def offered_roles(selected: SelectedStep, roles: Collection[Role]) -> list[str]:
 
     A process that runs in each province or cluster leaves out the national bodies that none of its tasks names, such
     as the Cabinet's secretariat. The national planning agency and the roles that administrators added stay.
+
+    Any other office, such as a district office, can still be chosen under "Edit as a list".
     """
     process = selected.process
     named = {first_role_in(position) for task in process.elements.values() for position in _positions_of(task)}

@@ -1,6 +1,9 @@
 """Writes the conditions of a step as one FEEL expression, which `workflows.processes.step_conditions` reads back.
 
 A missing value meets every condition on it, so that an empty answer or an unknown total skips no approval.
+
+A box that is not ticked is an answer. A case must meet all conditions of a step, so conditions that contradict each
+other are refused.
 """
 
 from __future__ import annotations

@@ -98,7 +98,11 @@ def _add_return(writer: StepWriter, selected: SelectedStep, approval: str, key: 
 
 
 def _add_refusal(writer: StepWriter, approval: str, key: str) -> None:
-    """Draw the flow on which a new approval ends the case."""
+    """Draw the flow on which a new approval ends the case.
+
+    The flow leads to a terminate end event, which withdraws all open tasks. A refusal needs a reason, and the requester
+    is notified.
+    """
     gateway = writer.find(approval).ways[0].target
     end = writer.diagram.insert(templates.REFUSAL_END_FRAGMENT, gateway)
     flow = next(way.id for way in writer.find(gateway).ways if way.target == end)

@@ -120,6 +120,8 @@ class SelectedStep:
 
         A target that would repeat a decision or an automatic step is recommended only if the adjacent decision already
         returns work there.
+
+        Work cannot be returned across a parallel split, or across a message such as the submission of a plan.
         """
         elements = self.process.elements
 

@@ -50,7 +50,8 @@ def bring_to_first_page(
 ) -> TaskPage:
     """Move the tasks that have a raised priority or record a meeting, up to `size` of each, to the first page.
 
-    The engine divides a list into pages by due date, which would hide them behind less pressing tasks.
+    The engine divides a list into pages by due date, which would hide them behind less pressing tasks. The inbox
+    calls this only for a "To do" list of up to `COUNT_LIMIT` tasks that is not being searched.
     """
     filters = (replace(wanted, min_priority=NORMAL_PRIORITY + 1), replace(wanted, element_ids=RECORDING_STEPS))
     moved = {task.id: task for narrowed in filters for task in read.inbox.page(tab, narrowed, limit=size).items}
