@@ -1,4 +1,4 @@
-"""Generate the reference pages from the `--help` texts and from the docstrings of the engine's public API.
+"""Generate the reference pages from the `--help` texts, the engine's docstrings, the routes and the error classes.
 
 A page requests its content with a comment such as `<!-- generated: commands -->`.
 """
@@ -18,6 +18,7 @@ from sphinx.pycode import ModuleAnalyzer
 
 import engine
 from web.cli import cli
+from web.release.reference.pages import LONG_TABLES, long_table
 
 _MARKER = re.compile(r"^<!-- generated: ([\w-]+) -->$", re.MULTILINE)
 _MODULES_OF_PAGE = {
@@ -105,6 +106,9 @@ def _services() -> Iterator[str]:
 
 
 def _content(app: Sphinx, page: str) -> str:
+    if page in LONG_TABLES:
+        app.env.note_reread()  # almost any source file can change them
+        return long_table(page)
     for folder in ("web/cli", "web/benchmarks") if page == "commands" else ("engine",):
         for path in Path(app.srcdir, folder).rglob("*.py"):
             app.env.note_dependency(path)

@@ -2,7 +2,6 @@
 
 A list of links that follows the comment `<!-- contents -->` or `<!-- contents: Caption -->` becomes a `toctree`.
 A link to a folder stands for all pages in that folder that the list has not already named.
-The README of the decision records becomes their parent.
 """
 
 from __future__ import annotations
@@ -26,10 +25,8 @@ def _toctree(found: re.Match[str]) -> str:
     return "\n".join(["```{toctree}", ":glob:", ":maxdepth: 1", *caption, "", *entries, "```", ""])
 
 
-def _replace_lists(_app: Sphinx, page: str, source: list[str]) -> None:
+def _replace_lists(_app: Sphinx, _page: str, source: list[str]) -> None:
     source[0] = _CONTENTS.sub(_toctree, source[0])
-    if page.endswith("adr/README"):
-        source[0] += "\n```{toctree}\n:glob:\n:hidden:\n\n*\n```\n"
 
 
 def _prepare_sidebar(app: Sphinx, page: str, _template: str, context: dict[str, Any], _tree: object) -> None:

@@ -1,4 +1,8 @@
-"""Puts each generated block between its markers, on whichever page of the manual has them."""
+"""Puts generated tables into the manual.
+
+`make reference` writes the short tables between their markers, on whichever page has them, and they are committed.
+`make docs` adds the long ones to the built site only.
+"""
 
 from __future__ import annotations
 
@@ -15,6 +19,17 @@ _BLOCK: Final = re.compile(
     r"^(<!-- make reference: (?P<name>.+) -->\n)(?:(?!<!--).*\n)*(?=<!-- end of generated text -->)", re.MULTILINE
 )
 _LINK: Final = re.compile(r"(?<=\]\()docs/[^)#]+")
+LONG_TABLES: Final = {
+    "error-codes": error_codes.markdown,
+    "routes": routes.markdown,
+    "what-may-change": what_may_change.markdown,
+}
+
+
+def long_table(page: str) -> str:
+    """Return the generated Markdown of a page in `docs/reference` that is named in `LONG_TABLES`."""
+    with use_language("en"):
+        return _with_links_from(Path("docs/reference"), LONG_TABLES[page]())
 
 
 def generated_blocks() -> dict[str, str]:
@@ -23,11 +38,8 @@ def generated_blocks() -> dict[str, str]:
         return {
             **{f"settings, {section}": text for section, text in settings.markdown_by_section().items()},
             "commands": commands.markdown(),
-            "error codes": error_codes.markdown(),
             "log events": log_events.markdown(),
             "roles": roles.markdown(),
-            "routes": routes.markdown(),
-            "what may change": what_may_change.markdown(),
         }
 
 
@@ -47,7 +59,11 @@ def stale_pages(root: Path, blocks: Mapping[str, str]) -> dict[Path, str]:
 
 def _fill(page: str, folder: Path, blocks: Mapping[str, str]) -> str:
     def replacement(marker: re.Match[str]) -> str:
-        text = _LINK.sub(lambda link: Path(os.path.relpath(link[0], folder)).as_posix(), blocks[marker["name"]])
+        text = _with_links_from(folder, blocks[marker["name"]])
         return f"{marker[1]}\n{text.strip()}\n\n"
 
     return _BLOCK.sub(replacement, page)
+
+
+def _with_links_from(folder: Path, text: str) -> str:
+    return _LINK.sub(lambda link: Path(os.path.relpath(link[0], folder)).as_posix(), text)
