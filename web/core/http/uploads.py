@@ -55,7 +55,7 @@ _REASONS: dict[str, LazyString] = {
 }
 _EXTERNAL_CONTENT: dict[str, LazyString] = {
     ExternalKind.TEMPLATE: _l(
-        "“%(name)s” loads its template from “%(target)s”. In Word, choose Developer > Document Template, replace that "
+        "“%(name)s” loads its template from “%(target)s”. In Word, choose Developer › Document Template, replace that "
         "address with Normal, save the file and upload it again."
     ),
     ExternalKind.CHART: _l(
@@ -67,7 +67,7 @@ _EXTERNAL_CONTENT: dict[str, LazyString] = {
         "and upload the file again."
     ),
     ExternalKind.MAIL_MERGE: _l(
-        "“%(name)s” loads a mail merge list from “%(target)s”. In Word, choose Mailings > Start Mail Merge > Normal "
+        "“%(name)s” loads a mail merge list from “%(target)s”. In Word, choose Mailings › Start Mail Merge › Normal "
         "Word Document, save the file and upload it again."
     ),
     ExternalKind.LINK: _l(

@@ -51,7 +51,7 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.CHOICES_CHANGED: _l("What may be chosen in “%(step)s” is not the same."),
     ObstacleCode.COMPLEX_GATEWAY: _l("It is waiting at “%(step)s” for several paths to join."),
     ObstacleCode.UNDOING: _l("At “%(step)s” something is being undone."),
-    ObstacleCode.UNDO_CHANGED: _l("“%(step)s” is done, and would be undone differently."),
+    ObstacleCode.UNDO_CHANGED: _l("“%(step)s” is done, and the new version changes the step that reverses it."),
     ObstacleCode.EXPRESSION_FAILED: _l("For “%(step)s” the new version needs data that this case does not have."),
     ObstacleCode.TIME_UNDECIDED: _l("Choose how to handle the deadline of “%(step)s”."),
     ObstacleCode.NOTHING_TO_KEEP: _l("The deadline of “%(step)s” is new or of a different type, so it cannot be kept."),
