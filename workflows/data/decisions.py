@@ -3,6 +3,8 @@
 The data catalogue keeps every version of a value, so these commands append versions and delete nothing. A batch groups
 the versions that were recorded together, for example from one file. Each command is logged as a batch too, which the
 new versions refer to as `decision_id`. A cell is one period of one series.
+
+A withdrawn series leaves pages, exports, new requests and new releases, until an answer or an import brings it back.
 """
 
 from __future__ import annotations

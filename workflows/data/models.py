@@ -3,6 +3,9 @@
 Every change to a value adds a version. If two sources disagree, the second number is stored as an "alternative" version
 until the measure's owner makes a choice. A `capacity` column holds the position in which the recording person was
 working.
+
+Database triggers refuse to change or delete values and their sources. The versions are not part of the signed hash
+chains of the process history.
 """
 
 from __future__ import annotations

@@ -2,6 +2,9 @@
 
 Actual values come from the data catalogue, or else from the plan. Arguments named `fiscal_year` are in the Buddhist
 era, and all other years in the Common Era. Callers check who may read a unit's pages.
+
+A pace is never measured across a change of method or boundary. It starts again with the first full year after one, and
+the targets still apply.
 """
 
 from __future__ import annotations

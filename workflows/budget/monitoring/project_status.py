@@ -1,4 +1,8 @@
-"""Decides the one status that a project has in a fiscal year, from its money and its progress reports."""
+"""Decides the one status that a project has in a fiscal year, from its money and its progress reports.
+
+A running project shows its most urgent problem: first that it is behind its schedule, then that it is past its expected
+end, and then that it has no contract.
+"""
 
 from __future__ import annotations
 

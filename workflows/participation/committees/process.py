@@ -2,6 +2,8 @@
 
 `CONTRACT` names the actions (call, hold and sign) and the order that any edited diagram must keep. `MEETING` updates
 the meeting's stage when the task of an action is opened, completed or withdrawn.
+
+If an office has removed the signature step, submitted minutes are final at once.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 A public book is the whole plan as a PDF without personal data. Its `PublicBook` row is also the print job: a worker
 leases the row, and `stamp` identifies the version to print.
+
+After data is withdrawn or a person is anonymised, the book is hidden until the worker has checked it again.
 """
 
 from __future__ import annotations

@@ -3,6 +3,8 @@
 The addresses are encrypted (`sealed`) and stored separately from the opinions. `mailbox` is a keyed hash of the
 address, so that a person with several opinions gets one email. `next_at` is when an email is due, and `told_at` is when
 the sender was first notified.
+
+A sender whose opinion was withheld in a flood of spam gets no email.
 """
 
 from __future__ import annotations

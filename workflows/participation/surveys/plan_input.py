@@ -3,6 +3,8 @@
 A need is an entry in the plan's list of people's problems and wishes. Open replies come from the public, and invited
 replies from stakeholders. A result is visible only if enough people answered to keep them anonymous. `key` identifies a
 question.
+
+Completing the survey task on its page generates the survey report if there were respondents, unless one was uploaded.
 """
 
 from __future__ import annotations

@@ -2,6 +2,9 @@
 
 The job renders outside any transaction, and then stores all the documents together. Its row counts the finished
 documents in `made`, and lists the errors as JSON in `troubles`.
+
+The two PDFs that a decision waits for, one with the briefs and one without, are printed before any other document. The
+Word and Excel files follow, and an audit entry ties their hashes to the edition's hash.
 """
 
 from __future__ import annotations

@@ -3,6 +3,9 @@
 A `Document` is the plan of one province or cluster (its unit) in one planning cycle. An edition is a numbered version
 of its files, which is editable until it is sealed. A plan "has content" if it is written in the application, and does
 not consist only of uploaded files.
+
+Minutes and the survey report belong to the whole plan, so uploading them starts no edition. National reviewers get a
+newer edition only after they return or reject the signed one.
 """
 
 from __future__ import annotations

@@ -1,6 +1,8 @@
 """Handles files that the signing step requires and a plan lacks.
 
 Whoever submits the plan to its signer must explain why they are missing.
+
+An API client sends the reason as `missing_files_reason`. Otherwise the signer must give it.
 """
 
 from __future__ import annotations

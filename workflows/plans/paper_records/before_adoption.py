@@ -3,6 +3,9 @@
 The adoption date is the day on which a province or cluster (the unit) began to use the application. A planner enters
 the stages that were done earlier, with evidence, and a second person confirms the request. The stages' tasks are then
 completed in the order of the process diagram.
+
+If an office has added a step to the diagram, the planner records the stages before it, completes it online, and then
+records the rest.
 """
 
 from __future__ import annotations

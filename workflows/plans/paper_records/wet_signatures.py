@@ -1,4 +1,8 @@
-"""Records wet signatures: a governor or cluster head signs on paper, and the committee's secretary enters the scan."""
+"""Records wet signatures: a governor or cluster head signs on paper, and the committee's secretary enters the scan.
+
+For an invitation, the last writing step is planning the meeting, so merely submitting a colleague's draft does not make
+the signer an author.
+"""
 
 from __future__ import annotations
 

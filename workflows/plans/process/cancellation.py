@@ -2,6 +2,8 @@
 
 Open remarks keep their due year, as if the plan had never been opened. `open_cycle` starts a cancelled cycle again, and
 `join_cycle` a single plan.
+
+A cancelled plan is left out of searches. The public site lists it only if it had a consultation.
 """
 
 from __future__ import annotations

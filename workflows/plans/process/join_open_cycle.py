@@ -3,6 +3,8 @@
 A cycle is `ISSUED` once its circular, the official letter with the planning criteria, has gone out. Units that join
 after that start their plans at once, with their own due dates. A cancelled plan starts again in the same way,
 even if its cycle has closed.
+
+A cluster that joins after its provinces does not ask them for input.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Asks an RFC 3161 service for a timestamp token, and checks that the token answers the request."""
+"""Asks an RFC 3161 service for a timestamp token, and checks that the token answers the request.
+
+The service may require a password, but not a client certificate. Its reply must have the request's hash and nonce and a
+valid signature, and must fit into 32 kB together with the seal.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,9 @@
 
 A seal is an office's digital signature. The sealed revision is the part of the file that it covers, without anything
 that was appended later.
+
+Later timestamps, long-term validation data and invisible signatures leave a file valid, but their sources are not
+verified.
 """
 
 from __future__ import annotations

@@ -2,6 +2,10 @@
 
 The ledger stores the totals to date, so a letter's amounts are the differences from the letter before it. Amounts are
 in satang.
+
+A letter moves money between activities if its total stays the same, or if it gives another activity more than its
+budget. A move that is split over two letters therefore counts as a recall. If a return is recorded as well as a recall,
+the higher amount counts.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 A task is assigned to a position, which is a role at an office. The planners, whose office code is empty here, report
 for the offices that have no staff.
+
+For the latest year of unfinished work, an imported sheet answers the task only if it also states progress.
 """
 
 from __future__ import annotations

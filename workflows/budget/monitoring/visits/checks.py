@@ -2,6 +2,8 @@
 
 A check asks whether the project's outputs are in use, and a site visit answers it. The checks are calculated from the
 progress reports, so correcting the completion date moves them.
+
+The office is asked in the quarter after each anniversary, unless it has reported no lasting output.
 """
 
 from __future__ import annotations

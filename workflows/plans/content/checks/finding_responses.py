@@ -3,6 +3,8 @@
 A finding is a problem that an automatic check found, and a reference node is a goal of a higher-level plan. An answer
 to a finding is stored in its object, so it is logged and submitted with that object. Each command locks the plan's
 working copy with `edit_working_copy`, and fails if the actor may not edit it.
+
+A dismissal does not carry over to another year's plan, unless it concerns duplicate projects.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 A step is a range of change log entries. It is reverted piece by piece, where a piece (change unit) is a field,
 paragraph or yearly amount. An office can undo only within its share, which is the part of the plan assigned to it.
+
+Undoing never restores an anonymised name.
 """
 
 from __future__ import annotations

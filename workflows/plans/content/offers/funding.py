@@ -1,4 +1,8 @@
-"""Reads from a plan's amounts what it requests for a proposed project."""
+"""Reads from a plan's amounts what it requests for a proposed project.
+
+A plan's signed edition counts, or else its draft. The other side learns whether the plan requests the money, and
+whether that covers what was accepted. It sees the amount only in an edition that it may read.
+"""
 
 from __future__ import annotations
 

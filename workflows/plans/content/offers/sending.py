@@ -2,6 +2,9 @@
 
 Each offered project is sealed, which means stored as a read-only file. After the cluster's cut-off date, offers are
 sent as an addendum. If the cluster uses another installation, the province's own plan holds the offers.
+
+A withdrawn proposal can be sent again unchanged. An office needs a new invitation for that only if the call for
+projects has closed and the proposal is neither accepted nor referred.
 """
 
 from __future__ import annotations

@@ -1,6 +1,11 @@
 """Counts each request once in a sum of several plans, and totals the result by funder and by goal.
 
 A plan *lists* an amount, and the sum either *counts* or *omits* it. Amounts are in satang.
+
+The cluster's figure and funder replace a province's copied amount, even if the cluster has changed them or carried the
+copy into a later cycle. The province's amount counts again if the cluster removes that year from its copy, and for a
+reader who may not read the cluster's edition. Filters apply after the counting, so a filter for one province still
+leaves out what its cluster has copied.
 """
 
 from __future__ import annotations

@@ -1,6 +1,9 @@
 """Decides which goals of national and regional plans a project serves, and names the goals that the index stores.
 
 Each such plan is a reference tree, whose nodes are its goals.
+
+In each tree, a project without links of its own takes those of its development issues. Goals are not added up to their
+parents.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Finds the record that a note is to correct, and checks that the actor's position made it."""
+"""Finds the record that a note is to correct, and checks that the actor's position made it.
+
+In the audit trail, only completed tasks and administrators' actions take notes.
+"""
 
 from __future__ import annotations
 
