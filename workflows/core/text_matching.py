@@ -12,7 +12,7 @@ from typing import Final
 from engine import fold
 
 _MAX_SUGGESTIONS: Final = 3
-_MIN_SIMILARITY: Final = 0.1  # cosine; docs/participation/opinions.md gives the measurements
+_MIN_SIMILARITY: Final = 0.1  # cosine
 _MAX_TEXT_LENGTH: Final = 1000
 
 
