@@ -12,6 +12,13 @@ class UnknownUnit(DomainError):
     user_message = N_("This unit is not in the register. Choose one from the list.")
 
 
+class GroupingFixed(DomainError):
+    """Expected the cluster that this release gives the province, but got another."""
+
+    code = "grouping_fixed"
+    user_message = N_("The provinces of each cluster come with the release. Install a release with the new grouping.")
+
+
 class OfficeExists(DomainError):
     """Expected an office that is not there yet, but the province has one of this name."""
 

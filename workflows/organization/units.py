@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from engine import PreparedOfSome
 from workflows.organization import geography
-from workflows.organization.errors import PeriodRefused, UnknownUnit
+from workflows.organization.errors import GroupingFixed, PeriodRefused, UnknownUnit
 from workflows.organization.models import ClusterMembership, Position, Unit, covers
 from workflows.organization.roles import ROLES, UnitKind, group
 
@@ -225,14 +225,26 @@ def cluster_members_at(session: Session, cluster: str, at: dt.datetime) -> list[
 def move_province(
     session: Session, province: str, cluster: str, *, at: dt.datetime, source: str, leads: bool = False
 ) -> ClusterMembership:
-    """Move a province to another cluster from a moment on. The earlier membership is ended and kept.
+    """Record from when a province belongs to the cluster that the release gives it. The earlier membership is kept.
+
+    Permissions, offers, data and escalation follow the shipped table (`geography`), while new cycles follow this
+    record. A move that disagrees with the table would split the two, so it is refused.
 
     Raises:
         UnknownUnit: There is no such province or cluster.
+        GroupingFixed: The shipped table has another cluster for the province, or disagrees on whether it leads.
         PeriodRefused: The present membership began later, or no source is named.
     """
-    get_unit(session, province)
     get_unit(session, cluster)
+    shipped = geography.provinces().get(province)
+    if shipped is None:
+        raise UnknownUnit(f"Expected the code of a province, but got {province!r}.", unit=province)
+    if (shipped.cluster, shipped.leads) != (cluster, leads):
+        raise GroupingFixed(
+            f"Expected cluster={shipped.cluster!r} and leads={shipped.leads}, as this release groups {province}. "
+            "Another grouping needs a release that has it.",
+            province=province,
+        )
     if not source.strip():
         raise PeriodRefused("Expected the announcement or resolution that moves the province, but none is named.")
     latest = session.scalar(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import datetime as dt
 
 import pytest
@@ -12,7 +13,8 @@ from sqlalchemy.orm import Session
 from engine import ProcessEngine
 from tests.integration.organization.conftest import NOW
 from workflows import install
-from workflows.organization.errors import PeriodRefused, UnknownUnit
+from workflows.organization import geography
+from workflows.organization.errors import GroupingFixed, PeriodRefused, UnknownUnit
 from workflows.organization.models import ClusterMembership, Position, Unit
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import (
@@ -31,6 +33,13 @@ from workflows.plans.states import PlanLevel, Sector
 from workflows.simulation.replay import people
 
 LATER = NOW + dt.timedelta(days=100)
+
+
+@pytest.fixture
+def regrouped(session, monkeypatch):
+    """After the database was seeded, a release moves Lampang to NU2."""
+    lampang = geography.provinces()["TH-52"]
+    monkeypatch.setitem(geography.provinces(), "TH-52", dataclasses.replace(lampang, cluster="NU2"))
 
 
 def counts(session: Session) -> list[int]:
@@ -54,6 +63,7 @@ def test_a_new_database_gets_the_country_and_a_second_seeding_adds_nothing(sessi
     ]
 
 
+@pytest.mark.usefixtures("regrouped")
 def test_seeding_leaves_what_was_corrected(session: Session) -> None:
     unit = session.get(Unit, "TH-52")
     assert unit is not None
@@ -67,6 +77,7 @@ def test_seeding_leaves_what_was_corrected(session: Session) -> None:
 
 
 @pytest.mark.both_databases
+@pytest.mark.usefixtures("regrouped")
 def test_a_province_belongs_to_its_cluster_of_the_moment(session: Session) -> None:
     move_province(session, "TH-52", "NU2", at=LATER, source="ประกาศ ก.น.บ. (สมมติ)")
 
@@ -78,14 +89,23 @@ def test_a_province_belongs_to_its_cluster_of_the_moment(session: Session) -> No
     assert cluster_at(session, "TH-52", dt.datetime(2010, 1, 1, tzinfo=dt.UTC)) is None
 
 
+@pytest.mark.usefixtures("regrouped")
 def test_a_move_needs_a_source_and_comes_after_the_last_one(session: Session) -> None:
     with pytest.raises(PeriodRefused):
         move_province(session, "TH-52", "NU2", at=LATER, source=" ")
     move_province(session, "TH-52", "NU2", at=LATER, source="ประกาศ")
     with pytest.raises(PeriodRefused):
-        move_province(session, "TH-52", "NU1", at=LATER, source="ประกาศ")
+        move_province(session, "TH-52", "NU2", at=LATER, source="ประกาศ")
     with pytest.raises(UnknownUnit):
         move_province(session, "TH-52", "NU99", at=LATER + dt.timedelta(days=1), source="ประกาศ")
+
+
+@pytest.mark.parametrize(("cluster", "leads"), [("NU2", False), ("NU1", True)])
+def test_a_grouping_that_permissions_would_not_follow_is_refused(session, cluster, leads):
+    with pytest.raises(GroupingFixed):
+        move_province(session, "TH-52", cluster, at=LATER, source="ประกาศ", leads=leads)
+
+    assert cluster_members_at(session, "NU1", LATER) == ["TH-50", "TH-51", "TH-52", "TH-58"]
 
 
 @pytest.mark.both_databases
@@ -114,6 +134,7 @@ def test_the_name_of_a_unit_that_was_taken_back_is_forgotten(country: Engine) ->
             assert unit_names(session, ["TH-52-X"])["TH-52-X"].name_th == name
 
 
+@pytest.mark.usefixtures("regrouped")
 def test_units_for_a_cycle_carry_region_and_the_cluster_of_the_moment(session: Session) -> None:
     move_province(session, "TH-52", "NU2", at=LATER, source="ประกาศ")
 
