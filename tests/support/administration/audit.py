@@ -19,6 +19,7 @@ from tests.support.pages.page_text import words_at
 from tests.support.plans.drafting import LAMPANG
 from tests.support.product import Product
 from tests.support.web import Browser
+from web.administration.audit.anchors import verify
 
 SAME = "ไม่พบข้อแตกต่าง"
 
@@ -63,8 +64,6 @@ def behind_the_back(product: Product, *statements: str) -> None:
 
 
 def outsider(folder: Path, *keys: Path | str) -> subprocess.CompletedProcess[str]:
-    """Run the program that docs/audit.md prints, by default with the keys in the folder."""
-    manual = Path(__file__).resolve().parents[3] / "docs" / "audit.md"
-    program = manual.read_text("utf-8").split("```python\n")[1].split("```")[0]
+    """Run the auditors' `verify.py`, by default with the keys in the folder."""
     arguments = [folder, *(keys or folder.glob("*.pub"))]
-    return subprocess.run([sys.executable, "-c", program, *arguments], capture_output=True, text=True, check=False)
+    return subprocess.run([sys.executable, verify.__file__, *arguments], capture_output=True, text=True, check=False)

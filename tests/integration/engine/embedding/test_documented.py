@@ -15,7 +15,6 @@ from tests.support.environment.manual import PAGES, ROOT, blocks, is_python, pyt
 
 TESTED_SEPARATELY = {
     "docs/api/v2.md": (1, "tests/web/api/test_v2_sdk.py"),
-    "docs/audit.md": (1, "tests/support/administration/audit.py"),
     "docs/recipes/add-a-form.md": (1, "tests/web/core/test_documented_form.py"),
 }
 """Pages whose examples need special set-up: the number of examples and the test module that runs them."""

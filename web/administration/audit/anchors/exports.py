@@ -113,7 +113,8 @@ The checks do not prove:
   position system_admin@TH.
 - That the staff register was correct when an entry was written, or who was actually using the account.
 
-For more detail and a program that performs the verification, see docs/audit.md in Saanphaen's manual.
+The program web/administration/audit/anchors/verify.py in Saanphaen's source performs checks 1 to 4. For more detail,
+see docs/audit.md in Saanphaen's manual.
 """
 
 
