@@ -5,6 +5,10 @@ reveal tampering. The comparison also finds "unfounded" decisions and signatures
 the responsible body (committee or authority). Earlier releases let a repair, which is an administrator's manual change
 to a running process, write such records.
 
+Comments and meeting dates are not compared, nor are decisions that concern no edition or that an older release stored
+without an audit entry. If a task that a repair moved past is deleted from the skipped steps, only the list of repairs
+still shows it.
+
 An edition is a numbered version of the plan, and a capacity is the position (role@unit) in which a person acted. A
 decision's `word` is the label of the chosen outcome, and `left_out` holds the skipped steps.
 """

@@ -1,4 +1,9 @@
-"""Reads and writes a backup file, which is a ZIP archive of the database dump, the uploads and a manifest."""
+"""Reads and writes a backup file, which is a ZIP archive of the database dump, the uploads and a manifest.
+
+Only its owner can read the file. It holds `database.sqlite` or `database.dump`, the uploads under `files/`, and
+`manifest.json` with the versions of Saanphaen, the database and `pg_dump`, the schema revision and each member's
+SHA-256. A backup that uses the file store lists the hashes of its uploads in `files.txt` instead.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,9 @@
 
 An update only adds files. Pruning notes when it first finds that the installation no longer has a file, and drops the
 file once that moment has left the recovery window and no kept backup lists it. Every doubt keeps the file longer.
+
+Every copy is checked against its hash. Each nightly backup also reads a part of the files again, so that all are
+checked in `CHECK_CYCLE_DAYS` nights. It replaces a damaged copy, and reports a damaged upload in the data folder.
 """
 
 from __future__ import annotations

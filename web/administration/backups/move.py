@@ -1,7 +1,8 @@
 """Moves a SQLite database into PostgreSQL, in one transaction that any failure or difference rolls back.
 
 The migrations create the schema at the backup's revision, so the result equals a database that began on PostgreSQL.
-Only the database's owner is needed, not a superuser.
+Only the database's owner is needed, not a superuser. A SQLite file with tables or columns that Saanphaen did not create
+is refused. Later backups count fewer rows, because SQLite keeps its search index in tables of its own.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Names, lists and prunes the backups in the folder for nightly backups."""
+"""Names, lists and prunes the backups in the folder for nightly backups.
+
+A backup that a pg_dump newer than the server made does not count as good, and never displaces a good one. The folder
+keeps as many of these as of good ones.
+"""
 
 from __future__ import annotations
 

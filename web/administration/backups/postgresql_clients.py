@@ -2,6 +2,8 @@
 
 pg_dump refuses a server of a newer major version, and its output is not guaranteed to load into an older one, even the
 one that it came from. pg_restore may be unable to read the output of a newer pg_dump.
+
+The programs are looked for on the `PATH`, in `/usr/lib/postgresql/*/bin` and in `/usr/pgsql-*/bin`.
 """
 
 from __future__ import annotations

@@ -2,6 +2,9 @@
 
 The current key is trusted for every anchor. An earlier key may have been stolen, so it is trusted only up to its last
 valid anchor. That anchor holds the hash of the one before it, so the verification detects any earlier forgery too.
+
+An honest history looks like a theft if two keys signed in turn before the signing record began, if the record began
+before the new key's first anchor, or if it lacks the old key's last anchor. The operator then states that anchor.
 """
 
 from __future__ import annotations
