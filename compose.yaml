@@ -1,4 +1,4 @@
-# A real installation. docs/administration/containers.md explains the first start, the upgrade and the backups.
+# A real installation. docs/administration/deployment.md explains the first start, the upgrade and the backups.
 name: saanphaen
 
 x-saanphaen: &saanphaen

@@ -21,7 +21,7 @@ from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import PlanFile
 from workflows.plans.states import FileRole
 
-PAGE = "point-in-time-recovery.md"
+PAGE = "backups.md"
 FILES_AND_ANCHORS = "3. Recover the files and check the audit log"
 YEARS = (2571, 2572)
 
@@ -57,7 +57,7 @@ def server():
         settings = server.settings.read_text().replace("/etc/saanphaen/backups", "/var/backups/saanphaen")
         (additions,) = blocks(PAGE, "1. Turn on the file store", "ini")
         server.settings.write_text(settings + server.localise(additions))
-        moved = server.run("mkdir /var/backups/saanphaen", *blocks("moving-to-postgresql.md", "Move the installation"))
+        moved = server.run("mkdir /var/backups/saanphaen", *blocks("deployment.md", "Move from SQLite to PostgreSQL"))
         assert "Moved from SQLite to PostgreSQL" in moved
         (server.root / "saanphaen.db").unlink()
         server.run(*blocks(PAGE, "2. Install two scripts"), *blocks(PAGE, "3. Start archiving"))

@@ -31,7 +31,7 @@ def test_a_fixture_never_changes() -> None:
 
 def test_the_way_back_names_the_settings_that_the_older_version_refuses(present) -> None:
     was = json.loads((RELEASES / "1a77777" / PROMISES).read_text("utf-8"))["settings"]
-    guide = (RELEASES.parents[2] / "docs" / "administration" / "upgrading.md").read_text("utf-8")
+    guide = (RELEASES.parents[2] / "docs" / "administration" / "development-builds.md").read_text("utf-8")
     (names,) = re.findall(r"\^SAANPHAEN_\((.+)\)=", guide)
 
     assert names.split("|") == sorted(name.removeprefix("SAANPHAEN_") for name in present["settings"].keys() - was)

@@ -55,7 +55,7 @@ def check_queues(session: Session, now: dt.datetime, settings: Settings) -> Doct
         return good("queues", _l("No background work has failed."))
     message = _l(
         "Some background work has failed or is overdue. %(counts)s. The worker log gives the reasons: see "
-        "docs/administration/queues.md.",
+        "docs/administration/README.md.",
         counts=LazyString(_describe_counts, counts),
     )
     return warning("queues", message, **counts)

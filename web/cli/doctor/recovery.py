@@ -40,6 +40,6 @@ def recovery(connection: Connection, settings: Settings) -> Iterator[DoctorFindi
         if updated_at is None or SystemClock().now() - updated_at > _MAX_LAG:
             message = _l(
                 "The file store was not updated in the last hour, so a recovery would lack recent uploads. Run "
-                "`saanphaen backup --files-only` every five minutes: see docs/administration/point-in-time-recovery.md."
+                "`saanphaen backup --files-only` every five minutes: see docs/administration/backups.md."
             )
             yield warning("file_store", message)

@@ -188,7 +188,7 @@ def _report_scope(unit: str, settings: Settings) -> None:
         click.echo(
             _(
                 "PostgreSQL is recommended for the whole country, but this installation uses SQLite. "
-                "docs/administration/moving-to-postgresql.md says how to move it, now or later."
+                "docs/administration/deployment.md says how to move it, now or later."
             )
         )
 

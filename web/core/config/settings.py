@@ -42,9 +42,9 @@ class Settings:
     """The SQLite or `postgresql://` URL of the database. If this is unset and `DATABASE_URL` is set, that is used."""
     database_server: str = ""
     """The `HOST:PORT` of PostgreSQL itself. Backups need it when the database URL points at
-    [pgbouncer](docs/administration/installation.md#pgbouncer)."""
+    [pgbouncer](docs/administration/deployment.md#pgbouncer)."""
     database_patience: timedelta = timedelta(seconds=10)
-    """The [timeout](docs/administration/README.md#database-timeouts) in seconds for each PostgreSQL query in a web
+    """The [timeout](docs/reference/limits.md#operation) in seconds for each PostgreSQL query in a web
     request."""
     data_dir: Path = Path("var")
     """The folder for uploaded files. The demo also stores its secret key there."""
@@ -57,7 +57,7 @@ class Settings:
     [file store](docs/administration/backups.md#copy-each-file-once), instead of each containing all uploads."""
     recovery_window: timedelta = timedelta(days=14)
     """The number of days for which the file store keeps a deleted upload, so that
-    [point-in-time recovery](docs/administration/point-in-time-recovery.md) finds it."""
+    [point-in-time recovery](docs/administration/backups.md#point-in-time-recovery) finds it."""
 
     # --- Web server
     secret_key: str = field(default="", repr=False)
@@ -79,7 +79,7 @@ class Settings:
     wherever the site uses HTTPS. If `SAANPHAEN_SITE_URL` uses HTTPS, `1` also redirects browsers there when they
     bypass the proxy over HTTP."""
     trusted_proxies: int = 0
-    """The number of [reverse proxies](docs/administration/installation.md#nginx) that add `X-Forwarded-*` headers."""
+    """The number of [reverse proxies](docs/administration/deployment.md#nginx) that add `X-Forwarded-*` headers."""
     api: bool = False
     """`1` serves the [HTTP API](docs/api/README.md). The demo always serves it."""
     api_rate_limit: int = 12_000

@@ -27,7 +27,7 @@ def _remedy(reason: str) -> str:
         return str(
             _(
                 "Have the certificate or its authority's certificate reissued with the extensions that RFC 5280 "
-                "requires. Python checks them from version 3.13: see docs/administration/installation.md."
+                "requires. Python checks them from version 3.13: see docs/administration/deployment.md."
             )
         )
     return str(

@@ -199,7 +199,7 @@ def test_nginx_serves_by_its_file_and_says_in_thai_that_no_page_answers(tmp_path
     program("openssl")
     asked = [
         line
-        for line in (DOCS / "administration" / "installation.md").read_text("utf-8").splitlines()
+        for line in (DOCS / "administration" / "deployment.md").read_text("utf-8").splitlines()
         if line.startswith("openssl req ")
     ]
     script = "\n".join(["name=localhost", *asked]).replace("-out saanphaen.csr", f"-out {tmp_path}/request.pem")
