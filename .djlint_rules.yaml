@@ -1,4 +1,4 @@
-# These rules keep templates readable. docs/development/pages.md explains how line breaks affect a page.
+# These rules keep templates readable. docs/development/conventions.md explains how line breaks affect a page.
 - rule:
     name: S001
     message: Wrap this line, which is longer than 160 characters.

@@ -6,6 +6,10 @@ scope (the process or a sub-process). An instance's state is stored in named par
 The library is subclassed and never patched. It maintains the trees of tokens and specs, but the scheduler moves the
 tokens, so none of the library's hooks is called. A test lists each private member used here, and fails if an upgrade
 moves one.
+
+This avoids several habits of the library. It would create predicted tasks, add Start and End nodes to every process,
+continue a task that an event has removed, start all children of a completed task, and build a log record for each
+change of state.
 """
 
 from __future__ import annotations

@@ -2,6 +2,15 @@
 
 Anything else is rejected with the element, the rule and a remedy. In the exported names, the "gate" is this validation,
 and `Known` describes what exists outside the files, such as deployed processes.
+
+To add a rule, define a `Rule` in `catalogue` with a stable code, a problem and a remedy, and translate them. Report it
+from the matching module, such as `structure`, without recursion. Then add a diagram that breaks it to `CASES` in
+tests/support/processes/invalid_diagrams.py, and a fix to the editor's `REMEDIES`. A rule about planning belongs in
+`definition_rules` and `DOMAIN_RULES` of the application's deploy rules instead.
+
+To allow an element that the engine can now execute, replace its rule in `whitelist` with None. One that the parser does
+not know also needs entries in `bpmn.model` and `bpmn.nodes`, and leaves `unknown_elements`. Then rewrite
+docs/engine/bpmn-support.md with `support_page.as_markdown`.
 """
 
 from __future__ import annotations

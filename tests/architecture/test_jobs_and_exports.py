@@ -16,7 +16,7 @@ def test_features_start_no_threads_of_their_own():
 
     watcher = "web/api/v2/waiting.py"  # it wakes its own process's long polls, which the worker cannot do
     in_memory = {"web/participation/opinions/report_files.py", "web/plans/attachments/personal_data.py"}
-    assert found == {*in_memory, watcher}, "See docs/development/background-jobs.md."
+    assert found == {*in_memory, watcher}, "See docs/development/conventions.md."
 
 
 def test_the_worker_runs_every_kind_of_queued_job():

@@ -47,7 +47,7 @@ def test_every_module_of_the_recipes_is_there() -> None:
 
 def test_the_architecture_names_every_area_and_only_folders_that_exist() -> None:
     page = PAGES[ROOT / "docs" / "architecture.md"]
-    areas = re.findall(r"^- \*\*(\w+):\*\*(.*?)(?:\*Web:\*(.*?))?\n(?! )", page, re.MULTILINE | re.DOTALL)
+    areas = re.findall(r"^\| \*\*(\w+)\*\* \|(.*?)\|(.*?)\|$", page, re.MULTILINE)
     missing = [
         f"{package}/{area}/{name}"
         for area, *cells in areas
@@ -66,14 +66,14 @@ def test_the_architecture_names_every_area_and_only_folders_that_exist() -> None
     ] == []
 
 
-def test_the_tour_has_every_package_of_the_engine_and_no_other() -> None:
-    plan = PAGES[ROOT / "docs" / "development" / "code-tour.md"]
-    for package, listed in re.findall(r"^## `(\w+)/`.*?```text\n(.*?)```", plan, re.MULTILINE | re.DOTALL):
-        first_words = " ".join(re.split(r"  +", line)[0] for line in listed.splitlines()).split()
-        rooms = {path.parent.name for path in (ROOT / package).glob("*/__init__.py")}
+def test_the_architecture_names_every_package_of_the_engine_and_no_other() -> None:
+    page = PAGES[ROOT / "docs" / "architecture.md"]
+    (listing,) = re.findall(r"^## `engine/`.*?```text\n(.*?)```", page, re.MULTILINE | re.DOTALL)
+    names = {line.split()[0].rstrip("/") for line in listing.splitlines()}
+    packages = {path.parent.name for path in (ROOT / "engine").glob("*/__init__.py")}
 
-        assert [name for name in first_words if not (ROOT / package / name).exists()] == []
-        assert rooms - {name.split("/")[0] for name in first_words} == set()
+    assert [name for name in names if not (ROOT / "engine" / name).exists()] == []
+    assert packages - names == set()
 
 
 def test_every_link_leads_to_a_file() -> None:

@@ -10,4 +10,4 @@ DETECTS = re.compile(r"\\\+\??66|\[689\]|\\d\)?\{+1[23]\}|11 - \w+ % 11")
 def test_no_other_module_has_patterns_for_personal_numbers():
     found = [path.relative_to(ROOT).as_posix() for path in SOURCES if DETECTS.search(path.read_text("utf-8"))]
 
-    assert found == ["workflows/core/personal_data/numbers.py"], "Use a profile (docs/development/masking.md)."
+    assert found == ["workflows/core/personal_data/numbers.py"], "Use a profile (docs/development/conventions.md)."

@@ -1,4 +1,4 @@
-"""Every list reader runs through the shared driver. See docs/development/list-interpretation.md."""
+"""Every list reader runs through the shared driver. See docs/development/conventions.md."""
 
 import re
 

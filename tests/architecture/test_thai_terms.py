@@ -29,7 +29,7 @@ NO_NAMES_OF_OURS = {"เพิ่มไปยังหน้าจอโฮม",
 @cache
 def _rules() -> list[tuple[str, list[str], list[str]]]:
     """Return each word of the glossary with those that it replaces, and the phrases in which these may stand."""
-    table = (ROOT / "docs" / "development" / "thai-wording.md").read_text("utf-8").split("\n## ")[1]
+    table = (ROOT / "docs" / "development" / "writing.md").read_text("utf-8").split("\n## Preferred terms")[1]
     cells = [line.split("|")[2:4] for line in table.splitlines() if line.startswith("|")][2:]
     rows = [(word.strip(), *others.partition("(")) for word, others in cells]
     return [(word, re.findall("[ก-๙]+", never), re.findall("[ก-๙]+", but)) for word, never, _, but in rows]

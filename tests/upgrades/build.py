@@ -5,6 +5,17 @@ running cases on shipped and on edited diagrams, a province and its cluster with
 templates, diagrams from the step dialog, contracts beside sheets, and accepted offers. The fixture also holds the
 deployed files, an uploaded file, sealed letters and exchange files, a manifest with the expected outcomes, and the
 interface that the version offers to programs.
+
+- `manifest.json` describes the cases and records, with the release's own results. These include wrong ones, so a test
+  that expects a corrected figure names it.
+- `documents.json` has the hashes of a submitted plan's content, documents and letters.
+- `sealed/` has sealed letters and exchange files with their certificates, but no private key.
+- `customised.json` and `data/` have the results of an office's own templates, and its file store.
+- `json_output.json` and `inputs/` have command lines, their input files and the fields that they print with `--json`.
+- `promises.json` is the public interface.
+
+Older fixtures lack some of these, and those of development builds are named after their commits. Version 1.0.0 is
+commit `2fb75b350`, whose fixture supplements the one named `1.0.0`.
 """
 
 from __future__ import annotations

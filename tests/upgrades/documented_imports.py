@@ -17,8 +17,6 @@ def documented_imports():
     """Return the dotted names in examples and in the text. Some of them, such as `saanphaen.log`, name files."""
     names = set()
     for page in PAGES:
-        if page.startswith("docs/adr/"):
-            continue
         for module, imports in _FROM_IMPORT.findall("\n".join(python_examples(page))):
             names.update(f"{module}.{name}" for name in re.findall(r"(?:^|[(,])\s*(\w+)", imports))
         text = (ROOT / page).read_text("utf-8")

@@ -54,7 +54,7 @@ def command(
     strict: bool,
     scenarios: bool,
 ) -> None:
-    """Run the named benchmarks, or all of them. docs/development/performance-internals.md explains the output.
+    """Run the named benchmarks, or all of them. docs/development/benchmarks.md explains the output.
 
     Each benchmark alternates between Saanphaen and a baseline (the `floor` column), which is usually the same work in
     plain SQL. Use their ratio to compare machines. Benchmarks use temporary databases and do not touch the

@@ -1,4 +1,7 @@
-"""`python -m web.cli.prebuild` compiles the templates and indexes the user guide. The Makefile runs it."""
+"""`python -m web.cli.prebuild` compiles the templates and indexes the user guide. The Makefile runs it.
+
+If the results in `web/prebuilt` are missing or outdated, each process does the work on first use.
+"""
 
 from __future__ import annotations
 

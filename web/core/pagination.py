@@ -1,4 +1,9 @@
-"""Offset and cursor pagination. The `pager` macro in `macros/pagination.html` renders the links for both."""
+"""Offset and cursor pagination. The `pager` macro in `macros/pagination.html` renders the links for both.
+
+Call `cursor_page` before sorting or filtering the rows for display, because it takes the cursor from the last row. Two
+lists on one page need different parameters. Give a list's search field `maxlength="100"`, so that a Thai search fits in
+the URL even during a redirect to sign-in.
+"""
 
 from __future__ import annotations
 

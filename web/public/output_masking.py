@@ -2,6 +2,9 @@
 
 HTML and XML are masked after rendering, so a new template or field is protected without any code of its own. A view
 that writes a file passes its records through `masked` first. Stored documents and pictures are never altered.
+
+Add a `@public` view outside this package to `OTHER_PUBLIC_PAGES`. To show a contact deliberately, list it in
+`PUBLIC_ON_PURPOSE`. A page on which a person releases texts previews this masking with the macro `release_preview`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Writes tables as CSV and XLSX files. Text never becomes a formula. See docs/development/exports.md."""
+"""Writes tables as CSV and XLSX files. Text never becomes a formula.
+
+In CSV, text that begins like a formula gets a leading apostrophe. In XLSX, its cell has the text type. To fill a
+workbook that has its own layout, use `set_value` and `workbook_bytes`.
+"""
 
 from __future__ import annotations
 

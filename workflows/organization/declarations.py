@@ -1,6 +1,10 @@
 """Defines how an area (a feature package of `workflows`) declares what it adds to the application.
 
 `workflows.install` reads the declarations. `Ordered` gives an entry its rank among those of all areas.
+
+The lowest rank comes first, and the engine does not open if two entries of one kind have the same. A new handler's job
+type must begin with `saanphaen.`, because offices may use any other name. After you change a handler's name or a
+contract, run `make reference`.
 """
 
 from __future__ import annotations

@@ -1,6 +1,11 @@
 """The table of roles, with the code, names, level and superior of each.
 
 A candidate group, or position, is a role at a unit, such as `governor@TH-52`.
+
+`ROLES` lists only the shipped roles, so use `find_role` and `role_names` to include those that administrators add.
+After you add one here, `saanphaen db upgrade` creates its vacant positions. Also give it a demo user in
+`simulation/replay/people.py` and a page in the user guide. If it does more than its own tasks, grant that in
+`authority`, and update the role sets in `web/core/permissions/access_terms.py`.
 """
 
 from __future__ import annotations

@@ -1,6 +1,9 @@
 """Maintains the search index of people and units, and prepares search text for comparison with it.
 
 All text is "folded" first: `fold` normalises it, so that differences such as letter case do not affect a match.
+
+Changes to ORM objects update the index. After a bulk SQL statement on people, appointments or units, call
+`write_words`.
 """
 
 from __future__ import annotations

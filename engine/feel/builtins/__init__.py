@@ -1,4 +1,12 @@
-"""The built-in FEEL functions: those in DMN 1.5 (10.3.4), some Camunda extensions, and two for working days."""
+"""The built-in FEEL functions: those in DMN 1.5 (10.3.4), some Camunda extensions, and two for working days.
+
+Register a function with `@LIBRARY.add("its name", "parameter: type", ...)`. `name?: type` is optional, `name: type |
+Null` accepts null, and `*name: type` takes any number of arguments. If an argument does not fit, or the function raises
+`ValueError`, `OverflowError` or a decimal error, the result is null.
+
+A function must be deterministic. For the time, name its first parameter `run` and use `run.now`. If its result can be
+larger than its arguments, call `run.spend`. List a new function in docs/engine/feel.md.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""Every shipped task meets the page targets in docs/recipes/contribute-to-the-task-page.md."""
+"""Every shipped task meets these targets for its page.
+
+- At 1280 px wide, the first field or main action starts within 900 px of the top. If a task is done on another page,
+  mark the link with `data-main-action`.
+- The page lists at most five facts. At 360 and 1280 px, it does not scroll sideways and axe finds no violation.
+- At 360 px, a decision is at most 2,200 px tall apart from blocking concerns, and has at most 20 visible controls.
+- A signed-in person signs with at most three taps and no typing, counting the notification's link.
+
+After you change a page, run this with `TESTS_IN_FULL=1`. It saves screenshots if `SHOTS` names a folder.
+"""
 
 from __future__ import annotations
 

@@ -113,7 +113,7 @@ def words_of(element):
 
 
 def anatomy_faults(text):
-    """Return the rules of docs/development/pages.md that a staff page breaks."""
+    """Return the rules of docs/development/conventions.md that a staff page breaks."""
     if '<main class="content"' not in text:
         return []
     main = html.fromstring(text).find(".//main")

@@ -1,4 +1,8 @@
-"""`saanphaen serve`: run the web application with waitress in several processes."""
+"""`saanphaen serve`: run the web application with waitress in several processes.
+
+These modules subclass waitress's classes. Check an upgrade of waitress with tests/web/cli/server/test_slow_clients.py
+and tests/unit/core/test_request_scheduling.py.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,17 @@
-"""Loads and renders the guide's Markdown files (docs/recipes/add-a-help-page.md has their format)."""
+"""Loads and renders the guide's Markdown files.
+
+A file has front matter, a title and a one-sentence summary for the index. The front matter has these keys, of which
+only the first is required. Lists are separated by spaces.
+
+- `section`, one of `SECTIONS`, and `order` place the page in the index.
+- `roles` lists the roles for which the index opens on this page.
+- `pages` lists the endpoints that it explains, which the search then finds by its words.
+- `tasks` lists the steps that link to it, as `process/element`. Each shipped task must be on exactly one page.
+
+Link to another page by its file name, without an anchor. Raw HTML is not supported. Pictures come from scenes in
+tests/screenshots.py. A role's page fits on one printed A4 sheet, and `role-citizen.md` has no links, because the public
+site shows it alone.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,9 @@
 
 At sign-in, a session stores a permissions stamp, which summarises the user's positions. Every request recomputes the
 stamp, and a session whose stamp no longer matches normally ends.
+
+Commands therefore need not know about sessions, and an order that expires by date takes effect too. A position's ID
+must stay the same while its permission does, or its holder is signed out needlessly.
 """
 
 from __future__ import annotations

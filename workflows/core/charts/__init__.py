@@ -1,4 +1,12 @@
-"""Draws charts and maps as SVG, each with its table, for pages and PDF documents (docs/development/charts.md)."""
+"""Draws charts and maps as SVG, each with its table, for pages and PDF documents.
+
+A line stops at a missing value, at a `Break`, and where the series skips its usual interval. A drawing may shorten
+numbers and omit labels, but its table is exact. A map's classes depend on its values, so pass `categories` to make two
+maps comparable. There are no licensed district boundaries, so a district is a circle at its seat.
+
+An SVG image cannot continue on the next page of a PDF, so split a long bar chart. Add a sample of each new feature to
+tests/support/core/charts.py.
+"""
 
 from workflows.core.charts.bars import bar_svg
 from workflows.core.charts.figure import Figure

@@ -1,4 +1,4 @@
-"""Jobs with typed payloads in the shared table. See docs/recipes/add-a-background-job.md."""
+"""Jobs with typed payloads in the shared table."""
 
 from __future__ import annotations
 

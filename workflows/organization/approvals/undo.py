@@ -1,4 +1,9 @@
-"""The base command and the shared checks for undoing an import."""
+"""The base command and the shared checks for undoing an import.
+
+Each kind of import has a subclass of `UndoImport`, which its area lists under `commands`. Each kind of dependent work
+is a `Use`, with a sentence and a remedy in `web/core/text/imports/undo.py`. A kind whose later imports can rely on an
+item without changing it passes `item_keys` to `mark_applied`, which then protects those items.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,9 @@
 
 A link's code is its ID followed by an 80-bit HMAC. It consists of digits, so that it can be read in any keyboard
 layout.
+
+The HMAC's key comes from the installation's secret key. Letters can thus be printed again while the database alone
+reveals no link, but a new secret key invalidates all links.
 """
 
 from __future__ import annotations

@@ -1,6 +1,9 @@
 """Masks personal data in opinions, such as ID and phone numbers, according to the reader.
 
 Only the plan's drafters, who moderate the opinions, see everything. Partner organisations also see no names.
+
+Pass any row that you load yourself through `masked_row`, and search with `OpinionFilter.conditions`. A new task form
+field with citizens' words belongs in `_OPINION_FIELDS` of `masked_variables`.
 """
 
 from __future__ import annotations

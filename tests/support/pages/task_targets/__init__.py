@@ -1,4 +1,4 @@
-"""Reaches every shipped task in the demo, and measures its page. See docs/recipes/contribute-to-the-task-page.md.
+"""Reaches every shipped task in the demo, and measures its page.
 
 The demo is loaded on a fixed date, with last year's plans. The run continues through returns, a postponement, a
 rejection, the editor's ready pieces and later cycles. Chromium opens each task unclaimed, in Thai, as a person who may

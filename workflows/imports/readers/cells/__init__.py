@@ -1,1 +1,6 @@
-"""Reads cells as a person sees them, whatever the file format and the kind of list."""
+"""Reads cells as a person sees them, whatever the file format and the kind of list.
+
+`preparation.prepare_cells` applies the user's choices before each pass. A reader must itself call
+`values.scales.in_unit` for each figure and `Dittos.resolve` for each cell, unless it uses `read_money` and
+`figures.RowReader`, which do so.
+"""

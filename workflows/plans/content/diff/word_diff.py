@@ -1,4 +1,7 @@
-"""Compares two texts word by word. Thai has no spaces between words, so a word list splits it (ADR 16)."""
+"""Compares two texts word by word. Thai has no spaces between words, so a word list splits it.
+
+The list is PyThaiNLP's, but that large library is not installed.
+"""
 
 from __future__ import annotations
 

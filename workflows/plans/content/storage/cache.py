@@ -1,4 +1,8 @@
-"""Caches plans' editable content (working copies) in each process, reloading only what changed (ADR 16)."""
+"""Caches plans' editable content (working copies) in each process, reloading only what changed.
+
+Code that changes a content row without writing to the change log must increment the row's revision, or this cache
+becomes stale.
+"""
 
 from __future__ import annotations
 

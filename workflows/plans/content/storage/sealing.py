@@ -1,4 +1,4 @@
-"""Manages an edition's content file, which has the role `content` (ADR 14).
+"""Manages an edition's content file, which has the role `content`.
 
 A draft stores only the file's hash, which is updated at every change. Sealing, which happens when the edition is
 submitted, stores the bytes permanently. A live block is a chart or table that is generated from data until then.
