@@ -293,7 +293,11 @@ class LeftOut:
 
 
 class Reserved(Protocol):
-    """Identifies protected decision steps, such as approvals, whose results administrators must not set or bypass."""
+    """Identifies protected decision steps, such as approvals, whose results administrators must not set or bypass.
+
+    A job's error and a task's escalation cannot set a decision's result or subject either. An instance that is waiting
+    to receive a decision cannot migrate to a version that handles it differently.
+    """
 
     @property
     def messages(self) -> Collection[str]:

@@ -149,6 +149,9 @@ class Migrations:
         stuck between two steps tries again at once, as it would after `retry_incident`. With the `promise` of an
         earlier preview, an instance that would now get a different result is left unchanged.
 
+        A call activity that has started a child must keep its called process. If it could not start one, the new
+        version may call another process or version.
+
         Raises:
             InstanceNotFound: The instance does not exist.
             NotAuthorized: The actor lacks permission.

@@ -64,6 +64,7 @@ class Messages:
         The oldest waiting instance receives it. If none is waiting, the message starts a process with a matching start
         event, or else is buffered for `time_to_live`. A repeated `message_id` is treated as the same message,
         unless the first expired undelivered. With a `tenant`, it reaches or starts only that tenant's instances.
+        A message with a non-empty key starts no instance while one that this name and key started is still running.
 
         Raises:
             InvalidArgument: The name is empty, or a text contains characters that cannot be stored.

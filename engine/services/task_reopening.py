@@ -39,6 +39,9 @@ class Reopenings:
         handler that has no entry in `Ports.inverses`, or if the application calls `make_final`. After the block,
         `is_reversible` of the yielded object says whether one was kept. `memo` is stored and deleted with it.
 
+        A completion is also final if it sends a signal to other instances, creates an external job or leads to a failed
+        step. If it ends a top-level instance, the journal is kept for seven days.
+
         Raises:
             TaskNotFound: The task does not exist.
         """
