@@ -1,4 +1,8 @@
-"""Camunda-compatible endpoints for element instances, the steps that process instances have reached."""
+"""Camunda-compatible endpoints for element instances, the steps that process instances have reached.
+
+A step that began before the installation recorded element instances has none, so a filter by an element instance key
+does not find its task or incident.
+"""
 
 from __future__ import annotations
 

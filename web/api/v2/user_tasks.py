@@ -97,7 +97,10 @@ def assign_task(key: str) -> Response:
 @blueprint.post("/user-tasks/<key>/completion")
 @requires("tasks")
 def complete_task(key: str) -> Response:
-    """Complete a task. If it has a form, the variables must pass the form's checks."""
+    """Complete a task. If it has a form, the variables must pass the form's checks.
+
+    A draft that a person had saved stays readable on the task page as unsent, and its author is told.
+    """
     body = read_body("variables", "action")
     variables = body.variables()
     action = body.text("action", MAX_NAME)
