@@ -114,6 +114,11 @@ def sign(page):
     end_window_below(page, "form[data-draft]")
 
 
+def whole_process(page):
+    start_at(page, PROCESS_STOP)
+    page.wait_for_selector("[data-map-step]")
+
+
 def deadline_impact(page):
     open_sample_proposal(page)
     page.set_viewport_size({"width": WIDTH, "height": 2 * HEIGHT})  # so that the top bar does not cover the panel
@@ -172,7 +177,7 @@ def main():
         capture_for_guide(browser, address, ranking, report_progress, monitoring, change_process)
         submit_invitation(open_demo(browser, address, "en"))
         capture_for_guide(browser, address, sign)
-        for scene in (deadline_impact, slow_steps, mailbox):
+        for scene in (whole_process, deadline_impact, slow_steps, mailbox):
             capture(open_demo(browser, address, "en"), scene, ROOT / "docs" / "images" / f"{scene.__name__}.png")
 
 
