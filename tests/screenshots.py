@@ -117,6 +117,8 @@ def sign(page):
 def whole_process(page):
     start_at(page, PROCESS_STOP)
     page.wait_for_selector("[data-map-step]")
+    page.mouse.move(0, 0)
+    end_window_below(page, "main")
 
 
 def deadline_impact(page):
