@@ -49,6 +49,14 @@ def test_the_date_of_the_figures_is_not_that_of_printing(title):
     assert read([["พิมพ์ ณ วันที่ 30 มีนาคม 2569"], *changed(2, 0, title)]).as_of == dt.date(2026, 3, 6)
 
 
+def test_a_number_that_is_written_unlike_its_column_is_reported():
+    rows = [["หน่วย: พันบาท"], ["จังหวัด", *ROWS[4][2:5]]]
+    rows += [[name, "258,000", "96,000", "112,000"] for name in ("น่าน", "แพร่", "ลำปาง")]
+
+    assert "odd_number" not in read_spending(workbook(*rows)).notices
+    assert read_spending(workbook(*rows, ["พะเยา", "236.000", "96,000", "112,000"])).notices["odd_number"] == "B6"
+
+
 def test_what_a_saved_copy_has_lost_is_named():
     rows = report_rows(paid="40.12345")
     rounded = read([[round(one, 2) if isinstance(one, Decimal) else one for one in row] for row in rows])

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import io
+
 import pytest
+from openpyxl import Workbook
 
 from tests.support.imports.list_files import csv_text
 from workflows.budget.readers.budget.reader import read_budget
@@ -98,3 +101,20 @@ def test_an_earlier_month_does_not_replace_an_unreadable_payment() -> None:
     found = read_progress(csv_text(heads, *rows).encode(), province="TH-52")
 
     assert (found.lines[0].paid, found.interpretation.outcome.unreadable_amounts) == (None, 1)
+
+
+@pytest.mark.parametrize("read", HEADINGS)
+@pytest.mark.parametrize(("formatted", "expected"), [([4], ["236.000"]), ([2, 3, 4, 5], []), ([2], [])])
+def test_a_small_number_is_reported_if_only_its_cell_shows_three_decimals(read, formatted, expected) -> None:
+    book = Workbook()
+    name, figure = HEADINGS[read]
+    for row in [(name, figure.format("บาท")), *zip(NAMES, (48_500, 1_250_000, 236, 92_300), strict=True)]:
+        book.active.append(row)
+    for row in formatted:
+        book.active.cell(row, 2).number_format = "0.000"
+    file = io.BytesIO()
+    book.save(file)
+
+    findings = read(file.getvalue(), province="TH-52").findings
+
+    assert [found.text for found in findings if found.code == "odd_number"] == expected

@@ -73,6 +73,12 @@ class MarkedCell:
     kind: MarkKind
 
 
+class ThreeDecimals(float):
+    """A number that its cell shows with three decimals, so that 236 looks like 236.000."""
+
+    __slots__ = ()
+
+
 @dataclass(frozen=True, slots=True)
 class ScaledCell:
     """A cell whose number format shows thousands or millions. The row holds the number that is shown."""

@@ -26,6 +26,10 @@ _MESSAGES: Final[Mapping[str, LazyString]] = {
     "missing_units": _l("The report has no row for: %(text)s."),
     "unknown_units": _l("These rows name no known province or cluster and were skipped: %(text)s."),
     "rounded": _l("The amounts are rounded to %(text)s baht. The original workbook has the exact amounts."),
+    "odd_number": _l(
+        "These cells are written unlike the other numbers in their column: %(text)s. "
+        "Check whether their point or comma separates thousands or decimals."
+    ),
     "no_split": _l("Columns of current or capital expenditure are missing, so that split is incomplete."),
     "no_total": _l("The sheet has no total row, so the sums could not be checked."),
     "no_scale": _l("The sheet states no unit of money. The amounts were read in units of %(text)s baht."),

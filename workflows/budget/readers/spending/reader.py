@@ -28,6 +28,7 @@ from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.pipeline.odd_numbers import odd_rows
 from workflows.imports.readers.sheets import OpenedFile, SheetRow, column_to_letters, format_cell_value, join_truncated
 from workflows.imports.readers.values.amounts import has_unclear_point, read_number
 from workflows.imports.readers.values.scales import MONEY_UNITS, in_unit
@@ -149,7 +150,13 @@ def _read_table(table: SpendingTable, money_unit: str | None, day: dt.date | Non
     step = _precision(list(unit_rows.values()), scale)
     _check_sums(table, unit_rows, totals, step)
     missing = sorted(all_units() - lines.keys())
+    columns = table.amounts.values()
+    body = [row for row in rows if row.number in unit_rows]
+    odd_cells = [
+        f"{column_to_letters(column)}{row.number}" for column in columns for row in odd_rows(body, column, columns)
+    ]
     notices = (
+        ("odd_number", odd_cells, join_truncated(odd_cells)),
         ("unknown_units", unknown_labels, join_truncated(unknown_labels)),
         ("missing_units", missing, join_truncated(missing)),
         ("rounded", step > SATANG_PER_BAHT, format_whole_baht(step)),

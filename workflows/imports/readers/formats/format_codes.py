@@ -50,6 +50,7 @@ _TIME: Final = re.compile(r"[hsชนท]", re.IGNORECASE)
 _ZEROS_OF_TIME: Final = re.compile(r"(?<=[sSท])\.0+|(?:00)?:00")
 _PLACEHOLDER: Final = re.compile("[0#?@]")
 _SCALING: Final = re.compile(r"(?<=[0#?.]),++(?![0#?])")
+_THREE_DECIMALS: Final = re.compile(r"\.000(?![0#?%,])")
 _DIGIT_MASK: Final = re.compile(r"0(?:[- ]?[0#])+")
 
 Condition = tuple[str, float]
@@ -64,6 +65,7 @@ class FormatSection:
     divisor: int = 1
     unit: int = 1
     """The multiplier that the format prints next to the number."""
+    has_three_decimals: bool = False
     mask: str = ""
     """The digit pattern of a code or phone number, such as `000-000-0000`."""
     literal: str | None = None
@@ -141,6 +143,7 @@ def _parse_section(parts: Sequence[str], by_sign: Condition | None) -> FormatSec
             condition=condition,
             divisor=divisor,
             unit=printed_unit(_PLACEHOLDER.sub(" ", text), divisor),
+            has_three_decimals=_THREE_DECIMALS.search(symbols) is not None,
             mask=text if _DIGIT_MASK.fullmatch(text) and not has_fixed_digits else "",
         )
     if _TIME.search(symbols) and not _DATE.search(symbols):

@@ -14,13 +14,14 @@ from typing import Final
 
 from workflows.imports.readers.errors import SizeLimit, too_large
 from workflows.imports.readers.formats.format_codes import NumberFormat
-from workflows.imports.readers.formats.number_formats import to_displayed_value
+from workflows.imports.readers.formats.number_formats import DisplayKind, to_displayed_value
 from workflows.imports.readers.sheets import (
     MAX_CELLS,
     MarkedCell,
     MarkKind,
     ScaledCell,
     SheetRow,
+    ThreeDecimals,
     Value,
     rescaled,
 )
@@ -157,6 +158,8 @@ class Formatting:
             is_printed = section.unit > 1
             self.scales.append(ScaledCell(row, column, section.unit if is_printed else section.divisor, is_printed))
             number = rescaled(number, 1, section.divisor)
+        elif section.has_three_decimals and section.display_kind is DisplayKind.NUMBER:
+            return ThreeDecimals(number)
         return to_displayed_value(number, section.display_kind, since_1904=self._since_1904)
 
     def record_font(self, row: int, column: int, font: Font) -> None:

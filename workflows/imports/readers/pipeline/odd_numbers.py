@@ -2,6 +2,7 @@
 
 A point or a comma before three digits can separate thousands or decimals. `236.000` among `48,500` and `92,300` is
 probably 236,000, and `1,250` among `2.75` and `0.80` is probably 1.25. Such a cell is read as it is written.
+A spreadsheet may already have stored the first as the number 236, with a format that shows three decimals.
 """
 
 from __future__ import annotations
@@ -17,12 +18,20 @@ from typing import Final
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.model import Interpretation, RowRole, TableLayout
-from workflows.imports.readers.sheets import OpenedFile, SheetRow, Value, column_to_letters, format_cell_value
+from workflows.imports.readers.sheets import (
+    OpenedFile,
+    SheetRow,
+    ThreeDecimals,
+    Value,
+    column_to_letters,
+    format_cell_value,
+)
 from workflows.imports.readers.values.amounts import read_number
 
 _THREE_DIGITS_AFTER: Final = {mark: re.compile(rf"\s*(?![0๐])\d{{1,3}}[{mark}]\d{{3}}(?:\.-)?\s*") for mark in ".,"}
 _FIELDS_WITHOUT_FIGURES: Final = (IGNORE, "number", "code")
 _THOUSAND: Final = 1_000
+_MAX_ODD: Final = {".": _THOUSAND, ",": _THOUSAND**2}
 _SAMPLE_SIZE: Final = 60
 _MIN_OTHERS: Final = 2
 
@@ -37,9 +46,10 @@ def odd_numbers(
         rows = _body(table, sheets.get(table.sheet, ()))
         columns = [column for column, choice in table.columns.items() if choice.value not in _FIELDS_WITHOUT_FIGURES]
         for column in columns:
-            for row in _odd_rows(rows, column, columns):
+            for row in odd_rows(rows, column, columns):
                 place = RowLocation(table.sheet, row.number)
-                text = format_cell_value(row.cell(column)).strip()
+                value = row.cell(column)
+                text = f"{value:.3f}" if isinstance(value, ThreeDecimals) else format_cell_value(value).strip()
                 if result.roles.get(place) is RowRole.DATA and (place, text) not in reported:
                     letters = column_to_letters(column)
                     yield ReaderFinding(code=Code.ODD_NUMBER, at=place, sheet=table.sheet, column=letters, text=text)
@@ -51,7 +61,7 @@ def _body(table: TableLayout, rows: Sequence[SheetRow]) -> Sequence[SheetRow]:
     return rows[first : bisect_right(rows, table.range.last_row, key=lambda row: row.number)]
 
 
-def _odd_rows(rows: Sequence[SheetRow], column: int, columns: Collection[int]) -> Iterator[SheetRow]:
+def odd_rows(rows: Sequence[SheetRow], column: int, columns: Collection[int]) -> Iterator[SheetRow]:
     """Yield the rows whose number would be closer to the column's typical one with the other mark.
 
     The first cells show how the column is written. A row with further such numbers holds another kind of figure, such
@@ -69,11 +79,17 @@ def _odd_rows(rows: Sequence[SheetRow], column: int, columns: Collection[int]) -
                 continue
             # The two readings differ by a factor of 1,000, so their geometric mean divides the closer from the farther.
             is_odd = number**2 * _THOUSAND < typical**2 if mark == "." else number**2 > typical**2 * _THOUSAND
-            if is_odd and not any(_is_alike(mark, row.cell(other)) for other in columns if other != column):
+            if (
+                is_odd
+                and 1 <= abs(number) < _MAX_ODD[mark]
+                and not any(_is_alike(mark, row.cell(other)) for other in columns if other != column)
+            ):
                 yield row
 
 
 def _is_written_with(mark: str, value: Value) -> bool:
+    if isinstance(value, ThreeDecimals):
+        return mark == "."
     return isinstance(value, str) and mark in value and _THREE_DIGITS_AFTER[mark].fullmatch(value) is not None
 
 
