@@ -37,6 +37,7 @@ from web.plans.projects.importing.word_preview import (
     summarise_text_import,
 )
 from workflows.core.money import format_baht
+from workflows.imports.readers.formats.docx.passages import Text
 from workflows.plans.content.checks.findings import ContentFinding, by_budget_impact, list_open_findings
 from workflows.plans.content.imports.chapters import TextProposal
 from workflows.plans.content.imports.lines import Doubt, Guess, ImportOutcomeState, ListKind
@@ -115,6 +116,7 @@ def _row_name(line: ProposedRow, unit: str) -> str:
 def print_text_import(plan: str, proposal: TextProposal, *, is_applied: bool, as_json: bool) -> None:
     """Print which heading becomes which chapter, what happens to that chapter's text, and what is skipped."""
     report = summarise_text_import(proposal)
+    doubts = _outline_doubts(proposal.text)
     if as_json:
         counts = Counter(chapter.state for chapter in proposal.chapters)
         metadata = {"plan": plan, "done": is_applied, "counts": {str(state): counts[state] for state in CHAPTER_STATES}}
@@ -123,6 +125,7 @@ def print_text_import(plan: str, proposal: TextProposal, *, is_applied: bool, as
             for chapter in report["chapters"]
         ]
         notes = [*map(note_as_json, proposal.text.notes), *questions_as_json(proposal.text)]
+        notes += [{"code": "outline_unconfirmed", "what": doubt} for doubt in doubts]
         print_as_json({**metadata, "chapters": chapters, "opening": report["opening"], "text_findings": notes})
         return
     for chapter in report["chapters"]:
@@ -132,11 +135,23 @@ def print_text_import(plan: str, proposal: TextProposal, *, is_applied: bool, as
                 (f"{chapter['heading']}{target}: {CHAPTER_STATES[chapter['state']]}", *describe_chapter_import(chapter))
             )
         )
-    for notice in (*describe_skipped_opening(report["opening"]), *report["notices"]):
+    for notice in (*describe_skipped_opening(report["opening"]), *report["notices"], *doubts):
         print_line(notice)
     show_questions(proposal.text)
     if not is_applied or not proposal.changes:
         print_line(_("Nothing has been changed."))
+
+
+def _outline_doubts(text: Text) -> list[str]:
+    """Return the warning about an outline that the browser would ask the user to confirm."""
+    if text.is_book or not text.needs_confirmation:
+        return []
+    return [
+        _(
+            "This outline does not come from consistent heading styles. "
+            "Check it with “saanphaen read documents”, and correct a level with --heading N=LEVEL."
+        )
+    ]
 
 
 def print_edition(

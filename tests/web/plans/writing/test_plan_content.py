@@ -12,6 +12,8 @@ from sqlalchemy import select, text, update
 from engine import Actor, NotAuthorized
 from tests.support.administration.audit import SAME, report
 from tests.support.command import Command
+from tests.support.files.word_files import document, p
+from tests.support.files.word_text import TEXT, bold
 from tests.support.imports.list_files import workbook
 from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.page_text import words
@@ -32,6 +34,22 @@ from workflows.plans.models import FileRead
 from workflows.plans.signing.authorship import is_author_of_task_plan
 
 LIST = (("ชื่อโครงการ", "หน่วยงาน", "ปี 2571", "รวม"), ("สร้างฝาย", "ชมรมชาวนา", "2.5 ล้านบาท", 2_600_000))
+
+
+def test_the_command_imports_a_typed_outline_and_says_that_nobody_confirmed_it(
+    drafting: Product, tmp_path: Path
+) -> None:
+    command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
+    file = tmp_path / "plan.docx"
+    arguments = ("content", "import", str(file), "--plan", PLAN, "--language", "en")
+    file.write_bytes(document(p("1. น้ำ", style=1), TEXT))
+    assert json.loads(command(*arguments, "--json", "--dry-run").stdout)["text_findings"] == []
+    file.write_bytes(document(bold("1. น้ำ"), TEXT, bold("2. ป่า"), TEXT))
+
+    result = json.loads(command(*arguments, "--json").stdout)
+
+    assert (result["done"], [finding["code"] for finding in result["text_findings"]]) == (True, ["outline_unconfirmed"])
+    assert "consistent heading styles" in command(*arguments).stdout
 
 
 def test_a_list_comes_in_once_is_shown_and_goes_out_again(drafting: Product, tmp_path: Path) -> None:
