@@ -31,6 +31,8 @@ CONFLICTS = {
     "a year in a note": (f"ข้าว ปี 2567;{ROWS};หมายเหตุ: ข้อมูลปี 2565", "period", "A1 A5", "2022"),
     "a year in the heading": ("ข้าว ปี 2567;จังหวัด|2566;ลำปาง|11;น่าน|12", "period", "B2 A1", "2024"),
     "a year in the rows": ("ข้าว ปี 2567;ปี|จังหวัด|ผลผลิต;2566|ลำปาง|11;2566|น่าน|12", "period", "A2 A1", "2024"),
+    "a title before all years": ("ข้าว ปี 2562;จังหวัด|2566|2567;ลำปาง|11|12", "period", "C2 A1", "2024"),
+    "a short year as the sheet's name": (f"#66;ข้าว ปี 2568;{ROWS}", "period", "A1", "2023"),
     "a range in the title": ("ข้าว ปี 2565-2566;จังหวัด|2567;ลำปาง|11;น่าน|12", "period", "B2 A1", "2023"),
     "a unit in the title": (f"ข้าว ปี 2567;หน่วย: พันตัน;{ROWS}", "unit", "B3 A2", "พันตัน"),
     "a unit in the row": ("ปี 2567;รายการ|หน่วย|มูลค่า (บาท);ข้าว|ล้านบาท|11", "unit", "C2 B3", "ล้านบาท"),
@@ -61,6 +63,8 @@ def test_a_conflict_is_one_question_that_quotes_its_cells(case):
 
 
 AGREEMENTS = {
+    "a sheet with the number of its table": (f"#66;ตาราง 66 ข้าว ปี 2568;{ROWS}", "period", "2025"),
+    "a sheet with a distant number": (f"#45;ข้าว ปี 2568;{ROWS}", "period", "2025"),
     "dates of the fiscal year": (f"ข้าว ปีงบประมาณ 2567;ต.ค. 2566 - ก.ย. 2567;{ROWS}", "period", "2024"),
     "a month of the fiscal year": (f"ข้าว ปีงบประมาณ 2567;เดือนตุลาคม 2566;{ROWS}", "period", "2023-10"),
     "dates that begin in the year": (f"ข้าว ปี 2567;สิงหาคม 2567 - มกราคม 2568;{ROWS}", "period", "2024"),
@@ -91,6 +95,11 @@ def test_agreeing_clues_ask_nothing(table, aspect, expected):
 
 
 REPORTED = {
+    "a title about something similar": (
+        "ผลผลิตข้าวนาปี ปี 2567;จังหวัด|ผลผลิตข้าวนาปรัง (ตัน);ลำปาง|11",
+        "title_in_names",
+        "ข้าวนาปี",
+    ),
     "a star without a note": (YEARS.format("*"), "mark_unused", "*"),
     "a star with another meaning": (f"{YEARS.format('*')};* ครึ่งปี", "mark_unused", "* ครึ่งปี"),
     "a note without its star": (f"{YEARS.format('')};* ค่าพยากรณ์", "note_unused", "* ค่าพยากรณ์"),
@@ -136,6 +145,49 @@ def test_a_note_that_negates_a_status_or_gives_two_is_a_question(mark, note, is_
     ] * is_asked
     answered = read_statistics(table, choices={question.choice.key: "final" for question in questions})
     assert (facts(answered)["value_status"] == "final") == is_asked
+
+
+@pytest.mark.parametrize(
+    ("cell", "note", "quoted"),
+    [
+        ("ไม่ใช่ค่าพยากรณ์", "", "C3"),
+        ("not a forecast", "", "C3"),
+        ("ไม่ใช่ข้อมูลจริง", "", "C3"),
+        ("ข้อมูลจริง/ประมาณการ", "", "C3"),
+        ("ข้อมูลจริง", ";หมายเหตุ: ปี 2567 เป็นค่าประมาณการ", "A4"),
+    ],
+)
+@pytest.mark.parametrize("answer", ["final", "estimate"])
+def test_a_status_cell_that_is_negated_or_contradicted_is_a_question(cell, note, quoted, answer):
+    table = f"ปี|ผลผลิตข้าว (ตัน)|สถานะ;2566|11|ข้อมูลจริง;2567|12|{cell}{note}"
+
+    (question,) = read_statistics(table).interpretation.questions
+
+    assert question.facts["clues"].startswith(quoted)
+    answered = read_statistics(table, choices={question.choice.key: answer})
+    assert facts(answered)["value_status"] == answer
+    assert not answered.lines[0].figures_by_date()[0].is_provisional
+    assert not answered.interpretation.questions
+
+
+@pytest.mark.parametrize("header", ["จังหวัด|2565|2567;|(2022)|(2023)", "จังหวัด|2565|2567;^|2022|2023"])
+def test_a_year_that_is_translated_as_another_is_a_question(header):
+    table = f"ผลผลิตข้าว (ตัน);{header};ลำปาง|11|12;น่าน|13|14"
+
+    found = read_statistics(table)
+
+    (question,) = found.interpretation.questions
+    assert found.lines[0].values == {2022: 11, 2024: 12}
+    assert read_statistics(table, choices={question.choice.key: "year:2023"}).lines[0].values == {2022: 11, 2023: 12}
+
+
+@pytest.mark.parametrize(
+    "head", ["แผนผลิตข้าว ปี 2562;จังหวัด|2566|2567", "ข้าว ปี 2569;จังหวัด|2566|2567", "ข้าว;จังหวัด|2566|2567;|(2023)|(2024)"]
+)
+def test_a_plan_a_later_publication_or_a_right_translation_contradicts_no_year(head):
+    found = read_statistics(f"{head};ลำปาง|11|12")
+
+    assert (found.lines[0].values, list(found.interpretation.questions)) == ({2023: 11, 2024: 12}, [])
 
 
 def test_the_user_can_give_a_mark_its_status():

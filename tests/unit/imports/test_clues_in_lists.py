@@ -156,3 +156,61 @@ def test_a_progress_sheet_reports_an_office_in_its_title_that_no_row_gets() -> N
     reading = read(read_progress, YEAR, ("สำนักงานเกษตรจังหวัดลำปาง",), ("ชื่อโครงการ", "เบิกจ่าย (บาท)"), *ROWS)
 
     assert ("row_unused", "สำนักงานเกษตรจังหวัดลำปาง") in [(finding.code, finding.text) for finding in reading.findings]
+
+
+@pytest.mark.parametrize("reader", FIGURE)
+def test_a_short_year_as_the_name_of_a_sheet_contradicts_its_title(reader) -> None:
+    rows = [YEAR, ("ชื่อโครงการ", f"{FIGURE[reader]} (บาท)"), *ROWS]
+
+    assert years(read(reader, *rows, sheet="69")) == [2028]
+    assert years(read(reader, *rows, sheet="69", answer="2026")) == [2026]
+    assert [asked(read(reader, *rows, sheet=name)) for name in ("71", "3", "45")] == [[], [], []]
+
+
+@pytest.mark.parametrize(
+    ("reader", "answer", "expected"), [(read_projects, "year:2028", [2028, 2030]), (read_budget, "2028", [2028])]
+)
+def test_a_title_is_compared_with_several_year_columns(reader, answer, expected) -> None:
+    rows = [("ชื่อโครงการ", "งบประมาณ 2572 (บาท)", "งบประมาณ 2573 (บาท)"), *((*row, 40_000) for row in ROWS)]
+
+    assert years(read(reader, YEAR, *rows, answer=answer)) == expected
+    assert not asked(read(reader, ("ประจำปีงบประมาณ พ.ศ. 2573",), *rows))
+
+
+def test_a_plan_may_be_revised_before_its_first_year() -> None:
+    title = ("แผนพัฒนา พ.ศ. 2572-2576 ฉบับทบทวน ประจำปีงบประมาณ 2571",)
+    rows = [("ชื่อโครงการ", "งบประมาณ 2572 (บาท)", "งบประมาณ 2573 (บาท)"), *((*row, 40_000) for row in ROWS)]
+
+    assert not asked(read(read_projects, title, *rows))
+
+
+@pytest.mark.parametrize("reader", [read_projects, read_budget])
+@pytest.mark.parametrize("second", [2572, 2573])
+def test_a_title_is_compared_with_the_years_of_the_rows(reader, second) -> None:
+    rows = [("ชื่อโครงการ", "งบประมาณ (บาท)", "ปีงบประมาณ"), (*ROWS[0], 2572), (*ROWS[1], second)]
+
+    assert years(read(reader, YEAR, *rows, answer="2028")) == [2028]
+    assert years(read(reader, YEAR, *rows, answer="2029")) == [2029]
+    assert not asked(read(reader, (f"ประจำปีงบประมาณ พ.ศ. {second}",), *rows))
+
+
+def test_a_title_is_compared_with_the_year_of_the_payments() -> None:
+    assert years(read(read_progress, YEAR, ("ชื่อโครงการ", "เบิกจ่าย ปี 2572 (บาท)"), *ROWS, answer="2029")) == [2029]
+    assert not asked(read(read_progress, YEAR, ("ชื่อโครงการ", "เบิกจ่าย ต.ค. 2570 (บาท)"), *ROWS))
+
+
+def test_a_note_that_calls_another_office_responsible_is_asked_about_or_reported() -> None:
+    note = ("หมายเหตุ: หน่วยงานรับผิดชอบ กองคลัง",)
+
+    assert read(read_projects, ("กองช่าง",), HEAD, *ROWS, note, answer="กองคลัง").lines[0].unit == "กองคลัง"
+    findings = read(read_projects, ("หน่วยงาน: กองช่าง",), HEAD, *ROWS, note).findings
+    assert ("row_unused", note[0]) in [(finding.code, finding.text) for finding in findings]
+
+
+@pytest.mark.parametrize(("province", "expected"), [("TH-52", ["จ.น่าน"]), ("TH-55", [])])
+def test_names_and_offices_tell_the_province_of_a_list_without_locations(province, expected) -> None:
+    rows = [("ซ่อมฝาย อำเภอปัว", 120_000, None), ("ขุดสระ", 85_000, "สำนักงานเกษตรจังหวัดน่าน"), ("ลานตาก", 95_000, None)]
+
+    findings = read_projects(workbook((*HEAD, "หน่วยงาน"), *rows), province=province).findings
+
+    assert [finding.text for finding in findings if finding.code == "other_province"] == expected

@@ -101,7 +101,7 @@ CONTRADICTIONS = {
     "another unit above the title": ({"above": ["หน่วย: ล้านบาท"]}, "บาท"),
     "another unit below the title": ({"below": ["(หน่วย: พันบาท)"]}, "บาท"),
     "another unit in a note": ({"notes": ["หมายเหตุ: หน่วย: ล้านบาท"]}, "บาท"),
-    "another year above the title": ({"above": ["ปี 2550"]}, None),
+    "another year above the title": ({"above": ["ปี 2550"]}, str(known.YEARS[-1])),
     "a star for a forecast": ({"mark": "*", "notes": ["* ค่าพยากรณ์"]}, None),
     "a star with two meanings": ({"mark": "*", "notes": ["* ข้อมูลจริง", "* ค่าพยากรณ์"]}, "estimate"),
     "a comment above the title": ({"above": ["ส่งออกจากระบบคลังกลาง"]}, "รายได้เฉลี่ยของครัวเรือน"),
@@ -115,6 +115,7 @@ def test_a_contradiction_gives_the_right_statistics_or_one_question(planted, ans
     for seed in (None, *range(100 if IN_FULL else 12)):
         layout = known.Layout(seed)
         layout |= {"codes": None, "subtotal": None}
+        assert not read_indicators(known.statistics_file(layout), province="TH-52").interpretation.questions, layout
         opened = open_file(known.statistics_file(layout, **planted))
 
         found = read_indicators(opened, province="TH-52")

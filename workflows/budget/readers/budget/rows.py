@@ -27,7 +27,7 @@ from workflows.imports.readers.owners.names import column_of_provinces
 from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.tables import SheetColumn, SheetTable
 from workflows.imports.readers.values.amounts import is_blank_cell, read_amount, read_number
-from workflows.imports.readers.values.years import split_years
+from workflows.imports.readers.values.years import short_year_of_sheet, split_years
 from workflows.imports.readers.vocabulary import budget_headings
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales, unit_clues
@@ -243,7 +243,11 @@ class TableRows:
         )
         clue = title_years.get(year) or self._year_clue(year, money)
         cell = clue.source
-        rivals = title_years if len(years) == 1 or not are_dated else title_years.keys() & years
+        sheet = self.table.sheet.name
+        if title_years and not are_dated and (sheet_year := short_year_of_sheet(sheet, year)):
+            title_years.setdefault(sheet_year, Clue(str(sheet_year), CellRef(sheet), sheet or ""))
+        selected = title_years.keys() & years if are_dated and len(years) > 1 else set()
+        rivals = selected or title_years.keys()
         options = [str(candidate) for candidate in sorted({*years, *rivals})]
         if target_year not in (None, year):
             facts = str(to_buddhist_year(year)), str(to_buddhist_year(target_year or 0))

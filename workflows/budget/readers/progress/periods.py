@@ -27,7 +27,7 @@ from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.tables import SheetColumn
 from workflows.imports.readers.values.dates import read_date_cell
-from workflows.imports.readers.values.years import read_year
+from workflows.imports.readers.values.years import read_year, short_year_of_sheet
 from workflows.plans.content.project_reader.suggested_choices import TableGuesses
 
 _QUARTER: Final = re.compile(r"(?:ไตรมาส(?:ที่)?|\bq(?:uarter)?) ?(?:[1-3] ?[-–] ?)?([1-4])(?!\d)", re.IGNORECASE)
@@ -131,7 +131,10 @@ def table_period(
             text=str(to_buddhist_year(year)),
             other=str(to_buddhist_year(target_year)),
         )
-    elif rivals := _rival_clues(guesses, ReportingPeriod(year, day, dated_period.month), title_period, row_years):
+    elif rivals := [
+        *_rival_clues(guesses, ReportingPeriod(year, day, dated_period.month), title_period, row_years),
+        *_rival_headings(guesses, paid_columns, ReportingPeriod(None if row_years else year, month=dated_period.month)),
+    ]:
         support = Clue(proposed, *_support(guesses, source, year if row_years else None))
         answer = guesses.weigh(Aspect.PERIOD, [support, *rivals], "two_progress_periods")
     else:
@@ -157,6 +160,8 @@ def _rival_clues(
             differs = period.year not in (None, proposed.year) or period.month not in (None, title_period.month)
         else:
             period = _period_from_sheet_name(text)
+            if title_period.year and (short_year := short_year_of_sheet(text, title_period.year)):
+                period = ReportingPeriod(short_year)
             differs = _periods_conflict(title_period, period)
         if row_years:
             differs = period.year is not None and period.year not in row_years
@@ -164,6 +169,25 @@ def _rival_clues(
             month = period.month or (None if period.day else proposed.month)
             clues.append(Clue(_period_text(_year_of(period) or proposed.year, month, period.day), cell, text))
     return clues
+
+
+def _rival_headings(
+    guesses: TableGuesses, paid_columns: Sequence[SheetColumn], proposed: ReportingPeriod
+) -> list[Clue]:
+    """Return the latest heading of payments if all of them name other years than the proposed one.
+
+    The year of a month or of carried-over money (เงินกัน) need not be the fiscal year of the report.
+    """
+    columns = {}
+    for column in paid_columns:
+        period = _period_from_sheet_name(column.heading)
+        if not period.year or _MONTH_WORD.search(column.heading) or period.day or "เงินกัน" in column.heading:
+            return []
+        columns[period.year] = column
+    if not columns or not proposed.year or proposed.year in columns:
+        return []
+    latest = columns[max(columns)]
+    return [Clue(_period_text(max(columns), proposed.month, None), guesses.heading_of(latest), latest.heading)]
 
 
 def _support(guesses: TableGuesses, source: CellRef | None, row_year: int | None) -> tuple[CellRef, str]:

@@ -60,6 +60,8 @@ class FileContext:
         # The development issue (a theme of the plan) of each row.
         self.issues: dict[RowLocation, str] = {}
         self.has_one_sheet = False
+        self.has_numbered_sheets = False
+        """Whether the sheets are numbered from 1, so that a name such as `66` is not a year."""
         self.notes: list[str] = []
         self.titles: list[str] = []
         self.tables: list[TableFacts] = []

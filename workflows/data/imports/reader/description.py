@@ -27,6 +27,7 @@ from workflows.data.imports.reader.sheet_context import SheetContext, title_cell
 from workflows.data.imports.reader.statuses import Remark
 from workflows.data.imports.reader.subjects import (
     is_quantity,
+    is_sibling,
     name_with_subject,
     names_collection,
     names_subject,
@@ -173,8 +174,9 @@ class TableDescription:
     ) -> InterpretationChoice:
         """Decide the subject that completes the names, and report the words in it that may be a comment instead.
 
-        These are the words of a title with several lines, and those that follow names which are already complete. The
-        only table of a file needs no sheet's name to tell it from others, so that name is a rival of its title.
+        These are the words of a title with several lines, those that follow names which are already complete, and those
+        that may contradict the only name. The only table of a file needs no sheet's name to tell it from others, so
+        that name is a rival of its title.
         """
         parts = self._subject_parts(subject, series_names)
         lines = [part for part in parts if part.source.row]
@@ -182,7 +184,8 @@ class TableDescription:
         if self._is_alone and lines and lines != parts:
             return self._decide_subject(subject, source, rows, parts)
         is_complete = not labels or (self._has_full_names and not any(map(is_quantity, labels)))
-        doubtful = lines if is_complete or len(lines) > 1 else []
+        has_sibling = len(labels) == 1 and is_sibling(subject, min(labels))
+        doubtful = lines if is_complete or has_sibling or len(lines) > 1 else []
         choice = self._decide_subject(subject, source, rows, is_assumed=bool(doubtful))
         if choice.origin is not ChoiceOrigin.USER and choice.key not in self._file.omitted_subject_keys:
             self.findings += (

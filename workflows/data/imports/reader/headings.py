@@ -35,6 +35,7 @@ from workflows.imports.readers.figures import (
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, plain_heading
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
+from workflows.imports.readers.values.years import YEAR_PREFIX
 
 MEASURE = "measure"
 DIMENSION = "dimension"
@@ -117,6 +118,7 @@ _REMARK: Final = re.compile(r"[(\[].*[)\]]|[a-z]\.?", re.IGNORECASE)
 """A remark in brackets or a single letter. Beside a year, it does not name a measure."""
 _ENDS_IN_LETTER: Final = re.compile(r"\S[ _][a-z]$", re.IGNORECASE)
 _GROUPED_YEAR: Final = re.compile(r"^2[, ](5\d\d)$")  # a year formatted with a thousands separator
+_YEAR_ALONE: Final = re.compile(rf"\(?(?:{YEAR_PREFIX} ?)*(?P<year>(?:25|20|19)\d\d)\)? ?[*per]?", re.IGNORECASE)
 REVISED_MARK: Final = re.compile(r"(?:(?<=\d{4})|(?<=\d{4}\))) ?r\d?$|(?<=\d{4}p)\d$", re.IGNORECASE)
 """The mark of a revised year. Its values are ordinary ones."""
 
@@ -195,6 +197,16 @@ def read_heading(
         heading = replace(heading, unit=unit or heading.unit)
     endings = (" ".join(words[start:]) for start in range(len(words)))
     return replace(heading, measure=" ".join(words), part=next(filter(CATEGORY_LABEL.fullmatch, endings), ""))
+
+
+def mistranslated_years(column: SheetColumn) -> list[tuple[int, str]]:
+    """Return the Buddhist and the Common Era year of a heading, each with its text, if they are not the same year."""
+    by_era = {
+        match["year"].startswith("25"): (split_period(match["year"])[0].year, text)
+        for text in map(canonical, column.levels)
+        if (match := _YEAR_ALONE.fullmatch(text))
+    }
+    return [by_era[True], by_era[False]] if len({year for year, _text in by_era.values()}) > 1 else []
 
 
 def _area_of(text: str, provinces: tuple[str, ...]) -> Location:

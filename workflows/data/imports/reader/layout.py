@@ -16,6 +16,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import Final
 
+from workflows.core.thai import canonical
 from workflows.data.imports.reader.column_meanings import ColumnMeanings
 from workflows.data.imports.reader.equal_headings import column_qualifiers
 from workflows.data.imports.reader.headings import (
@@ -31,6 +32,7 @@ from workflows.data.imports.reader.headings import (
     REVISED_MARK,
     VALUE,
     ValueHeading,
+    mistranslated_years,
     read_heading,
     split_role,
 )
@@ -55,7 +57,8 @@ from workflows.data.imports.reader.unit_clues import with_weighed_units
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.figures import OF_TAMBON, YEAR
 from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
+from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.pipeline.equal_headings import have_equal_headings
@@ -215,6 +218,12 @@ class Layout:
             ):
                 proposed[position] = ISSUE
         proposed |= {
+            position: f"{YEAR_FIELD_PREFIX}{years[0][0]}"
+            for position, field in proposed.items()
+            if field.startswith(YEAR_FIELD_PREFIX)
+            and (years := mistranslated_years(self.column_meanings.columns[position]))
+        }
+        proposed |= {
             position: column.field or IGNORE
             for position, column in self.column_meanings.columns.items()
             if column.is_chosen
@@ -229,6 +238,7 @@ class Layout:
         self._ask_about_notes(table)
         self._ask_about_area_groups(table)
         self._ask_about_levels(table)
+        self._ask_about_years(table, proposed)
         for position, field in proposed.items():
             if field.startswith(YEAR_FIELD_PREFIX):
                 period = headings[position].period._replace(year=int(field.removeprefix(YEAR_FIELD_PREFIX)))
@@ -237,6 +247,22 @@ class Layout:
                 self.value_headings[position] = headings[position]
             elif field in FIELDS:
                 self.label_fields[position] = field
+
+    def _ask_about_years(self, table: SheetTable, fields: Mapping[int, str]) -> None:
+        """Ask about each column of values whose Buddhist year is translated as another year."""
+        for position, field in fields.items():
+            column = self.column_meanings.columns[position]
+            if column.is_chosen or not field.startswith(YEAR_FIELD_PREFIX):
+                continue
+            rows = dict(zip(map(canonical, reversed(column.levels)), reversed(table.header_rows), strict=False))
+            if clues := [
+                Clue(f"{YEAR_FIELD_PREFIX}{year}", CellRef(self._sheet, rows.get(text), position), text)
+                for year, text in mistranslated_years(column)
+            ]:
+                proposal = InterpretationChoice(
+                    aspect=Aspect.COLUMN, subject=table.subject(position), sheet=self._sheet, value=field
+                )
+                self._interpreter.weigh(proposal, clues)
 
     def _ask_about_codes(self, table: SheetTable) -> None:
         """Ask about codes that contradict the names, or that are neither official nor explained by names."""

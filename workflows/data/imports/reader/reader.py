@@ -32,6 +32,7 @@ from workflows.data.imports.reader.headings import (
     MEASURE,
     field_of,
     identifies_indicator_table,
+    mistranslated_years,
 )
 from workflows.data.imports.reader.locations import LocationLevel, compared_areas
 from workflows.data.imports.reader.measures import names_area, split_unit
@@ -216,6 +217,7 @@ def read_indicators(
         )
         file.omitted_subject_keys = omitted_subject_keys
         file.has_one_sheet = sum(bool(sheet.rows) for sheet in opened.sheets) == 1
+        file.has_numbered_sheets = {"1", "2"} <= {sheet.name for sheet in opened.sheets}
 
         def read_sheet(sheet: Sheet, tables: list[SheetTable], findings: list[ReaderFinding]) -> list[ValueRow]:
             is_only_table = len(tables) == 1 and file.has_one_sheet
@@ -363,7 +365,7 @@ def _find_tables(sheet: Sheet) -> list[SheetTable]:
     starts = _further_label_columns([table for table in tables if table.header_rows == tables[0].header_rows])
     starts = starts or _repeated_headings(tables[0])
     if not starts:
-        return _with_titles(sheet, tables)
+        return _with_titles(sheet, _with_translated_years(sheet, tables))
     side_tables = []
     for start, stop in pairwise([0, *starts, max(len(row.values) for row in sheet.rows)]):
         rows = (SheetRow(row.number, [*[None] * start, *row.values[start:stop]]) for row in sheet.rows)
@@ -373,6 +375,21 @@ def _find_tables(sheet: Sheet) -> list[SheetTable]:
             for table in _with_titles(side, _TABLES_BY_HEADINGS.detect(side))
         ]
     return side_tables
+
+
+def _with_translated_years(sheet: Sheet, tables: Sequence[SheetTable]) -> list[SheetTable]:
+    """Keep a row of Common Era years in the header above it. If they are wrong, it looks like a header of its own."""
+    joined = [*tables[:1]]
+    for table in tables[1:]:
+        above = joined[-1]
+        header = range(above.header_rows[0], table.header_rows[-1] + 1)
+        is_adjacent = not above.rows and above.header_rows[-1] + 1 == table.header_rows[0]
+        whole = table_below(sheet, field_of, header) if is_adjacent else None
+        if whole and any(map(mistranslated_years, whole.columns)):
+            joined[-1] = replace(above, header_rows=whole.header_rows, columns=whole.columns, rows=table.rows)
+        else:
+            joined.append(table)
+    return joined
 
 
 def _with_whole_header(table: SheetTable) -> SheetTable:

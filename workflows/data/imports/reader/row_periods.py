@@ -98,14 +98,11 @@ class RowPeriods:
 
     def period_of_row(
         self, cells: RowCells, labels: Mapping[int, str], layout: Layout
-    ) -> tuple[ParsedPeriod, bool, str | None] | None:
-        """Return the period of a row, whether it is the total of a year, and its mark. None means it is unreadable."""
+    ) -> tuple[ParsedPeriod, bool, list[str]] | None:
+        """Return the period of a row, whether it is the total of a year, and its marks. None means unreadable."""
         parts = []
         is_total = False
-        mark = next(
-            (mark_in_status_cell(labels[position]) for position in layout.columns_of(STATUS) if position in labels),
-            None,
-        )
+        marks = [mark_in_status_cell(labels[position]) for position in layout.columns_of(STATUS) if position in labels]
         for position, parsed_periods in layout.periods_by_column.items():
             text = canonical(labels.get(position, ""))
             period, rest, own_mark = parsed_periods.get(text) or (*split_period(text), None)
@@ -119,12 +116,12 @@ class RowPeriods:
                 )
             parts.append(period)
             is_total = is_total or is_whole
-            mark = mark or own_mark
+            marks += [own_mark] if own_mark else []
         if not parts:
-            return NO_PERIOD, False, mark
+            return NO_PERIOD, False, marks
         self.year = next((part.year for part in parts if part.year and not any(part[1:])), self.year)
         period = combine_periods(*parts, ParsedPeriod(self.year), is_fiscal=layout.is_fiscal)
-        return None if layout.has_dated_rows and not period.year else (period, is_total, mark)
+        return None if layout.has_dated_rows and not period.year else (period, is_total, marks)
 
 
 def _season(stated: ParsedPeriod, layout: Layout) -> ParsedPeriod:

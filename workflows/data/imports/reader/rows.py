@@ -22,6 +22,7 @@ from workflows.data.imports.reader.headings import (
     ISSUE,
     MEASURE,
     PROJECT_FIELD,
+    STATUS,
 )
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.locations import (
@@ -206,7 +207,7 @@ class DataSheetReader:
         elif self._context.group_title.measure == inherited.measure or any(title.period):
             self._context.group_title = Title()
         title = self._table_periods.with_sheet_period(
-            title.with_fallback(inherited), self._context.sheet_title.period, is_fiscal=layout.is_fiscal
+            table, title.with_fallback(inherited), self._context.sheet_title.period, is_fiscal=layout.is_fiscal
         )
         self._title = title
         self._context.begin_table(table, title)
@@ -215,8 +216,9 @@ class DataSheetReader:
         if not continues or not previous_areas or is_dated:
             self._status_titles = [Remark(cell, text) for cell, text in table.titles if not is_note([text])]
             self._status_titles.append(Remark(CellRef(self._sheet.name), self._sheet.name or ""))
+        status_column = next(iter(layout.columns_of(STATUS)), None)
         self._statuses.begin_table(
-            self._context.table_key(table), self._status_titles, self._context.notes, title.period.year
+            self._context.table_key(table), self._status_titles, self._context.notes, title.period.year, status_column
         )
         stated = self._table_areas.stated_area(table, layout, continues=continues)
         self._file.last_table = (title, stated)
@@ -336,7 +338,7 @@ class DataSheetReader:
             self._roles[cells.at] = RowRole.TOTAL if is_total else RowRole.REJECTED
             self._findings.append(unused_row(cells.at, cells.texts.values()))
             return
-        row_period, is_year_total, row_mark = period_details
+        row_period, is_year_total, row_marks = period_details
         stars = [split_mark(text)[1] for text in labels.values() if text[-1:] == "*"]
         row = self._subjects.parse_labels(labels, layout, area._replace(is_total=area.is_total or is_year_total))
         row = row._replace(is_total=role is RowRole.TOTAL) if role else row
@@ -352,7 +354,7 @@ class DataSheetReader:
                 ReaderFinding(code=code, at=cells.at, field="area", text=location.guessed_from or location.place or "")
             )
         self._roles[cells.at] = RowRole.TOTAL if row.is_total else RowRole.DATA
-        yield from figures.read(cells, table, layout, row, (row_period, (row_mark, *stars)))
+        yield from figures.read(cells, table, layout, row, (row_period, (*row_marks, *stars)))
 
     def _record_development_issues(self, rows: Sequence[RowCells], layout: Layout) -> None:
         """Record the development issue (plan theme) of each row. An empty cell repeats the one above it."""

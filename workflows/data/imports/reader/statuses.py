@@ -10,6 +10,7 @@ import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import lru_cache
 from typing import Final, NamedTuple
 
 from workflows.core.fiscal_years import to_buddhist_year
@@ -102,13 +103,29 @@ def _rival_clues(clue: Clue, mark: str) -> list[Clue]:
     return [replace(clue, value=status) for status in _STATUSES[: _STATUSES.index(clue.value)] if status in mentioned]
 
 
-def mark_in_status_cell(text: str) -> str | None:
-    """Return the mark that a cell in a column of statuses gives. An unknown text is a mark of its own."""
+def _is_ambiguous(text: str) -> bool:
+    """Return whether a text negates a status or gives two."""
+    status = _status_in(text)
+    return bool(status and _rival_clues(Clue(status, CellRef(None), text), ""))
+
+
+def _says_final(text: str) -> bool:
+    """Return whether a cell in a column of statuses says that its values are final, and nothing else."""
     if status := _status_in(text):
-        return _LETTER_OF_STATUS.get(status)
-    if FINAL_WORDS.search(text) and not re.search("ไม่|รอ|not ", text, re.IGNORECASE):  # "not" or "awaiting"
-        return None
-    return split_mark(text)[1] or re.sub("[@=]", "", canonical(text))[:_MAX_MARK_LENGTH].strip()
+        return status == FINAL and not _is_ambiguous(text)
+    return bool(FINAL_WORDS.search(text)) and not re.search("ไม่|รอ|not ", text, re.IGNORECASE)  # "not" or "awaiting"
+
+
+@lru_cache(maxsize=256)
+def mark_in_status_cell(text: str) -> str:
+    """Return the mark that a cell in a column of statuses gives.
+
+    A text is a mark of its own, unless it clearly says that its values are provisional or estimates.
+    """
+    own_mark = re.sub("[@=]", "", canonical(text))[:_MAX_MARK_LENGTH].strip()
+    if _is_ambiguous(text) or _says_final(text):
+        return own_mark
+    return _LETTER_OF_STATUS.get(_status_in(text)) or split_mark(text)[1] or own_mark
 
 
 def with_weighed_marks(
@@ -217,18 +234,22 @@ class ValueStatuses:
         self._title_clues: dict[str, list[Clue]] = {}
         self._title_stars: dict[str, str] = {}
         self._table_key = ""
+        self._status_column: int | None = None
         self.has_shared_marks = False
         """Whether a title or a note can give a status to values of the current table that have no mark."""
         self._used_notes: set[CellRef] = set()
         self._status_by_subject: dict[str, str] = {}
         self._status_by_marks: dict[object, str] = {}
 
-    def begin_table(self, key: str, titles: Iterable[Remark], notes: Iterable[Remark], year: int) -> None:
+    def begin_table(
+        self, key: str, titles: Iterable[Remark], notes: Iterable[Remark], year: int, status_column: int | None
+    ) -> None:
         """Start a table. Its own notes explain a mark that means different things on the sheet.
 
         `year` is that of its title. A star in a title belongs to the year before it, or else to all values.
         """
         self._table_key = key
+        self._status_column = status_column
         self._table_clues = _explanations(notes)
         self._title_clues = defaultdict(list)
         self._title_stars = {}
@@ -250,23 +271,35 @@ class ValueStatuses:
                 *map(self._title_stars.get, scopes),
                 *(scope for scope in scopes if scope in self._sheet_clues or scope in self._title_clues),
             ]
-            statuses = (self._decide(mark, CellRef(at.sheet, at.row, column)) for mark in found if mark)
+            final = next((mark for mark in marks if mark and _says_final(mark)), "")
+            cell = CellRef(at.sheet, at.row, column)
+            statuses = (self._decide(mark, cell, final) for mark in found if mark and mark != final)
             status = self._status_by_marks[marks, year] = max(statuses, key=_STATUSES.index, default=FINAL)
         return status
 
-    def _decide(self, mark: str, cell: CellRef) -> str:
-        """Return the status that a mark gives. `cell` is the first value that has the mark."""
+    def _decide(self, mark: str, cell: CellRef, final: str) -> str:
+        """Return the status that a mark gives. `cell` is the first value that has the mark.
+
+        `final` is the text with which a column of statuses calls that value final. If it contradicts the mark, such
+        values get a choice of their own.
+        """
         own_notes = self._table_clues.get(mark) if mark in self._disputed else None
         titles = self._title_clues.get(mark, [])
         subject = f"{self._table_key}/{mark}" if self._table_key and (own_notes or titles) else mark
-        if subject in self._status_by_subject:
-            return self._status_by_subject[subject]
         notes = own_notes or self._sheet_clues.get(mark, [])
         self._used_notes.update(clue.source for clue in notes)
         clues = [clue for clue in (*titles, *notes) if clue.value]
+        status_cell = CellRef(cell.sheet, cell.row, self._status_column)
+        if _is_ambiguous(mark):
+            clues.append(Clue(_status_in(mark), status_cell, mark))
         clues += [rival for clue in clues for rival in _rival_clues(clue, mark)]
         if mark in _STATUS_OF_LETTER:
             clues.append(Clue(_STATUS_OF_LETTER[mark], cell, mark))
+        if final and any(clue.value != FINAL for clue in clues):
+            clues.append(Clue(FINAL, status_cell, final))
+            subject = f"{subject} ({final})"
+        if subject in self._status_by_subject:
+            return self._status_by_subject[subject]
         proposal = InterpretationChoice(
             aspect=Aspect.VALUE_STATUS,
             subject=subject,

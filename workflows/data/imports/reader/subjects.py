@@ -48,6 +48,7 @@ _REMOVED_QUANTITY: Final = re.compile(r"(?:และ|\band\b|[\s:,])*\0(?:\0|แ
 _IN_PROVINCE: Final = re.compile(r"(?:ของ|ใน)?(?:จังหวัด|จ\.) ?([ก-๙]+)")
 _AREA_LEVEL_PHRASE: Final = re.compile(r"(?:ระดับ|รวมทั้ง)ประเทศ(?:[ ,]|และ|ระดับ|ราย|ภาค|จังหวัด|อำเภอ)*")
 _MIN_SUBJECT_LETTERS: Final = 2
+_MIN_SHARED_LETTERS: Final = 4
 
 
 def is_quantity(label: str) -> bool:
@@ -86,6 +87,13 @@ def names_collection(line: str, labels: Collection[str]) -> bool:
     topics = [words[0] for topic in subject.split("และ") if (words := topic.split())]
     is_listed = len(topics) > 1 and any(topic in label for topic in topics for label in labels)
     return bool(is_listed or _PLANNING_WORDS.search(line) or _SECTORS.fullmatch(subject))
+
+
+def is_sibling(subject: str, label: str) -> bool:
+    """Return whether a subject and a label begin alike and then differ, as the names of two kinds of rice do."""
+    own = subject_of([label], [label])
+    begins_alike = subject[:_MIN_SHARED_LETTERS] == own[:_MIN_SHARED_LETTERS]
+    return begins_alike and own not in subject and subject not in own
 
 
 def words_not_in(subject: str, known: Iterable[str]) -> str:

@@ -10,7 +10,7 @@ from typing import Final
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.thai import canonical
 from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.measures import Title
+from workflows.data.imports.reader.measures import FORECAST, Title
 from workflows.data.imports.reader.periods import ParsedPeriod, combine_periods, split_period
 from workflows.data.imports.reader.sheet_context import SheetContext, header_row, title_cell
 from workflows.data.imports.reader.title_periods import PeriodClue
@@ -23,7 +23,7 @@ from workflows.imports.readers.interpretation.clues import Clue
 from workflows.imports.readers.interpretation.model import InterpretationQuestion
 from workflows.imports.readers.non_data_rows import is_note
 from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.years import split_years
+from workflows.imports.readers.values.years import short_year_of_sheet, split_years
 
 _NOTE_ON_PERIOD: Final = re.compile(r"(?:หมายเหตุ|note|เป็น|ข้อมูล|ตัวเลข|ของ|data|for|[\s:.])+", re.IGNORECASE)
 """The other words of a note that only says which period the values are for."""
@@ -40,7 +40,9 @@ class TablePeriods:
         self.period_cells: set[CellRef] = set()
         """The cells that a choice between periods has weighed."""
 
-    def with_sheet_period(self, title: Title, sheet_period: ParsedPeriod, *, is_fiscal: bool) -> Title:
+    def with_sheet_period(
+        self, table: SheetTable, title: Title, sheet_period: ParsedPeriod, *, is_fiscal: bool
+    ) -> Title:
         """Complete the period of a title from the name of its sheet. If the two disagree, the period is in doubt."""
         stated = title.period
         if sheet_period.day or not any(sheet_period):
@@ -50,7 +52,7 @@ class TablePeriods:
             return replace(title, rivals=(*title.rivals, PeriodClue(period, self._sheet.name or "")))
 
         if stated.year and sheet_period.reporting_year(is_fiscal=is_fiscal) not in (0, stated.year):
-            is_year = re.search(r"\d{4}|ปี", self._sheet.name or "") or any(sheet_period[1:])  # Sheets have numbers too.
+            is_year = any(sheet_period[1:]) or self._is_named_by_year(table, stated.year)
             return with_rival(sheet_period) if is_year and not title.has_edition_date else title
         if title.span:
             return title
@@ -63,6 +65,14 @@ class TablePeriods:
         ):
             return title if title.has_edition_date else with_rival(period)  # It may be the day of the export.
         return replace(title, period=period)
+
+    def _is_named_by_year(self, table: SheetTable, stated_year: int) -> bool:
+        """Return whether the number in the sheet's name is a year, and not the number of the sheet or its table."""
+        name = canonical(self._sheet.name or "")
+        if re.search(r"\d{4}|ปี", name):
+            return True
+        is_table_number = any(name in re.findall(r"\d+", canonical(text)) for text in table.title_texts)
+        return bool(short_year_of_sheet(name, stated_year)) and not (is_table_number or self._file.has_numbered_sheets)
 
     def period(self, table: SheetTable, title: Title) -> ParsedPeriod:
         """Return the period for values that have no year in their row or column. Ask if no title states one."""
@@ -85,10 +95,11 @@ class TablePeriods:
         return combine_periods(period, stated)
 
     def year_correction(self, table: SheetTable, title: Title, layout: Layout) -> int:
-        """Ask if the cells of a table state only one year and its title another. Return the years to add to them.
+        """Ask if the title of a table states another year than its cells. Return the years to add to them.
 
-        Above several years, a title's year is often that of the publication, so it contradicts nothing. A range of
-        years contradicts the cells if it includes none of their years, unless it is the period of a plan.
+        Above several years, a title's year is often that of the publication, so it contradicts them only if it precedes
+        them all, and the table is no plan or forecast. A range of years contradicts the cells if it includes none of
+        their years, unless it is the period of a plan.
         """
         titled = self._context.first_page or table
         ranges = {
@@ -110,7 +121,12 @@ class TablePeriods:
         is_partly_dated = not layout.has_dated_rows and not all(
             heading.period.year for heading in layout.value_headings.values()
         )
-        if not years or (title.period.year and len(years) > 1) or is_partly_dated or stated & (years | reported):
+        if not years or is_partly_dated or stated & (years | reported):
+            return 0
+        looks_ahead = self._file.for_plan or any(
+            _PLAN.search(text) or FORECAST.search(text) for text in titled.title_texts
+        )
+        if title.period.year and len(years) > 1 and (title.period.year > min(years) or looks_ahead):
             return 0
         year = max(years)
         position = next(position for period, position in dated.items() if period.year == year)

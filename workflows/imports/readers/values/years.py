@@ -27,6 +27,7 @@ _YEARS_IN_TEXT: Final = re.compile(
 _GROUPED: Final = re.compile(r"(?<=^2)[, ](?=[05]\d\d(?:\.0+)?\*?$)")  # A thousands separator, as in 2,571.
 _SHORT: Final = re.compile(r"[4-9]\d\**")
 _MAX_LENGTH: Final = 60
+_MAX_YEARS_APART: Final = 5
 _MIN_YEAR = 1900
 _MAX_YEAR = 2199
 
@@ -49,6 +50,15 @@ def read_year(value: Value) -> int | None:
 def read_year_cell(text: str) -> int | None:
     """Parse a cell that holds only a year, in which a bare 68 is also accepted."""
     return read_year(f"ปี{text}" if _SHORT.fullmatch(canonical(text).strip()) else text)
+
+
+def short_year_of_sheet(name: str | None, stated_year: int) -> int | None:
+    """Return the year of a sheet with a name such as `66`, if it is near the year that a title states.
+
+    Sheets have numbers too, so such a name can contradict a title, but gives no year by itself.
+    """
+    year = read_year_cell(name) if name and _SHORT.fullmatch(canonical(name)) else None
+    return year if year and abs(year - stated_year) <= _MAX_YEARS_APART else None
 
 
 def split_years(text: str) -> tuple[list[int], str]:

@@ -104,6 +104,8 @@ def unreadable_list_error(
 
 
 def _check_province(opened: OpenedFile, parsed_list: ParsedList, frame: PlanFrame) -> ParsedList:
+    if any(finding.code is Code.OTHER_PROVINCE for finding in parsed_list.findings):
+        return parsed_list
     return replace(
         parsed_list, findings=[*_other_province_findings(opened, parsed_list.lines, frame), *parsed_list.findings]
     )

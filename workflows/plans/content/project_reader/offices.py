@@ -16,6 +16,7 @@ from workflows.imports.readers.values.office_headings import is_office
 from workflows.organization.structure.abbreviations import expand_abbreviations
 
 _OFFICE_LABEL: Final = re.compile(r"(?:ชื่อ)?(?:หน่วย(?:ดำเนิน)?งาน|ส่วนราชการ)(?:ที่|รับผิดชอบ|ขอ|เสนอ|หลัก)*(?: ?: ?| )")
+_RESPONSIBLE: Final = re.compile(r"(?:หมายเหตุ|[\s:*])*(?=หน่วย(?:ดำเนินงาน|งาน(?:ที่)?รับผิดชอบ))")
 # Words such as "district" and "committee", which begin a title that does not name the responsible office.
 _NO_OFFICE: Final = re.compile(r"อำเภอ|อ\.|จังหวัด|กลุ่ม(?!งาน)|ส่วน|หน่วย|งาน|คณะกรรมการ|กองทุน")
 _AFTER_OFFICE: Final = re.compile(r" (?:อำเภอ|อ\.|จังหวัด|จ\.|ประจำปี|ปีงบ|โทร).*")
@@ -39,6 +40,12 @@ def office_in(title: str) -> str | None:
     if label := _OFFICE_LABEL.match(title):
         return _AFTER_OFFICE.sub("", title[label.end() :]).strip(" .…") or None
     return _AFTER_OFFICE.sub("", title) if is_office(title) and not _NO_OFFICE.match(title) else None
+
+
+def office_in_note(note: str) -> str | None:
+    """Return the office that a note calls responsible. Any other office below a list may only have compiled it."""
+    label = _RESPONSIBLE.match(note)
+    return office_in(note[label.end() :]) if label else None
 
 
 def describes_rows(title: str) -> bool:

@@ -19,7 +19,7 @@ from workflows.imports.readers.values.areas import AreaLookup
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.context import district_in, year_in
 from workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
-from workflows.plans.content.project_reader.offices import describes_rows, office_in
+from workflows.plans.content.project_reader.offices import describes_rows, office_in, office_in_note
 from workflows.plans.content.project_reader.record_starts import CONTINUED
 from workflows.plans.content.project_reader.row_kinds import CARRIED_FORWARD, ClassifiedRow
 from workflows.plans.content.project_reader.scope import AREA, SHEET_OFFICE, SHEET_YEAR
@@ -171,12 +171,24 @@ class ProjectSheetOutline:
         return total
 
     def add_note(self, entry: ClassifiedRow) -> None:
-        """Record the figures of a note."""
+        """Record the figures of a note, and the office that it gives for the projects since the last title."""
+        for column, text in entry.cells.texts.items():
+            if office := office_in_note(text):
+                self._add_rival_office(Clue(office, CellRef(entry.cells.at.sheet, entry.cells.at.row, column), text))
         total = self._read_total(entry, is_note=True)
         if total.statement:
             total.spans = self.spans()
             total.may_cover_file = True
             self._totals.append(total)
+
+    def _add_rival_office(self, clue: Clue) -> None:
+        """Add a clue to those of the titles, which keep the proposal."""
+        titles = self._context.get(headings.OFFICE, ())
+        if 0 < len(titles) < _MAX_CLUES:
+            clues = {headings.OFFICE: (clue, *titles)}
+            self._context = self._context | clues
+            for draft in self._drafts[self._stated_at[headings.OFFICE] :]:
+                draft.context = {**draft.context, **clues}
 
     def project(self, entry: ClassifiedRow, written_once: Sequence[str]) -> ProjectDraft:
         """Begin a project. `written_once` lists the group columns whose value also applies to the rows below."""

@@ -21,7 +21,7 @@ from workflows.data.imports.garbage_collection import collector_paused
 from workflows.imports.readers.columns import ColumnFields
 from workflows.imports.readers.errors import no_table
 from workflows.imports.readers.figures import ROW_NUMBER, YEAR, figures_table_kind, read_figures
-from workflows.imports.readers.findings import ReaderFinding
+from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.choices import (
     Aspect,
@@ -45,7 +45,7 @@ from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
 from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, named_scale, read_number
-from workflows.imports.readers.values.areas import AreaLookup
+from workflows.imports.readers.values.areas import AreaLookup, thai_area_name
 from workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.duplicates import duplicate_findings
@@ -58,6 +58,7 @@ if TYPE_CHECKING:
 __all__ = ["ProjectLine", "ProjectList", "read_projects"]
 
 _MIN_SHARED_PROJECTS: Final = 3
+_SAMPLED_PROJECTS: Final = 200
 
 BySheet = Mapping[str, Sequence[ProjectLine]]
 
@@ -169,9 +170,24 @@ def read_projects(
         reading = interpret(
             opened, with_heading_meanings(opened, TABLE_KIND, column_fields, choices), partial(_read, areas=areas)
         )
-        return ProjectList(
-            reading.lines, [*reading.findings, *duplicate_findings(reading.lines, areas)], reading.interpretation
-        )
+        findings = [
+            *_other_province(reading.lines, areas),
+            *reading.findings,
+            *duplicate_findings(reading.lines, areas),
+        ]
+        return ProjectList(reading.lines, findings, reading.interpretation)
+
+
+def _other_province(lines: Sequence[ProjectLine], areas: AreaLookup) -> list[ReaderFinding]:
+    """Warn if a list has no locations, and most of its names or offices lie in one other province.
+
+    A long list is sampled evenly. A single project in another province may be a study visit.
+    """
+    if len(lines) <= 1 or any(line.place for line in lines):
+        return []
+    sample = lines[:: len(lines) // _SAMPLED_PROJECTS + 1]
+    other = areas.other_province([f"{line.unit or ''} {line.name}" for line in sample], may_be_bare=False)
+    return [ReaderFinding(code=Code.OTHER_PROVINCE, text=thai_area_name(other))] if other else []
 
 
 def _are_numbered_across_sheets(drafts: Sequence[ProjectDraft]) -> bool:

@@ -9,7 +9,7 @@ The reader asks the user about rows, columns and cells whose money or name would
 from __future__ import annotations
 
 import re
-from collections.abc import Hashable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
 from itertools import groupby, pairwise, zip_longest
 from typing import Final
 
@@ -35,6 +35,7 @@ from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.drafts import ProjectDraft
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.leading_activities import with_projects_first
+from workflows.plans.content.project_reader.offices import office_in_note
 from workflows.plans.content.project_reader.outline import ProjectSheetOutline
 from workflows.plans.content.project_reader.printed_lines import mark_printed_lines
 from workflows.plans.content.project_reader.record_starts import mark_project_starts, unmark_records_if_nested
@@ -101,7 +102,19 @@ class ProjectSheetReader:
             )
             for field in (YEAR, headings.OFFICE)
         }
-        return [line for layout, drafts in drafted for line in self._complete(drafts, layout, sections)]
+        lines = [line for layout, drafts in drafted for line in self._complete(drafts, layout, sections)]
+        self._report_unused_offices(parts, {None, *(line.unit for line in lines)})
+        return lines
+
+    def _report_unused_offices(self, parts: Sequence[_Part], used: Collection[str | None]) -> None:
+        """Report each note that calls an office responsible if no project has that office."""
+        notes = (entry.cells for _layout, entries in parts for entry in entries if entry.role is RowRole.NOTE)
+        self._findings += [
+            unused_row(cells.at, [text])
+            for cells in notes
+            for text in cells.texts.values()
+            if office_in_note(text) not in used
+        ]
 
     def _find_titles(self, tables: Sequence[SheetTable]) -> None:
         """Find the rows outside the tables that hold only their titles."""

@@ -7,8 +7,9 @@ conflict. Like `guesses.decide` and `guesses.ask`, it returns the user's choice 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Collection, Hashable, Mapping, Sequence
 
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.imports.readers.figures import YEAR
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
@@ -16,7 +17,7 @@ from workflows.imports.readers.interpretation.clues import CLUES_DIFFER, Clue
 from workflows.imports.readers.pipeline.validation import NONE
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 from workflows.imports.readers.values.areas import AreaLookup
-from workflows.imports.readers.values.years import read_year_cell, split_years
+from workflows.imports.readers.values.years import read_year_cell, short_year_of_sheet, split_years
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.context import names_fiscal_year, year_in
 from workflows.plans.content.project_reader.drafts import Clues, ProjectDraft
@@ -48,7 +49,8 @@ def assign_years(drafts: Sequence[ProjectDraft], layout: Layout, sections: Mappi
     for draft in (draft for draft in undated if len(draft.years) == 1):
         draft.money.years[draft.years[0]] = draft.money.total
     _divide_among_years([draft for draft in undated if len(draft.years) > 1 and draft.money.total], layout)
-    _check_year_column(drafts, layout)
+    _check_year_columns(drafts, layout)
+    _check_row_years(drafts, layout)
     by_title: defaultdict[Clues, list[ProjectDraft]] = defaultdict(list)
     scheduled = _year_in_headings(layout)
     for draft in (draft for draft in undated if not draft.years and (draft.money.total or not draft.money.years)):
@@ -61,20 +63,54 @@ def assign_years(drafts: Sequence[ProjectDraft], layout: Layout, sections: Mappi
 
 
 def _year_clues(draft: ProjectDraft) -> Clues:
-    return *draft.context.get(SHEET_YEAR, ()), *reversed(draft.context.get(YEAR, ()))
+    titles = tuple(reversed(draft.context.get(YEAR, ())))
+    if titles and (year := short_year_of_sheet(draft.at.sheet, int(titles[0].value))):
+        return *titles, Clue(str(year), CellRef(draft.at.sheet), draft.at.sheet or "")
+    return *draft.context.get(SHEET_YEAR, ()), *titles
 
 
-def _check_year_column(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
-    """Ask about the only money column if the titles or the sheet's name give other fiscal years, but not its own."""
-    if len(layout.money_columns) != 1 or (column := layout.money_columns[0]).is_chosen:
+def _contradicting_titles(drafts: Sequence[ProjectDraft], years: Collection[int]) -> list[Clue]:
+    """Return the titles and the sheet's name that give a fiscal year, unless one of them mentions one of `years`."""
+    with_own_titles = {id(draft.context): draft for draft in drafts}.values()
+    named = dict.fromkeys(clue for draft in with_own_titles for clue in _year_clues(draft))
+    mentioned = {int(clue.value) for clue in named}
+    if len(years) > 1:  # The title of a plan gives its period beside the year of its revision.
+        mentioned.update(year for clue in named for year in split_years(clue.text)[0])
+    if not years or not mentioned.isdisjoint(years):
+        return []
+    return list({clue.value: clue for clue in named if names_fiscal_year(clue.text)}.values())
+
+
+def _check_year_columns(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
+    """Ask about the first column of a year if the titles give a fiscal year that no money column has."""
+    columns = {year: column for column in layout.money_columns if (year := layout.year_by_money_column[column.at])}
+    if any(column.is_chosen for column in columns.values()) or not (titles := _contradicting_titles(drafts, columns)):
         return
-    year = layout.year_by_money_column[column.at]
-    named = dict.fromkeys(clue for draft in drafts for clue in _year_clues(draft))
-    stated = {clue.value: clue for clue in named if clue.value == str(year) or names_fiscal_year(clue.text)}
-    if year and stated and str(year) not in stated:
-        clues = [Clue(str(year), layout.guesses.heading_of(column), column.heading), *stated.values()]
-        meanings = [Clue(f"{YEAR_FIELD_PREFIX}{clue.value}", clue.source, clue.text) for clue in clues]
-        layout.guesses.weigh(Aspect.COLUMN, meanings, subject=layout.guesses.table.subject(column.at))
+    year = min(columns)
+    column = columns[year]
+    clues = [Clue(str(year), layout.guesses.heading_of(column), column.heading), *titles]
+    meanings = [Clue(f"{YEAR_FIELD_PREFIX}{clue.value}", clue.source, clue.text) for clue in clues]
+    layout.guesses.weigh(Aspect.COLUMN, meanings, subject=layout.guesses.table.subject(column.at))
+
+
+def _check_row_years(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
+    """Ask about the earliest year of the rows if the titles give a fiscal year that no row has."""
+    if any(layout.year_by_money_column.values()) or not all(draft.years for draft in drafts if draft.money.total):
+        return
+    years = {year for draft in drafts for year in draft.years}
+    titles = _contradicting_titles(drafts, years)
+    earliest = [draft for draft in drafts if draft.years == [min(years)]] if titles else []
+    if not earliest:
+        return
+    year = min(years)
+    first = earliest[0].at
+    cell = CellRef(first.sheet, first.row, layout.columns.get(YEAR))
+    clues = [Clue(str(year), cell, str(to_buddhist_year(year))), *titles]
+    options = [clue.value for clue in clues]
+    chosen = int(layout.guesses.weigh(Aspect.PERIOD, clues, "two_budget_years", options=options))
+    for draft in earliest:
+        for money in (draft.money, *(entry.money for entry in draft.entries)):
+            money.years = {chosen if own == year else own: amount for own, amount in money.years.items()}
 
 
 def _choose_year(
