@@ -70,6 +70,8 @@ def find_printed_row(sheet: Sheet, field_of: FieldOf) -> int | None:
 
     def is_header(row: SheetRow) -> bool:
         """Return whether most cells are headings. A year is one only below another year or after a heading."""
+        if any(type(value) is float and value % 1 and value not in header.values for value in row.values):
+            return False  # A fraction settles it without matching the row's texts against the known headings.
         words = others = 0
         count = _cell_count(row)
         for column, value in enumerate(row.values):

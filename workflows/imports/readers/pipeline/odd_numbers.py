@@ -30,6 +30,7 @@ from workflows.imports.readers.values.amounts import read_number
 
 _THREE_DIGITS_AFTER: Final = {mark: re.compile(rf"\s*(?![0๐])\d{{1,3}}[{mark}]\d{{3}}(?:\.-)?\s*") for mark in ".,"}
 _FIELDS_WITHOUT_FIGURES: Final = (IGNORE, "number", "code")
+_MAY_BE_ODD: Final = (str, ThreeDecimals)
 _THOUSAND: Final = 1_000
 _MAX_ODD: Final = {".": _THOUSAND, ",": _THOUSAND**2}
 _SAMPLE_SIZE: Final = 60
@@ -67,6 +68,9 @@ def odd_rows(rows: Sequence[SheetRow], column: int, columns: Collection[int]) ->
     The first cells show how the column is written. A row with further such numbers holds another kind of figure, such
     as a rate among counts, and is not reported.
     """
+    candidates = [row for row in rows if column < len(row.values) and type(row.values[column]) in _MAY_BE_ODD]
+    if not candidates:
+        return
     cells = (value for row in rows if (value := row.cell(column)) is not None)
     sample = [(value, abs(number)) for value in islice(cells, _SAMPLE_SIZE) if (number := read_number(value))]
     for mark in _THREE_DIGITS_AFTER:
@@ -74,7 +78,7 @@ def odd_rows(rows: Sequence[SheetRow], column: int, columns: Collection[int]) ->
         if len(others) < _MIN_OTHERS or 2 * len(others) <= len(sample) or not _excludes(mark, others):
             continue
         typical = median_high(others)
-        for row in rows:
+        for row in candidates:
             if not _is_written_with(mark, value := row.cell(column)) or not (number := read_number(value)):
                 continue
             # The two readings differ by a factor of 1,000, so their geometric mean divides the closer from the farther.

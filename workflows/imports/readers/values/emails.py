@@ -29,6 +29,8 @@ _BROKEN: Final = re.compile(
     r"|[a-z0-9]@[ก-๙]+\.[ก-๙]"  # a Thai domain, whose end cannot be told from the words after it
 )
 """Matches an invalid address of which `_ADDRESS` would take a part, or which it would overlook in a list."""
+_PLAIN_ADDRESS: Final = re.compile(r"[a-z0-9]+(?:[._-][a-z0-9]+)*@(?:[a-z0-9]+\.)+[a-z]{2,}")
+_MAX_PLAIN_LENGTH: Final = 64
 _LINE_ID: Final = re.compile(r"(?<![a-z0-9._-])line ?(?:id|oa)?@[\w-]+(?![\w@-]|\.\w)")
 _NAMED: Final = re.compile(r"(?<![^,;])[^,;<>@]*<([^<>]*)>")  # "Somchai <somchai@example.org>"
 _CUT_OFF: Final = re.compile(r"(?:\.\s+|\s+\.)(?=(?:[a-z]+\.)*(?:th|com|net|org)(?![\w@.]))")  # "moi.go. th"
@@ -39,6 +41,8 @@ _PREFIXES: Final = ("mailto:", "e-mail:", "email:")
 
 def find_addresses(text: str) -> list[str]:
     """Return the distinct addresses in a text in lower case, or an empty list if any is mistyped."""
+    if len(text) <= _MAX_PLAIN_LENGTH and _PLAIN_ADDRESS.fullmatch(text):  # Most cells need no further checks.
+        return [text]
     if not all(map(str.isascii, typed := read_typed_addresses(text))):
         return typed
     text = _tidy(text)
