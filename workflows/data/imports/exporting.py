@@ -2,6 +2,11 @@
 
 Each province or cluster has a catalogue, identified by its area code. A measure is one statistic, and a series holds
 its values for one area and category.
+
+Each row has the labels of its series, and `period` (in the Common Era), `value`, `version` and `status` (`final`,
+`provisional` or `estimate`). `missing` and `expected_on` say why there is no number. `file`, `catalogue` and `invented`
+give the value's origin, its holder, and whether it is demonstration data. When the file is imported again, rows match
+by `name`, `unit`, `dimensions`, area and period.
 """
 
 from __future__ import annotations

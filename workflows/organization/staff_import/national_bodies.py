@@ -1,4 +1,9 @@
-"""Recognises the national and regional bodies in a staff list, so that none is taken for an office of a province."""
+"""Recognises the national and regional bodies in a staff list, so that none is taken for an office of a province.
+
+A body that is a row's office gives its role if the job title is a planning job. A body that only the job title names,
+two different bodies, or a body together with a province make a question. The list of a province or cluster rejects the
+rows of these bodies. It creates an office for a ministry or a department only if the user says so.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Asks who the secretary of the unit's committee is: staff lists name jobs, and rarely this additional duty."""
+"""Asks who the secretary of the unit's committee is: staff lists name jobs, and rarely this additional duty.
+
+A list of the whole country does not ask. There, a job title such as เลขานุการ ก.บ.จ. gives the role.
+"""
 
 from __future__ import annotations
 

@@ -22,7 +22,14 @@ WHOLE_NAME_PREFIX: Final = "name:"
 
 
 class Aspect(StrEnum):
-    """The kind of decision that a choice makes. The comments give its subject, if any, and its values."""
+    """The kind of decision that a choice makes. The comments give its subject, if any, and its values.
+
+    For a second table on a sheet, the subject includes its first header row (`column:C40`, `unit:40/ตัน`). In a project
+    list, `money_unit`, `period` and `context` take the first data row instead (`period:41`, `context:unit/41`).
+
+    The fields of `context` are `unit` for the office, and `received`, `sector`, `about` or `way` for opinions. Two rows
+    with numbers in the same column can be joined as `continued` only in a project list.
+    """
 
     SHEET = "sheet"  # read or skip
     LAYOUT = "layout"  # flat (every row is a record) or printed

@@ -3,6 +3,8 @@
 Printing also alters the text, so the merge separates the user's edits from those alterations and applies only the edits
 to the plan's blocks (paragraphs, tables and figures). In the merge, `base` is the text that was printed, `yours` the
 edited book and `theirs` the current plan. A live block is generated from data and cannot be edited in Word.
+
+The import cannot move or remove chapters, and ignores generated sections.
 """
 
 from __future__ import annotations

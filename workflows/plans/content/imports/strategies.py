@@ -1,4 +1,9 @@
-"""Reads the national strategies (ยุทธศาสตร์ชาติ) that a cell of a project list names."""
+"""Reads the national strategies (ยุทธศาสตร์ชาติ) that a cell of a project list names.
+
+A cell holds numbers (`2, 5`, `ด้านที่ ๒`, `1-3`), names or distinctive parts of names. It replaces the project's
+strategies, and an empty cell keeps them. If an entry is unknown, or its number and name disagree, the preview names it
+and the row is imported without that cell.
+"""
 
 from __future__ import annotations
 
