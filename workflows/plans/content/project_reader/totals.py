@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import Decimal
@@ -60,15 +59,16 @@ class RunningSums:
     def __init__(self, rows: Sequence[RowMoney | None], *, is_partial: bool = False) -> None:
         self._all = (0, len(rows))
         self._is_partial = is_partial
-        self._sums: list[Counter[int | str]] = [Counter()]
+        self._sums: list[dict[int | str, int]] = [{"count": 0, "unreadable": 0}]
         for money in rows:
             if money is None:
                 self._sums.append(self._sums[-1])
                 continue
             sums = self._sums[-1].copy()
             sums["count"] += 1
-            sums.update(contribution_to_totals(money))
-            sums.update(f"count {year}" for year, amount in money.years.items() if amount)
+            counts = {f"count {year}": 1 for year, amount in money.years.items() if amount}
+            for key, amount in (*contribution_to_totals(money).items(), *counts.items()):
+                sums[key] = sums.get(key, 0) + amount
             sums["unreadable"] += any(name != YEAR for name in money.unreadable)
             self._sums.append(sums)
 
@@ -109,7 +109,7 @@ class RunningSums:
                     yield kind, comparison
 
     def _sum(self, key: int | str, span: Span) -> int:
-        return self._sums[span[1]][key] - self._sums[span[0]][key]
+        return self._sums[span[1]].get(key, 0) - self._sums[span[0]].get(key, 0)
 
     def _years(self) -> list[int]:
         return [key for key in self._sums[-1] if isinstance(key, int)]
