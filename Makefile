@@ -188,6 +188,10 @@ scale: setup ## simulate several servers, then the country's deadline day (DAY="
 bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQL (BENCH="--quick http" selects)
 	$(BIN)/saanphaen bench --scenarios $(BENCH)
 
+.PHONY: bench-peers
+bench-peers: $(VENV)/.ready ## measure the engine beside Camunda 7 and Flowable; needs Java and Maven (PEERS="--rounds 2 --tasks 1000" is shorter)
+	@$(BIN)/python -m tests.benchmarks.peers $(PEERS)
+
 .PHONY: reference
 reference: $(VENV)/.ready ## regenerate the manual's reference tables from the code
 	$(BIN)/python -m web.release.reference

@@ -1,0 +1,1 @@
+"""Measures the engine beside Camunda 7 and Flowable. Run it with `make bench-peers`."""
