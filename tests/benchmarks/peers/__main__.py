@@ -20,23 +20,38 @@ from tests.benchmarks.peers.report import markdown
 from tests.benchmarks.peers.workers import BenchmarkFailed, build_peer, java_version, saanphaen_command, start_worker
 from tests.benchmarks.peers.workload import CLIENTS, OFFICES, PAGE_SIZE, Contender
 from tests.support.environment.repository import ROOT
-from web.benchmarks.stores import Store, postgres_store
+from web.benchmarks.stores import PostgresStore, Store
+from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
-PEERS = ("Camunda", "Flowable")
+# `random_page_cost` has its usual value for an SSD. With the default, the peers' inbox queries read all open tasks.
+_SERVER_SETTINGS = {
+    "fsync": "on",
+    "synchronous_commit": "on",
+    "shared_buffers": "512MB",
+    "max_wal_size": "4GB",
+    "checkpoint_timeout": "30min",
+    "random_page_cost": "1.1",
+}
+# Camunda looks for subtasks at every completion. Its schema has no index for that, so it reads all open tasks.
+_CAMUNDA_INDEX = "CREATE INDEX ON act_ru_task (parent_task_id_)"
 _BEGAN = time.monotonic()
 
 
 def main() -> None:
     options = _parse_options()
     java = java_version()
+    binaries = find_binaries()
+    if binaries is None:
+        raise BenchmarkFailed("Expected PostgreSQL's server programs, but found no `initdb`. Install PostgreSQL.")
     with ExitStack() as stack:
-        store = stack.enter_context(postgres_store(None))
-        if store is None:
-            raise BenchmarkFailed("Expected PostgreSQL's server programs, but found no `initdb`. Install PostgreSQL.")
+        store = PostgresStore(Postgres(stack.enter_context(throw_away_server(binaries, _SERVER_SETTINGS))))
         if "fsync=on, synchronous_commit=on" not in store.durability:
             raise BenchmarkFailed(f"Expected durable commits, but got {store.durability}. Unset PGOPTIONS.")
         ours = _open_saanphaen(stack, store, options.checkout)
-        peers = [_open_peer(stack, store, name) for name in PEERS]
+        camunda = _open_peer(stack, store, "Camunda")
+        if not options.no_camunda_index:
+            camunda.execute(_CAMUNDA_INDEX)
+        peers = [camunda, _open_peer(stack, store, "Flowable")]
         contenders = [ours, *peers]
         for contender in contenders:
             _prepare(contender, options)
@@ -48,7 +63,8 @@ def main() -> None:
     print(
         f"\nRounds: {options.rounds}, of {options.cases} cases each, among {options.tasks:,} open tasks of {OFFICES}"
         f" groups, in pages of {PAGE_SIZE}. Saanphaen {_revision(options.checkout)}, Java {java}, {os.cpu_count()} cores"
-        f" ({platform.machine()}). {store.durability}.\n"
+        f" ({platform.machine()}). {store.durability}."
+        f" Camunda has {'its own indexes only' if options.no_camunda_index else 'one added index'}.\n"
     )
     for contender in contenders:
         state = "had levelled off" if contender.has_levelled_off() else "had NOT levelled off (raise `--warm-up`)"
@@ -66,6 +82,7 @@ def _parse_options() -> argparse.Namespace:
     parser.add_argument("--cases", type=_at_least(CLIENTS), default=200, help="the cases of a turn or warm-up pass")
     parser.add_argument("--warm-up", type=_at_least(0), default=15, help="the most warm-up passes of an engine")
     parser.add_argument("--checkout", type=Path, default=ROOT, help="the checkout of Saanphaen to measure")
+    parser.add_argument("--no-camunda-index", action="store_true", help="do not add the index that Camunda lacks")
     options = parser.parse_args()
     options.checkout = options.checkout.resolve()
     if not (options.checkout / "engine/__init__.py").exists():

@@ -44,8 +44,11 @@ class Contender:
 
     def analyse(self) -> None:
         """Remove dead rows and update the planner's statistics, so that autovacuum does not do it during a turn."""
+        self.execute("VACUUM ANALYZE")
+
+    def execute(self, statement: str) -> None:
         with psycopg.connect(self._database_url, autocommit=True) as connection:
-            connection.execute("VACUUM ANALYZE")
+            connection.execute(statement)
 
     def latencies(self, case_count: int) -> Figures:
         """Let one client start cases, complete both of their tasks and list inboxes. Return milliseconds."""
