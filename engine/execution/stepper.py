@@ -113,7 +113,7 @@ def begin(
     def create_process(context: StepContext, _parts: ProcessState) -> LoadedProcess:
         return LoadedProcess.start(model, dict(variables), context, start_element_id=start_element_id)
 
-    _run_step(_Step(instance, create_process, submitted=variables), defer_on_failure=defer_on_failure)
+    _run_step(_Step(instance, create_process, submitted=variables, is_first=True), defer_on_failure=defer_on_failure)
 
 
 def advance(
@@ -283,6 +283,7 @@ class _Step:
     handled: frozenset[str] = frozenset()
     steps_before: int = 0
     retried: str | None = None
+    is_first: bool = False  # A new instance has no stored state to load.
 
 
 def _run_step(step: _Step, *, defer_on_failure: bool) -> None:
@@ -315,8 +316,8 @@ def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> N
     """Run a step once, for at most `budget` elements, and store the result. Tokens in `avoid` are parked."""
     instance = step.instance
     tx = step.instance.tx
-    state = load_state(tx, instance.id, step.part, instance.state_head)
-    loaded = track_loaded_parts(state)
+    state = ProcessState({}) if step.is_first else load_state(tx, instance.id, step.part, instance.state_head)
+    loaded = {} if step.is_first else track_loaded_parts(state)
     calls = HandlerCalls(tx, handler_facts(instance), partial(handler_refusal, instance))
     with calls:
         decisions = DecisionCalls(tx, instance.definition_id)
@@ -334,7 +335,7 @@ def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> N
         tx.journal.note_step(instance, writer, loaded, change, had_one_token=process.had_one_token)
     writer.write(submitted=step.submitted, handled=step.handled, had_one_token=process.had_one_token)
     if change is not None:
-        save_state(tx, instance.id, change, loaded)
+        save_state(instance, change, loaded)
         if not finished:
             continue_later(instance, step.steps_before + budget)
         elif instance.incidents:
@@ -392,16 +393,18 @@ def track_loaded_parts(state: ProcessState) -> dict[str, bytes]:
     return loaded
 
 
-def save_state(tx: Transaction, instance_id: int, change: StateChange, loaded: Container[str]) -> None:
+def save_state(instance: LockedInstance, change: StateChange, loaded: Container[str]) -> None:
     """Write the changed parts of an instance's state. `loaded` names the parts that already have a row."""
+    tx = instance.tx
+    instance.state_head = change.written.get(_HEAD)
     for name in change.removed:
-        _REMOVE.put(tx.connection, {"run": instance_id, "name": name})
+        _REMOVE.put(tx.connection, {"run": instance.id, "name": name})
     new_rows = []
     for name, data in change.written.items():
         if name in loaded:
-            _WRITE.put(tx.connection, {"run": instance_id, "name": name, "content": data})
+            _WRITE.put(tx.connection, {"run": instance.id, "name": name, "content": data})
         else:
-            new_rows.append({"instance_id": instance_id, "part": name, "data": data})
+            new_rows.append({"instance_id": instance.id, "part": name, "data": data})
     _ADD.put(tx.connection, *new_rows)
 
 

@@ -177,7 +177,7 @@ def _restore_instance(
     _undo_handler_calls(instance, journal["worked"])
     tx.connection.execute(_WAIT_AGAIN, {"jobs": journal["jobs"]})
     correlation.subscribe(tx, journal["dropped"])
-    save_state(tx, instance.id, state, ())
+    save_state(instance, state, ())
     refresh_element_instances(instance)
     _free_wait_ids(instance, journal["opened_tasks"])
     following = tuple(map(str, journal.get("following", journal["opened_tasks"])))

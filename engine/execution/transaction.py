@@ -299,7 +299,7 @@ class LockedInstance:
         self._history_head: bytes = row["history_head"]
         self.task_cancel_reason = ""  # The current command's reason for cancelling tasks, if it gives one.
         self.tasks_passing_on_due_date: set[str] = set()  # Tasks whose due dates pass to tasks that this command opens.
-        # The main part of the serialised state, if the command has already read it.
+        # The main part of the serialised state, if the command has already read or written it.
         self.state_head: bytes | None = None
         self._pending_entries: list[dict[str, object]] = []
         self._deployed: Deployed | None = None
@@ -308,6 +308,11 @@ class LockedInstance:
     def revision(self) -> int:
         """The sequence number of the latest audit entry, which grows whenever the instance advances."""
         return self._history_count
+
+    @property
+    def saved_row(self) -> Columns:
+        """The instance's row as it was locked, with the state, end, incidents and variables of the latest save."""
+        return self._stored
 
     @property
     def deployed(self) -> Deployed:

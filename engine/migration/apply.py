@@ -79,7 +79,7 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
     if tx.ports.release_on_migration:
         preview.tasks = [release_if_ineligible(instance, change) for change in preview.tasks]
     journal, dropped_subscriptions = _migrate_rows(instance, plan, preview)
-    save_state(tx, instance.id, migrated.change, preview.parts)
+    save_state(instance, migrated.change, preview.parts)
     refresh_element_instances(instance)
     if migrated.needs_continuation:
         continue_later(instance, 0)
@@ -310,7 +310,7 @@ def _save_snapshot(
     old_snapshot_names = [name for name in parts if name.startswith(_SNAPSHOT_PART)]
     snapshot = {_SNAPSHOT_PART: codec.dumps({**undo_record, "state": _digest(parts), "written": written})}
     snapshot |= {f"{_SNAPSHOT_PART}:{name}": previous_parts[name] for name in written if name in previous_parts}
-    save_state(instance.tx, instance.id, StateChange(snapshot, tuple(old_snapshot_names)), ())
+    save_state(instance, StateChange(snapshot, tuple(old_snapshot_names)), ())
 
 
 def _restore_snapshot(instance: LockedInstance, parts: Mapping[str, bytes], written: list[str]) -> None:
@@ -319,4 +319,4 @@ def _restore_snapshot(instance: LockedInstance, parts: Mapping[str, bytes], writ
     previous_parts = {
         name: parts[f"{_SNAPSHOT_PART}:{name}"] for name in written if f"{_SNAPSHOT_PART}:{name}" in parts
     }
-    save_state(instance.tx, instance.id, StateChange(previous_parts, (*snapshot_names, *written)), ())
+    save_state(instance, StateChange(previous_parts, (*snapshot_names, *written)), ())

@@ -131,7 +131,12 @@ class Instances:
                     element_id=failure.element_id,
                     reason=failure.code,
                 ) from failure
-            return self.get(str(instance.id)) if with_variables else self._load_summary(instance.id)
+            running_variables = None
+            if with_variables and instance.ended_at is None:
+                running_variables = stepper.visible_variables(
+                    self._tx, instance.id, definition_id=definition_id, head=instance.state_head
+                )
+            return instance_view(instance.saved_row, instance.deployed.definition, running_variables)
 
         return self._commands.once(Instance, "start", arguments, execute_start, idempotency_key)
 
