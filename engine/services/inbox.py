@@ -17,7 +17,6 @@ from typing import Any, Final, TypeAlias
 from sqlalchemy import Select
 
 from engine.errors import InvalidArgument, TaskNotFound
-from engine.execution.rows import task_view
 from engine.execution.transaction import Transaction
 from engine.services.ids import parse_id
 from engine.services.inbox_lists import (
@@ -33,6 +32,7 @@ from engine.services.inbox_lists import (
 )
 from engine.services.inbox_questions import Cursor, InboxQuery
 from engine.services.search import Named, SearchMatches, SearchTerms, look_up_search_words
+from engine.services.task_lists import task_views
 from engine.store.prepared import first_rows, keep_plans
 from engine.store.task import ANYBODY, NEVER, NO_ASSIGNEE
 from engine.views import Task
@@ -162,7 +162,7 @@ class Inbox:
         page_rows = rows[:limit]
         column = TASK_COLUMNS.ended_at.key if which is TaskList.DONE else TASK_COLUMNS.due_at.key
         next_token = _format_cursor(page_rows[-1], column) if len(rows) > limit else None
-        return TaskPage(tuple(self._view(row) for row in page_rows), next_token)
+        return TaskPage(tuple(task_views(self._tx, page_rows)), next_token)
 
     def count(self, which: TaskList, wanted: InboxFilter) -> int:
         """Count the tasks in an inbox list, stopping at `COUNT_LIMIT + 1`."""
@@ -378,9 +378,6 @@ class Inbox:
             assert row is not None
             self._waiting_list_sizes[cache_key] = _WaitingListSize(**row)
         return self._waiting_list_sizes[cache_key]
-
-    def _view(self, row: Any) -> Task:
-        return task_view(row, self._tx.models.get(self._tx.connection, row["definition_id"]).definition)
 
 
 @dataclass(frozen=True, slots=True)

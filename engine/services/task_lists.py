@@ -137,10 +137,7 @@ class TaskLists:
         ids = sorted(parse_id(task_id, TaskNotFound) for task_id in task_ids)
         if not ids:
             return {}
-        rows = self._tx.connection.execute(select(TaskRow.__table__).where(_TASK.id.in_(ids))).mappings().all()
-        get_model = self._tx.models.get
-        tasks = [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
-        return {task.id: task for task in tasks}
+        return {task.id: task for task in self._select(select(TaskRow.__table__).where(_TASK.id.in_(ids)))}
 
     def ask_open_in_ahead(self, instance_id: str, *, limit: int) -> None:
         """Prefetch the result of `open_in` with the next query, to save a database round trip."""
@@ -148,17 +145,15 @@ class TaskLists:
 
     def open_in(self, instance_id: str, *, limit: int) -> list[Task]:
         """Return an instance's open tasks, oldest first, using a precompiled query."""
-        get_model = self._tx.models.get
         rows = _OPEN_BY_INSTANCE.rows(self._tx.connection, self._open_in_parameters(instance_id, limit))
-        return [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
+        return task_views(self._tx, rows)
 
     def open_for(self, business_key: str, *, limit: int) -> list[Task]:
         """Return the open tasks of all instances with a business key, newest first, using a precompiled query."""
-        get_model = self._tx.models.get
         rows = _OPEN_BY_BUSINESS_KEY.rows(
             self._tx.connection, {"subject": business_key, "most": bounded_page_size(self._tx, limit)}
         )
-        return [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
+        return task_views(self._tx, rows)
 
     def _open_in_parameters(self, instance_id: str, limit: int) -> dict[str, int]:
         return {"instance": parse_id(instance_id, TaskNotFound), "most": bounded_page_size(self._tx, limit)}
@@ -182,9 +177,13 @@ class TaskLists:
         statement = _ordered(select(TaskRow.__table__).where(*self._where(wanted)), order)
         if after is not None:
             statement = statement.where(self._after_task(after, order))
-        rows = self._tx.connection.execute(statement.limit(bounded_page_size(self._tx, limit))).mappings().all()
-        get_model = self._tx.models.get
-        return [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
+        return self._select(statement.limit(bounded_page_size(self._tx, limit)))
+
+    def _select(self, statement: Select[Any]) -> list[Task]:
+        result = self._tx.connection.execute(statement)
+        columns = tuple(result.keys())
+        # A dictionary is much faster to read than SQLAlchemy's row mapping.
+        return task_views(self._tx, [dict(zip(columns, row, strict=True)) for row in result.all()])
 
     def count(self, wanted: TaskFilter) -> int:
         """Return the number of tasks that match a filter."""
@@ -274,6 +273,13 @@ class TaskLists:
             return and_(_TASK.due_at.is_(None), _TASK.id > row["id"])
         later = and_(_TASK.due_at == due, _TASK.id > row["id"])
         return or_(_TASK.due_at > due, later, _TASK.due_at.is_(None))
+
+
+def task_views(tx: Transaction, rows: Sequence[Mapping[str, Any]]) -> list[Task]:
+    """Convert rows of `bpm_task` to their public views. Each process version is looked up once."""
+    definition_ids = {row["definition_id"] for row in rows}
+    definitions = {key: tx.models.get(tx.connection, key).definition for key in definition_ids}
+    return [task_view(row, definitions[row["definition_id"]]) for row in rows]
 
 
 def _ordered(statement: Select[Any], order: str) -> Select[Any]:
