@@ -108,6 +108,17 @@ def test_every_layout_gives_the_same_replies(layout):
     assert replies == [("5505", (1, 2), (5,)), ("5505", (1,), (4,))]
 
 
+@pytest.mark.parametrize("units", ["|ปี|บาท/เดือน|", "|(ปี)|(บาทต่อเดือน)|(1-5)", "||หน่วย: บาท|คะแนน"])
+def test_a_row_of_units_is_not_a_reply(units):
+    file = read_replies(typed(f"ที่|อายุ|รายได้|พอใจ¶{units}¶1|30|9000|5¶2|41|12000|4"))
+    assert [column.cells for column in file.columns] == [["30", "41"], ["9000", "12000"], ["5", "4"]]
+
+
+@pytest.mark.parametrize("first", ["ไร่|", "|ไม่ทราบ", "(2)|"])
+def test_a_first_reply_that_resembles_units_is_kept(first):
+    assert len(read_replies(typed(f"ที่ดิน|อายุ¶{first}¶นา|41")).keys) == 2
+
+
 def test_a_lone_column_of_ticks_also_counts_those_who_did_not_tick():
     assert read_replies(typed("ที่|น้ำ|พอใจ¶1|✓|5¶2||4¶3")).columns[0].cells == ["เลือก", "ไม่เลือก", ""]
 

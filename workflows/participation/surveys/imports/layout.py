@@ -11,6 +11,7 @@ from typing import Final
 
 from workflows.core.spreadsheets import unescape
 from workflows.core.thai import tidy, to_arabic_digits
+from workflows.data.imports.reader.measures import is_unit, split_unit
 from workflows.imports.readers.cells.ditto import is_ditto
 from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value
@@ -26,6 +27,7 @@ SUMMARY: Final = re.compile(
 )
 """The plain label of a row or column that is calculated from the replies."""
 _DISTRICT_ROW: Final = re.compile(r"(?:อำเภอ|อ\.) ?\S+")
+_BRACKETED_NOTE: Final = re.compile(r"\((?!\d+\))[^()]+\)")  # "(2)" may be the number of an option.
 _MARKS: Final = frozenset("✓✔√☑✅/xXüP")  # The last two are ticks in the Wingdings fonts.
 TICKED: Final = _MARKS | {"1", "TRUE", "True", "true"}
 TICK_OPTIONS: Final[tuple[str, ...]] = ("เลือก", "ไม่เลือก")
@@ -53,7 +55,7 @@ def find_header_row(sheet: Sheet) -> int | None:
 
 
 def columns_of(sheet: Sheet, cancelled_rows: Collection[int]) -> list[ReplyColumn]:
-    """Return the replies without titles, repeated headings, totals and cancelled rows.
+    """Return the replies without titles, units, repeated headings, totals and cancelled rows.
 
     A ditto mark or merged cell below a cancelled row still repeats that row's value.
     """
@@ -62,6 +64,7 @@ def columns_of(sheet: Sheet, cancelled_rows: Collection[int]) -> list[ReplyColum
     rows = [[*map(text, row.values), *[""] * (width - len(row.values))] for row in sheet.rows]
     start, end = _header_range(sheet, rows)
     names = _column_headings(rows[start], rows[start + 1] if end > start + 1 else [""] * width)
+    end += _starts_with_units(rows[end:])
     is_numbered = bool(NUMBER_COLUMN.fullmatch(plain_heading(names[0][0])))
     merged = filled_down(sheet)
     is_ditto_mark = cache(lambda cell: is_ditto(cell, include_phrases=False))
@@ -123,6 +126,23 @@ def _header_range(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int
     fills_gaps = any(below and not above for above, below in zip(upper, lower, strict=True))
     starts_later = bool(upper[0]) and not lower[0] and any(row[0] for row in rows[start + 2 : start + 3])
     return start, start + (2 if fills_gaps and (has_spans or starts_later) else 1)
+
+
+def _starts_with_units(rows: Sequence[Sequence[str]]) -> bool:
+    """Return whether the first row has only units and notes in brackets, such as "(1-5)", and no answer.
+
+    A word such as "ไร่" can also be an answer, so it is a unit only above a column that has numbers.
+    """
+
+    def is_note(index: int, cell: str) -> bool:
+        if _BRACKETED_NOTE.fullmatch(cell):
+            return True
+        rest, named_unit = split_unit(cell)
+        is_unit_alone = is_unit(cell) or (named_unit is not None and not rest)
+        return is_unit_alone and any(reply[index][:1].isdigit() for reply in rows)
+
+    first = rows[0] if rows else ()
+    return any(first) and all(is_note(index, cell) for index, cell in enumerate(first) if cell)
 
 
 def _column_headings(upper: Sequence[str], lower: Sequence[str]) -> list[tuple[str, str]]:
