@@ -30,6 +30,8 @@ from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.models import BudgetYear
 from workflows.core.calendar import day_of
 from workflows.core.spreadsheets import workbook_bytes
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.models import Notification
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import add_unit
@@ -252,6 +254,9 @@ def test_planners_record_an_objection_and_its_reply_from_paper(office, result):
         assert (f'href="{request}"' in page, f"{url}/reply" in page) == (True, False)
         office.confirm(number)
         assert office.rows(ApprovalRequest)[-1].state == "approved"
+        office.engine.run_due()
+        notices = office.rows(Notification, Notification.kind == MessageKind.TAKEN_BACK)
+        assert [notice.person_id for notice in notices] == [office.actor("agency").id]
     assert planner.get(f"{url}/reply").location == f"{office.url}/agency-plans"
     assert "คนละพื้นที่" in planner.get(f"{office.url}/agency-plans").text
     assert [(one.outcome, one.reply) for one in office.rows(Objection)] == [(result, "คนละพื้นที่")]

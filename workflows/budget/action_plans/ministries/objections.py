@@ -218,14 +218,14 @@ class RecordObjectionReply(_CommandWithFile):
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         objection = self._require_open_objection(uow)
-        with uow.as_system():
-            if self.outcome == WITHDRAWN:
-                OBJECTION.stop(uow, objection, self.letter)
-            elif task := OBJECTION.open_task(uow, objection, REPLY):
-                answers = {"outcome": self.outcome, "comment": self.reply}
+        if self.outcome == WITHDRAWN:
+            OBJECTION.withdraw(uow, objection, self.letter)
+        elif task := OBJECTION.open_task(uow, objection, REPLY):
+            answers = {"outcome": self.outcome, "comment": self.reply}
+            with uow.as_system():
                 uow.tasks.complete(task.id, answers, outcome=self.outcome, comment=self.letter)
-            else:
-                raise PlanMovedOn
+        else:
+            raise PlanMovedOn
         objection.outcome = self.outcome
         objection.reply = self.reply
         objection.replied_on = self.dated
