@@ -97,6 +97,9 @@ def parse_preferences(row: Row[Any] | Preference | None) -> NotificationPreferen
         kind: tuple(channel for channel in EXTERNAL_CHANNELS if channel in names)
         for kind, names in json.loads(row.choices).items()
     }
+    # Rows saved before `not_migrated` was a kind of its own chose its channels under `proposal_decided`.
+    if MessageKind.PROPOSAL_DECIDED in channels_by_kind:
+        channels_by_kind.setdefault(str(MessageKind.NOT_MIGRATED), channels_by_kind[MessageKind.PROPOSAL_DECIDED])
     quiet = None
     if row.quiet_from and row.quiet_to:
         quiet = QuietHours(dt.time.fromisoformat(row.quiet_from), dt.time.fromisoformat(row.quiet_to))
