@@ -144,6 +144,13 @@ def troubles_of(job: RenderingJob | None) -> list[tuple[str, str]]:
     ]
 
 
+def describe_editable_forms_failure(error: str) -> str:
+    """Return why the Word and Excel files failed. Their job stores a `PrintProblem` or an exception's class."""
+    if error in {PrintProblem.TIME, PrintProblem.MEMORY, PrintProblem.SEAL}:
+        return str(_PROBLEM_MESSAGES[error])
+    return describe_rendering_error(PrintProblem.MACHINE, error, None)
+
+
 def describe_rendering_error(
     problem: str, detail: str, line: int | None, *, of_letters: bool = False, word: str = ""
 ) -> str:

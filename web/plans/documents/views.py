@@ -25,7 +25,13 @@ from web.core.permissions.access_expectations import describe_route, set_access_
 from web.core.permissions.route_guards import background, signed_in
 from web.plans.attachments.files import respond_to_damaged_file, serve_verified_bytes
 from web.plans.attachments.read_permissions import readable_content, readable_contents
-from web.plans.documents.page import GeneratedDocuments, describe_rendering_error, load_generated_documents, troubles_of
+from web.plans.documents.page import (
+    GeneratedDocuments,
+    describe_editable_forms_failure,
+    describe_rendering_error,
+    load_generated_documents,
+    troubles_of,
+)
 from web.plans.documents.reports import requested_format
 from web.plans.plan_page.page import may_draft
 from web.plans.plan_page.reason_form import ReasonForm
@@ -288,7 +294,7 @@ def _page(cycle: str, unit: str, file_id: int, waiver: ReasonForm) -> str:
         return render_template(
             "papers/show.html",
             edition_documents=documents,
-            editable_forms_failed=job is not None and bool(job.error),
+            editable_forms_failure=describe_editable_forms_failure(job.error) if job and job.error else "",
             book=find_book_job(read.session, file),
             content=file,
             document=document,

@@ -12,9 +12,11 @@ from typing import TYPE_CHECKING
 from typing_extensions import override
 
 from engine import EngineError
-from workflows.core.jobs.leases import Save
+from workflows.core.jobs.leases import Lease, Save
 from workflows.core.jobs.models import QueuedJob
 from workflows.core.jobs.queue import Progress, QueueRunner
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.documents.errors import NotPrinted, PrintProblem
 from workflows.plans.documents.forms import EDITABLE_FORMATS
 from workflows.plans.documents.models import Printing
 from workflows.plans.documents.print_data import load_manuscript, printed_styles
@@ -75,6 +77,16 @@ class EditableFormRenderer(QueueRunner[EditableFormsOrder]):
             attest_printed_documents(uow, uow.session.get_one(PlanFile, payload.file_id))
 
         return save
+
+    @override
+    def _fail(self, lease: Lease, error: Exception) -> None:
+        """Store a known `PrintProblem` in place of the exception's class, so that the page can name the cause."""
+        if isinstance(error, NotPrinted):
+            self._finish(lease, error=error.trouble)
+        elif isinstance(error, SealBroken):
+            self._finish(lease, error=PrintProblem.SEAL)
+        else:
+            super()._fail(lease, error)
 
 
 def retry_forms(uow: UnitOfWork, file: PlanFile) -> None:
