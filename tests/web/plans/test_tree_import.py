@@ -135,6 +135,7 @@ def test_unknown_headings_and_an_incomplete_row_are_corrected_on_the_page(drafti
     admin.post(question.action, dict(question.form_values()) | {"choice:row:4@รายชื่อ": "rejected"})
 
     assert fetch_texts(admin, url, "//@data-goal") == ["dropped"] * 23 + ["new"] * 2
+    assert fetch_texts(admin, url, "//a[contains(@href, 'sheet_role=rejected')]")[0] == "ไม่นำเข้า 1 แถว"
     admin.post(TREE_URL, form_of(admin, url))
     assert [admin.get(f"{url}/{page}").status_code for page in ("undo", "rejected")] == [200, 200]
     assert versions(drafting) == 1
