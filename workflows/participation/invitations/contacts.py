@@ -6,18 +6,16 @@ import datetime as dt
 from collections.abc import Collection
 from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, Update, exists, or_, select, update
-from sqlalchemy.orm import Session, aliased
+from sqlalchemy import ColumnElement, Select, Update, select, update
+from sqlalchemy.orm import Session
 
-from workflows.core.calendar import day_of
 from workflows.core.typed_values.email_addresses import split_addresses, with_ascii_domain
 from workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
 from workflows.participation.invitations.queries import (
-    MAX_POSTPONEMENT,
-    VALID_AFTER_MEETING,
     InviteeRecords,
     get_invitee,
     is_meeting_open,
+    link_extension_ended,
 )
 from workflows.participation.opinions.rounds import round_of
 from workflows.plans.models import Consultation, Document, Invitation
@@ -105,24 +103,14 @@ def _while_leased(due: DueInvitation) -> Update:
 
 
 def expired_contacts(before: dt.datetime) -> ColumnElement[bool]:
-    """Select the contacts whose link expired before a moment. As in `is_link_valid`, a postponement delays this."""
-    later = aliased(Consultation)
-    ended = or_(
-        Consultation.answered_at.is_not(None),
-        Consultation.published_at.is_not(None),
-        Consultation.closed_at.is_not(None),
-        Document.state.in_(FINAL_STATES),
-        exists().where(later.document_id == Consultation.document_id, later.round > Consultation.round),
-    )
-    was_held = Consultation.held_on < day_of(before) - VALID_AFTER_MEETING
-    is_abandoned = PersonalLink.expires_at < before - MAX_POSTPONEMENT
+    """Select the contacts whose link, with any extension, expired before a moment."""
     expired = (
         select(Participation.invitation_id)
         .join(PersonalLink, PersonalLink.id == Participation.link_id)
         .join(Invitation, Invitation.id == Participation.invitation_id)
         .join(Consultation, Consultation.id == Invitation.consultation_id)
         .join(Document, Document.id == Consultation.document_id)
-        .where(PersonalLink.expires_at < before, was_held | is_abandoned | (Consultation.held_on.is_(None) & ended))
+        .where(PersonalLink.expires_at < before, link_extension_ended(PersonalLink.expires_at, before))
     )
     return InviteeContact.invitation_id.in_(expired)
 

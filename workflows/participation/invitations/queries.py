@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
-from sqlalchemy import exists, func, select
+from sqlalchemy import ColumnElement, SQLColumnExpression, exists, func, literal, or_, select
 from sqlalchemy.orm import Session
 
 from engine import NotFound
@@ -31,6 +31,15 @@ _INVITEES: Final = (
     .order_by(Invitation.id)
 )
 _ROUNDS: Final = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
+_LATER_ROUND: Final = Consultation.__table__.alias("later_round").c
+_MEETING_HAS_ENDED: Final = or_(
+    Consultation.held_on.is_not(None),
+    Consultation.answered_at.is_not(None),
+    Consultation.published_at.is_not(None),
+    Consultation.closed_at.is_not(None),
+    Document.state.in_(FINAL_STATES),
+    exists().where(_LATER_ROUND.document_id == Consultation.document_id, _LATER_ROUND.round > Consultation.round),
+)
 _ABBREVIATIONS: Final = {
     "อบต": "องค์การบริหารส่วนตำบล",
     "อบจ": "องค์การบริหารส่วนจังหวัด",
@@ -75,29 +84,34 @@ def get_meeting(session: Session, unit: str, round_id: int) -> Round:
 
 def is_meeting_open(session: Session, round_: Round) -> bool:
     """Return whether a meeting still awaits its minutes, and no later round has replaced it."""
-    consultation = round_.consultation
-    if consultation.held_on or not round_.takes_opinions or round_.document.state in FINAL_STATES:
-        return False
-    later = exists().where(
-        Consultation.document_id == consultation.document_id, Consultation.round > consultation.round
-    )
-    return not session.scalar(select(later))
+    return not _round_matches(session, round_, _MEETING_HAS_ENDED)
 
 
 def is_link_valid(session: Session, round_: Round, link: PersonalLink, now: dt.datetime) -> bool:
-    """Return whether an invitee's link works.
+    """Return whether an invitee's link works, before its stored expiry or because it is extended."""
+    if link.revoked_at:
+        return False
+    if link.is_valid(now):
+        return True
+    expires_at = literal(link.expires_at, PersonalLink.expires_at.type)
+    return not _round_matches(session, round_, link_extension_ended(expires_at, now))
+
+
+def link_extension_ended(expires_at: SQLColumnExpression[dt.datetime], moment: dt.datetime) -> ColumnElement[bool]:
+    """Return the condition, on a consultation and its plan, that a link past its stored expiry no longer works.
 
     The stored expiry follows the planned day, but a meeting can be postponed. A link therefore also works while the
     meeting awaits its minutes, and for the usual period after the day on which it was held. A consultation may be
     abandoned without being ended, so this extends a link by at most `MAX_POSTPONEMENT`.
     """
-    if link.revoked_at or link.expires_at + MAX_POSTPONEMENT < now:
-        return False
-    if link.is_valid(now):
-        return True
-    if held_on := round_.consultation.held_on:
-        return day_of(now) <= held_on + VALID_AFTER_MEETING
-    return is_meeting_open(session, round_)
+    is_abandoned = expires_at < moment - MAX_POSTPONEMENT
+    was_held = Consultation.held_on < day_of(moment) - VALID_AFTER_MEETING
+    return is_abandoned | was_held | (Consultation.held_on.is_(None) & _MEETING_HAS_ENDED)
+
+
+def _round_matches(session: Session, round_: Round, condition: ColumnElement[bool]) -> bool:
+    query = select(Consultation.id).join(Document, Document.id == Consultation.document_id)
+    return session.scalar(query.where(Consultation.id == round_.id, condition)) is not None
 
 
 def list_invitees(session: Session, round_id: int, search: str = "") -> list[InviteeRecords]:
