@@ -9,7 +9,7 @@ task, if any.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import Final
+from typing import Final, NamedTuple
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -130,11 +130,22 @@ def has_invited(session: Session, signed: PlanStep) -> bool:
     return session.scalar(later.where(PlanStep.element_id == _MEETING).limit(1)) is not None
 
 
-def decision_with_source(context: HandlerContext) -> Mapping[str, object]:
-    """Return the `decision` variable, with the id and the outcome labels of the deciding task."""
-    task = context.after
-    source = {"task_id": task.id if task else None, "words": task.words if task else None}
-    return {**mapping(context.variables.get("decision")), **source}
+class DecidingTask(NamedTuple):
+    """The id and the outcome labels of the task that made a decision. Both are empty if no task precedes the step."""
+
+    task_id: str | None
+    words: Mapping[str, str]
+
+    @classmethod
+    def of(cls, context: HandlerContext) -> DecidingTask:
+        """Return the task that precedes a service task."""
+        task = context.after
+        return cls(task.id, dict(task.words)) if task else cls(None, {})
+
+
+def decision_with_source(context: HandlerContext, source: DecidingTask | None = None) -> Mapping[str, object]:
+    """Return the `decision` variable with the fields of its `source`, which is by default the preceding task."""
+    return {**mapping(context.variables.get("decision")), **(source or DecidingTask.of(context))._asdict()}
 
 
 def _identify_decider(context: HandlerContext, unrecorded: Sequence[PlanStep], document: Document) -> Actor:

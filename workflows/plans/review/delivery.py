@@ -24,7 +24,7 @@ from workflows.core.form_values import mapping, rows, text
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Cycle, Decision, Delivery, Document
-from workflows.plans.review.decision_sources import ensure_decided_by
+from workflows.plans.review.decision_sources import DecidingTask, decision_with_source, ensure_decided_by
 from workflows.plans.review.decisions import DecisionTarget
 from workflows.plans.review.national_review import CanAnswerRejection, record_agenda_item, screened_edition
 from workflows.plans.signing.decision_authority import one_plan_per_position
@@ -74,9 +74,9 @@ def deliver(
         target = DecisionTarget(cycle=cycle, body=body, document=document, edition=screened_edition(session, document))
         if row.get("decision") == DecisionOutcome.REJECT and not can_answer_rejection(document):
             document.state = DocumentState.REJECTED
-        source = {"task_id": delivery.task_id, "words": json.loads(delivery.words)}
+        decision = decision_with_source(context, DecidingTask(delivery.task_id, json.loads(delivery.words)))
         actor = Actor(delivery.actor, delivery.capacity)
-        return document, record_agenda_item(session, target, row, {**meeting, **source}, actor=actor, now=delivery.at)
+        return document, record_agenda_item(session, target, row, decision, actor=actor, now=delivery.at)
 
     if stored is None and len(agenda) <= PLANS_AT_ONCE:
         return [record(row) for row in agenda]
@@ -110,11 +110,12 @@ def _new_delivery(context: HandlerContext, body: DecisionBody, keys: list[str], 
     actor = context.actor
     for key in one_plan_per_position(context.session, body, keys):
         actor = ensure_decided_by(context, body, get_document(context.session, key))
+    source = DecidingTask.of(context)
     return Delivery(
         digest=digest,
         instance_id=int(context.instance_id),
-        task_id=context.after.id if context.after else None,
-        words=json.dumps(dict(context.after.words) if context.after else {}, ensure_ascii=False),
+        task_id=source.task_id,
+        words=json.dumps(source.words, ensure_ascii=False),
         plans=" ".join(keys),
         delivered=0,
         actor=actor.id,
