@@ -5,7 +5,9 @@ An edition is a version of a plan. Sealing makes it read-only and records the ha
 
 from __future__ import annotations
 
-from typing import Final
+from collections.abc import Callable
+from functools import wraps
+from typing import Concatenate, Final, ParamSpec
 
 from sqlalchemy.orm import Session
 
@@ -17,22 +19,32 @@ from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.models import Document
 from workflows.plans.states import CONSENTING_OUTCOMES
 
+P = ParamSpec("P")
+
 _NO_STEP: Final = SendingStep("", "")
 """A step to which no rule applies, so that validation checks only the seal."""
 
 
-def ensure_intact(session: Session, document: Document, number: int | None) -> None:
-    """Raise the content package's error if an edition's content no longer matches its seal.
+def once_per_transaction(check: Callable[Concatenate[Session, P], None]) -> Callable[Concatenate[Session, P], None]:
+    """Skip a check of a seal that has already passed with the same arguments in this transaction."""
 
-    A transaction checks each edition only once.
-    """
-    checked: set[tuple[int, int | None]] = session.info.setdefault(ensure_intact, set())
-    if (document.id, number) in checked:
-        return
+    @wraps(check)
+    def remembered(session: Session, /, *args: P.args, **kwargs: P.kwargs) -> None:
+        passed: set[object] = session.info.setdefault(check, set())
+        arguments = (*args, *kwargs.items())
+        if arguments not in passed:
+            check(session, *args, **kwargs)
+            passed.add(arguments)
+
+    return remembered
+
+
+@once_per_transaction
+def ensure_intact(session: Session, document: Document, number: int | None) -> None:
+    """Raise the content package's error if an edition's content no longer matches its seal."""
     edition = find_edition(session, document, number) if number and has_content(session, document.plan_key) else None
     for error in generated_file_errors(session, files_of(session, edition) if edition else (), _NO_STEP):
         raise error
-    checked.add((document.id, number))
 
 
 def ensure_screened_edition_intact(session: Session, task: Task, outcome: str | None) -> None:

@@ -21,7 +21,7 @@ from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.editions.edition_status import signature_on
-from workflows.plans.editions.integrity import ensure_intact
+from workflows.plans.editions.integrity import ensure_intact, once_per_transaction
 from workflows.plans.editions.lifecycle import get_document, get_edition, has_content, planner_group_of
 from workflows.plans.editions.submission_package import SIGNED_LETTER
 from workflows.plans.models import Cycle, Decision, Document, Edition
@@ -319,15 +319,18 @@ def _optional_edition(session: Session, document: Document, edition: int | None)
 
 
 def ensure_agenda_intact(session: Session, answers: Mapping[str, object]) -> None:
-    """Check the seal of each plan that a meeting's answers approve. A transaction checks each plan only once."""
-    checked: set[str] = session.info.setdefault(ensure_agenda_intact, set())
+    """Check the seal of each plan that a meeting's answers approve."""
     for row in rows(answers.get("outcomes")):
-        plan_key = text(row, "plan_key")
-        if text(row, "decision") in CONSENTING_OUTCOMES and plan_key not in checked and has_content(session, plan_key):
-            plan = get_document(session, plan_key)
-            edition = screened_edition(session, plan)
-            ensure_intact(session, plan, edition.number if edition else None)
-            checked.add(plan_key)
+        if text(row, "decision") in CONSENTING_OUTCOMES:
+            _ensure_screened_intact(session, text(row, "plan_key"))
+
+
+@once_per_transaction
+def _ensure_screened_intact(session: Session, plan_key: str) -> None:
+    if has_content(session, plan_key):
+        plan = get_document(session, plan_key)
+        edition = screened_edition(session, plan)
+        ensure_intact(session, plan, edition.number if edition else None)
 
 
 def screened_edition(session: Session, document: Document) -> Edition | None:
