@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 from typing import Literal, NamedTuple
 
 from sqlalchemy import select
@@ -43,15 +43,14 @@ def load_breaks(session: Session, series_ids: Collection[int]) -> dict[int, list
 
 def comparable(measure: Measure, series: Series, period: str, other: str) -> bool:
     """Return whether no break separates two periods."""
-    earlier, later = sorted((period, other))
-    return period == other or not any(
-        separates(series_break.on, earlier, later, series.period_kind) for series_break in breaks_of(measure, series)
-    )
+    breaks = ((series_break.on, series.period_kind) for series_break in breaks_of(measure, series))
+    return not spans_break(breaks, period, other)
 
 
-def separates(break_day: dt.date, earlier: str, later: str, period_kind: str) -> bool:
-    """Return whether a break on this day separates two periods.
+def spans_break(breaks: Iterable[tuple[dt.date, str]], period: str, other: str) -> bool:
+    """Return whether a break, given as its day and its series' kind of period, separates two periods.
 
     A period that contains a break compares with neither side, because publishers differ in how they count it.
     """
-    return first_day(earlier, period_kind) < break_day <= last_day(later, period_kind)
+    earlier, later = sorted((period, other))
+    return period != other and any(first_day(earlier, kind) < day <= last_day(later, kind) for day, kind in breaks)

@@ -30,7 +30,7 @@ from workflows.data.models import Batch, Measure, MeasureName, Series, SeriesVal
 from workflows.data.periods import YEARLY
 from workflows.data.releases.models import ReleasedValue
 from workflows.data.releases.queries import find_release
-from workflows.data.series_breaks import load_breaks, separates
+from workflows.data.series_breaks import load_breaks, spans_break
 from workflows.data.states import Status
 from workflows.plans.content.baselines.catalogue import catalogues_for, formula_of
 from workflows.plans.content.linking.issues import placed_under_issue
@@ -144,10 +144,8 @@ class IndicatorStatus:
         if start is None or actual is None:
             return None
         points = (start, *(point for point in self.actuals if point.year > start.year))
-        return _pace(next((point for point in points if not self._spans_break(point, actual)), None), actual)
-
-    def _spans_break(self, start: IndicatorPoint, end: IndicatorPoint) -> bool:
-        return any(separates(day, str(start.year), str(end.year), kind) for day, kind in self.breaks)
+        comparable = (point for point in points if not spans_break(self.breaks, str(point.year), str(actual.year)))
+        return _pace(next(comparable, None), actual)
 
     @property
     def needed_pace(self) -> Decimal | None:
