@@ -157,12 +157,17 @@ def run_follow_up_jobs(uow: UnitOfWork, *, skipped_jobs: frozenset[int]) -> None
     steps, which exist to keep one transaction from locking many plans.
     """
     seen = set(skipped_jobs)
+    looked_up: set[int] = set()
+    postponed: set[int] = set()
     for _ in range(_MAX_JOBS):
         waiting = [job for job in (*uow.woken, *uow.jobs.due(len(seen) + 1)) if job not in seen]
         if not waiting:
             return
         seen.add(waiting[0])
-        if waiting[0] not in {job.id for job in uow.jobs.postponed()}:
+        if waiting[0] not in looked_up:  # A job that has just run may have added it.
+            postponed = {job.id for job in uow.jobs.postponed()}
+            looked_up.update(waiting)
+        if waiting[0] not in postponed:
             uow.jobs.run(waiting[0])
 
 
