@@ -29,7 +29,7 @@ from engine import (
     open_database,
     words_are_indexed,
 )
-from web.administration.audit.anchors.delivery import anchor_delivery_channels
+from web.administration.audit.anchors.delivery import RETRY_DELAY, anchor_delivery_channels
 from web.administration.audit.anchors.export_folder import is_export_folder_unavailable
 from web.administration.audit.anchors.latest import count_undelivered_anchors, has_unanchored_entries, latest_anchor_at
 from web.administration.operations.models import WorkerSign
@@ -362,8 +362,10 @@ def _check_anchors(engine: ProcessEngine, settings: Settings) -> DoctorFinding:
         return warning("anchors", message, **facts)
     if waiting:
         message = _l(
-            "Anchors of the audit trail that were not sent yet: %(count)s. The worker retries every five minutes.",
+            "Anchors of the audit trail that were not sent yet: %(count)s. The worker retries every %(minutes)s"
+            " minutes.",
             count=waiting,
+            minutes=RETRY_DELAY // dt.timedelta(minutes=1),
         )
         finding = warning if age is not None and age > _LONG_DELAY else good
         return finding("anchors", message, **facts)

@@ -252,7 +252,7 @@ def test_a_missing_incomplete_or_unmounted_export_folder_for_anchors_is_a_warnin
     engine.close()
     assert checks(healthy)["anchors"] == (
         "good",
-        "Anchors of the audit trail that were not sent yet: 1. The worker retries every five minutes.",
+        "Anchors of the audit trail that were not sent yet: 1. The worker retries every 5 minutes.",
     )
 
     engine = healthy.open()

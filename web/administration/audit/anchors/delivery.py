@@ -32,7 +32,7 @@ from workflows.core.jobs.runner import Runner
 log = logging.getLogger("web.audit.anchors.delivery")
 
 _CLAIM_DURATION: Final = dt.timedelta(hours=1)  # for each anchor, because a mail server can be slow
-_RETRY_DELAY: Final = dt.timedelta(minutes=5)  # after a failure
+RETRY_DELAY: Final = dt.timedelta(minutes=5)  # after a failure
 _BATCH_SIZE: Final = 20
 _ALL_MAILBOXES: Final = "mail"  # the channel that all mailboxes shared in earlier releases
 Deliver = Callable[[SignedAnchor], object]
@@ -94,7 +94,7 @@ class Deliveries(Runner):
     def _postpone(self, channel: str, _error: Exception | None = None) -> None:
         """Keep all workers from using a channel for a while after a failure."""
         with self._engine.unit_of_work() as uow:
-            _update_channel(uow.session, channel, claimed_until=uow.now + _RETRY_DELAY)
+            _update_channel(uow.session, channel, claimed_until=uow.now + RETRY_DELAY)
 
     def _claim(self, channel: str) -> list[SignedAnchor] | None:
         """Claim a channel and return its next anchors, or None if there are none or another worker has the claim."""

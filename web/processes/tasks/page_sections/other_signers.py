@@ -45,7 +45,8 @@ def own_work_warning(read: Reading, task: Task, user: SignedIn) -> str:
         others = dict.fromkeys(holder.person for holder in holders_of_any(read.session, [position], read.now))
         barred = {user.person_id, *find_barred_signers(read.session, position, others)}
         warning = _(
-            "Having written this plan, you cannot sign or record a resolution on it as %(position)s.",
+            "If you wrote part of this plan, or are the last to complete one of its writing steps, you cannot sign or"
+            " record a resolution on it as %(position)s.",
             position=position_titles[position],
         )
         sentences += [
