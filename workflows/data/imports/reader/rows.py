@@ -11,6 +11,9 @@ from dataclasses import replace
 from itertools import groupby
 from typing import NamedTuple
 
+from workflows.data.imports.reader.clues.statuses import Remark, ValueStatuses
+from workflows.data.imports.reader.clues.table_areas import TableAreas
+from workflows.data.imports.reader.clues.table_periods import TablePeriods
 from workflows.data.imports.reader.context import FileContext
 from workflows.data.imports.reader.default_area import UNSTATED_AREA
 from workflows.data.imports.reader.description import TableDescription
@@ -39,18 +42,15 @@ from workflows.data.imports.reader.measures import (
 )
 from workflows.data.imports.reader.offices import mark_partial_areas
 from workflows.data.imports.reader.periods import split_period
-from workflows.data.imports.reader.row_areas import RowArea, RowAreas
-from workflows.data.imports.reader.row_figures import RowFigures
-from workflows.data.imports.reader.row_labels import LabelTracker, join_wrapped_labels
-from workflows.data.imports.reader.row_periods import RowPeriods
-from workflows.data.imports.reader.row_subjects import RowSubjects
+from workflows.data.imports.reader.row.areas import RowArea, RowAreas
+from workflows.data.imports.reader.row.figures import RowFigures
+from workflows.data.imports.reader.row.labels import LabelTracker, join_wrapped_labels
+from workflows.data.imports.reader.row.periods import RowPeriods
+from workflows.data.imports.reader.row.subjects import RowSubjects
 from workflows.data.imports.reader.series import (
     ValueRow,
 )
 from workflows.data.imports.reader.sheet_context import SheetContext
-from workflows.data.imports.reader.statuses import Remark, ValueStatuses
-from workflows.data.imports.reader.table_areas import TableAreas
-from workflows.data.imports.reader.table_periods import TablePeriods
 from workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef

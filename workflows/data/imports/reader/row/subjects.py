@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from workflows.core.thai import canonical
+from workflows.data.imports.reader.clues.table_areas import TableAreas
 from workflows.data.imports.reader.headings import (
     CATEGORY_LABEL,
     DIMENSION,
@@ -31,7 +32,7 @@ from workflows.data.imports.reader.measures import (
     unit_for_measure,
 )
 from workflows.data.imports.reader.periods import split_span
-from workflows.data.imports.reader.row_areas import RowArea
+from workflows.data.imports.reader.row.areas import RowArea
 from workflows.data.imports.reader.series import (
     AREA_PART_DIMENSION,
     COLUMN_DIMENSION,
@@ -39,7 +40,6 @@ from workflows.data.imports.reader.series import (
     ValueSubject,
 )
 from workflows.data.imports.reader.sheet_context import SheetContext
-from workflows.data.imports.reader.table_areas import TableAreas
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.values.areas import PROVINCE
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from decimal import Context, Decimal
 from typing import Final
 
+from workflows.data.imports.reader.clues.statuses import ESTIMATE, FINAL, ValueStatuses
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.measures import (
     shared_unit,
@@ -14,14 +15,13 @@ from workflows.data.imports.reader.measures import (
     unit_multiplier,
 )
 from workflows.data.imports.reader.periods import ParsedPeriod
-from workflows.data.imports.reader.row_periods import RowPeriods
-from workflows.data.imports.reader.row_subjects import RowLabels, RowSubjects
+from workflows.data.imports.reader.row.periods import RowPeriods
+from workflows.data.imports.reader.row.subjects import RowLabels, RowSubjects
 from workflows.data.imports.reader.series import (
     ValueCell,
     ValueRow,
 )
 from workflows.data.imports.reader.sheet_context import SheetContext
-from workflows.data.imports.reader.statuses import ESTIMATE, FINAL, ValueStatuses
 from workflows.imports.readers.figures import RowCells
 from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.tables import SheetTable
