@@ -41,8 +41,8 @@ def group_names(argument: str, groups: object) -> frozenset[str]:
     Raises:
         InvalidArgument: The value is no collection of strings. A single string would be read as its letters.
     """
-    if isinstance(groups, frozenset):
-        return groups
+    if isinstance(groups, frozenset | set):
+        return frozenset(groups)
     if groups is None:
         return frozenset()
     if isinstance(groups, Iterable) and not isinstance(groups, str):

@@ -32,8 +32,6 @@ class EngineConfig:
     """The settings of an engine. Pass them to `ProcessEngine.open`."""
 
     zone: dt.tzinfo = dt.UTC  #: The time zone for dates and for times without an offset.
-    strict_groups: bool = False
-    """Whether an actor without groups is refused a task that has candidates. `Ports.authority` replaces this check."""
     step_budget: int = 1_000  #: The number of automatic elements run per transaction. A job runs the rest.
     repeated_sends: int = 1_000
     """The number of messages that multi-instance send tasks publish per transaction. The worker sends the rest."""
@@ -68,6 +66,8 @@ class EngineConfig:
     max_depth: int = 200
     max_name: int = 255
     max_variables_bytes: int = 5_000_000  #: The maximum size of the variables passed to one command.
+    strict_groups: bool = False
+    """Whether an actor without groups is refused a task that has candidates. `Ports.authority` replaces this check."""
 
     def __post_init__(self) -> None:
         invalid_names = [name for name in _POSITIVE_SETTINGS if getattr(self, name) <= 0]

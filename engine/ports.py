@@ -36,7 +36,12 @@ class Actor:
     def __init__(self, id: str, capacity: str = "", groups: Iterable[str] | None = frozenset()) -> None:  # noqa: A002
         object.__setattr__(self, "id", id)
         object.__setattr__(self, "capacity", capacity)
-        object.__setattr__(self, "groups", group_names("groups", groups))
+        object.__setattr__(self, "groups", groups)
+        self.__post_init__()
+
+    def __post_init__(self) -> None:
+        """Convert the groups here, because a subclass that is a dataclass has an `__init__` of its own."""
+        object.__setattr__(self, "groups", group_names("groups", self.groups))
 
 
 SYSTEM = Actor("system", "system")

@@ -16,6 +16,7 @@ from typing import Any, Final, TypeAlias
 
 from sqlalchemy import Select
 
+from engine.arguments import group_names
 from engine.errors import InvalidArgument, TaskNotFound
 from engine.execution.transaction import Transaction
 from engine.services.ids import parse_id
@@ -91,6 +92,9 @@ class InboxFilter:
     withheld: Withheld | None = None  #: The business keys to hide from the `WAITING` and `DONE` lists.
     min_priority: int = 0  #: The lowest priority to include. No index serves this filter, so it reads the whole list.
     element_ids: frozenset[str] = frozenset()  #: If not empty, only the tasks of these steps.
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "groups", group_names("groups", self.groups))
 
 
 @dataclass(frozen=True, slots=True)

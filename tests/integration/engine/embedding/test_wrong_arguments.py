@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import io
+from dataclasses import dataclass
 from typing import Any
 
 import pytest
 
-from engine import Actor, EngineConfig, InvalidArgument, NotAuthorized, ProcessEngine
+from engine import Actor, EngineConfig, InboxFilter, InvalidArgument, NotAuthorized, ProcessEngine
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 
@@ -73,10 +74,20 @@ def test_groups_may_be_any_collection(collection):
         assert engine.complete(task.id, actor=manager).completed_by == "mali"
 
 
+def test_a_subclass_of_actor_takes_a_list_too():
+    @dataclass(frozen=True)
+    class Officer(Actor):
+        email: str = ""
+
+    assert Officer("mali", groups=["managers"], email="mali@example.org").groups == frozenset({"managers"})
+
+
 @pytest.mark.parametrize("groups", ["managers", b"managers", [["managers"]], 7])
 def test_one_name_is_not_read_as_its_letters(groups):
     with pytest.raises(InvalidArgument, match="`groups` as a collection of names"):
         Actor("mali", groups=groups)
+    with pytest.raises(InvalidArgument, match="`groups` as a collection of names"):
+        InboxFilter("mali", groups=groups)
     with ProcessEngine.open() as engine, pytest.raises(InvalidArgument, match="`candidate_groups`"):
         engine.tasks(candidate_groups=groups)
 
