@@ -68,7 +68,10 @@ def main() -> None:
     )
     for contender in contenders:
         state = "had levelled off" if contender.has_levelled_off() else "had NOT levelled off (raise `--warm-up`)"
-        print(f"- {contender.name} {state} after {len(contender.warm_up)} warm-up passes.")
+        print(
+            f"- {contender.name} {state} after warm-up pass {len(contender.warm_up)}."
+            f" Its best medians fell by at most {contender.gain_after_warm_up():.0%} in the rounds."
+        )
 
 
 def _parse_options() -> argparse.Namespace:
@@ -80,7 +83,7 @@ def _parse_options() -> argparse.Namespace:
     parser.add_argument("--rounds", type=_at_least(1), default=5, help="the turns of each engine")
     parser.add_argument("--tasks", type=_at_least(OFFICES), default=10_000, help="the tasks that stay open")
     parser.add_argument("--cases", type=_at_least(CLIENTS), default=200, help="the cases of a turn or warm-up pass")
-    parser.add_argument("--warm-up", type=_at_least(0), default=15, help="the most warm-up passes of an engine")
+    parser.add_argument("--warm-up", type=_at_least(1), default=20, help="the most warm-up passes of an engine")
     parser.add_argument("--checkout", type=Path, default=ROOT, help="the checkout of Saanphaen to measure")
     parser.add_argument("--no-camunda-index", action="store_true", help="do not add the index that Camunda lacks")
     options = parser.parse_args()

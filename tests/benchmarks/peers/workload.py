@@ -75,17 +75,15 @@ class Contender:
             for kind, run in clients.items()
         }
 
-    def last_gain(self) -> float:
-        """Return the largest share by which a median fell between the last two groups of warm-up passes."""
-        earlier = self.warm_up[-2 * _LEVEL_PASSES : -_LEVEL_PASSES]
-        later = self.warm_up[-_LEVEL_PASSES:]
-        return max(
-            1 - min(figures[key] for figures in later) / min(figures[key] for figures in earlier)
-            for key in ("start median", "complete median", "inbox median")
-        )
-
     def has_levelled_off(self) -> bool:
-        return len(self.warm_up) >= 2 * _LEVEL_PASSES and self.last_gain() < _LEVEL_GAIN
+        """Return whether the last warm-up passes were hardly faster than those before them."""
+        if len(self.warm_up) < 2 * _LEVEL_PASSES:
+            return False
+        return _gain(self.warm_up[:-_LEVEL_PASSES], self.warm_up[-_LEVEL_PASSES:]) < _LEVEL_GAIN
+
+    def gain_after_warm_up(self) -> float:
+        """Return the share by which the rounds were faster than the warm-up. A large one means that it was too short."""
+        return _gain(self.warm_up, self.rounds)
 
     def check_counts(self) -> None:
         """Check that the engine has stored all the work. Saanphaen also verifies its audit log."""
@@ -120,3 +118,12 @@ class Contender:
             if page.result != self._waiting_cases[office::OFFICES][:PAGE_SIZE]:
                 raise BenchmarkFailed(f"Expected the oldest tasks of planners-{office}, but {self.name} listed others.")
         return pages
+
+
+def _gain(earlier: Sequence[Figures], later: Sequence[Figures]) -> float:
+    """Return the largest share by which an operation's best median has fallen, or 0 if none has."""
+    shares = [
+        1 - min(figures[key] for figures in later) / min(figures[key] for figures in earlier)
+        for key in ("start median", "complete median", "inbox median")
+    ]
+    return max(0, *shares)
