@@ -114,7 +114,7 @@ def test_a_row_of_units_is_not_a_reply(units):
     assert [column.cells for column in file.columns] == [["30", "41"], ["9000", "12000"], ["5", "4"]]
 
 
-@pytest.mark.parametrize("first", ["ไร่|", "|ไม่ทราบ", "(2)|"])
+@pytest.mark.parametrize("first", ["ไร่|", "|ไม่ทราบ", "(2)|", "(ก)|(ข)", "(/)|( )", "|(ไม่ระบุ)"])
 def test_a_first_reply_that_resembles_units_is_kept(first):
     assert len(read_replies(typed(f"ที่ดิน|อายุ¶{first}¶นา|41")).keys) == 2
 

@@ -27,7 +27,7 @@ SUMMARY: Final = re.compile(
 )
 """The plain label of a row or column that is calculated from the replies."""
 _DISTRICT_ROW: Final = re.compile(r"(?:อำเภอ|อ\.) ?\S+")
-_BRACKETED_NOTE: Final = re.compile(r"\((?!\d+\))[^()]+\)")  # "(2)" may be the number of an option.
+_SCALE: Final = re.compile(r"\(\d+ ?[-–] ?\d+\)")  # such as "(1-5)"
 _MARKS: Final = frozenset("✓✔√☑✅/xXüP")  # The last two are ticks in the Wingdings fonts.
 TICKED: Final = _MARKS | {"1", "TRUE", "True", "true"}
 TICK_OPTIONS: Final[tuple[str, ...]] = ("เลือก", "ไม่เลือก")
@@ -129,16 +129,15 @@ def _header_range(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int
 
 
 def _starts_with_units(rows: Sequence[Sequence[str]]) -> bool:
-    """Return whether the first row has only units and notes in brackets, such as "(1-5)", and no answer.
+    """Return whether the first row has only units and scales, such as "(1-5)", and no answer.
 
     A word such as "ไร่" can also be an answer, so it is a unit only above a column that has numbers.
     """
 
     def is_note(index: int, cell: str) -> bool:
-        if _BRACKETED_NOTE.fullmatch(cell):
-            return True
         rest, named_unit = split_unit(cell)
-        is_unit_alone = is_unit(cell) or (named_unit is not None and not rest)
+        is_unit_alone = is_unit(cell.strip("()")) or (named_unit is not None and not rest)
+        is_unit_alone = is_unit_alone or _SCALE.fullmatch(cell) is not None
         return is_unit_alone and any(reply[index][:1].isdigit() for reply in rows)
 
     first = rows[0] if rows else ()
