@@ -87,7 +87,7 @@ def test_one_name_is_not_read_as_its_letters(groups):
     with pytest.raises(InvalidArgument, match="`groups` as a collection of names"):
         Actor("mali", groups=groups)
     with pytest.raises(InvalidArgument, match="`groups` as a collection of names"):
-        InboxFilter("mali", groups=groups)
+        InboxFilter(person="mali", groups=groups)
     with ProcessEngine.open() as engine, pytest.raises(InvalidArgument, match="`candidate_groups`"):
         engine.tasks(candidate_groups=groups)
 
